@@ -18,13 +18,13 @@ use crate::shortcuts::use_shortcuts;
 
 /// The props of `App`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct AppProps {
     pub(crate) runtime: Runtime,
 }
 
 /// The root: it renders each view of the viewer, and provides the runtime to all components.
 #[component]
-pub(crate) fn App(Props { runtime }: &Props) -> Html {
+pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
     let model = use_state(|| runtime.model());
     use_effect_with(runtime.clone(), {
         let model = model.clone();

@@ -44,6 +44,6 @@ fn main() {
         };
         let root = gloo::utils::document().get_element_by_id(ROOT);
         let root = root.unwrap_or_else(|| gloo::utils::body().into());
-        yew::Renderer::<app::App>::with_root_and_props(root, app::Props { runtime }).render();
+        yew::Renderer::<app::App>::with_root_and_props(root, app::AppProps { runtime }).render();
     });
 }

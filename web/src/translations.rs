@@ -13,7 +13,7 @@ use crate::lazy::file_url;
 
 /// The file of a language.
 #[derive(Clone, Debug)]
-pub(crate) struct Source {
+pub(crate) struct LanguageFile {
     /// The language's tag, as in `lang="de"`.
     pub(crate) tag: String,
     /// The URL of the file with the language's texts.
@@ -21,12 +21,12 @@ pub(crate) struct Source {
 }
 
 thread_local! {
-    static LOADED: RefCell<Option<Source>> = const { RefCell::new(None) };
+    static LOADED: RefCell<Option<LanguageFile>> = const { RefCell::new(None) };
     /// The plural rules of the language that was loaded. The browser takes long to make them.
     static PLURAL_RULES: Intl::PluralRules = plural_rules();
 }
 
-impl Source {
+impl LanguageFile {
     /// Returns the file for one of the app's languages.
     pub(crate) fn of(tag: &str) -> Self {
         let name = format!("languages/{tag}.json");
@@ -80,7 +80,7 @@ fn category(number: u64) -> String {
 
 /// Returns the plural rules of the language that was loaded.
 fn plural_rules() -> Intl::PluralRules {
-    let tag = Source::loaded().map_or_else(String::new, |it| it.tag);
+    let tag = LanguageFile::loaded().map_or_else(String::new, |it| it.tag);
     Intl::PluralRules::new(&Array::of1(&tag.into()), &Object::new())
 }
 

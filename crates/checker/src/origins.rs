@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::{Call, Completion, History, Operation, OperationId};
 
 /// The number of a write among the writes of the same value, starting at 1. Zero means that no write wrote the value.
-pub(crate) type Origin = u64;
+pub(crate) type WriteNumber = u64;
 
 /// The writes of one key, by their values. The initial value counts as a write before all others.
 pub(crate) struct Origins<'history, V>(BTreeMap<&'history V, Writes>);
@@ -17,7 +17,7 @@ struct Writes {
     invoked: Vec<u32>,
     /// The position at which each write was certainly overwritten, in ascending order, with the running sum of the
     /// writes' numbers.
-    overwritten: Vec<(u32, Origin)>,
+    overwritten: Vec<(u32, WriteNumber)>,
 }
 
 impl<'history, V: Ord> Origins<'history, V> {
@@ -60,7 +60,7 @@ impl<'history, V: Ord> Origins<'history, V> {
 
     /// Returns the write that a read's value came from: the only write of that value so far, or else the only such
     /// write that was not yet overwritten when the read began. Returns `None` if several writes are possible.
-    pub(crate) fn find<K>(&self, value: &V, read: &Operation<K, V>) -> Option<Origin> {
+    pub(crate) fn find<K>(&self, value: &V, read: &Operation<K, V>) -> Option<WriteNumber> {
         let Some(writes) = self.0.get(value) else { return Some(0) };
         let begun = writes.invoked.partition_point(|position| *position < read.returned()) as u64;
         if begun <= 1 {
@@ -76,6 +76,6 @@ impl<'history, V: Ord> Origins<'history, V> {
 impl Writes {
     fn push(&mut self, invoked: u32, overwritten: u32) {
         self.invoked.push(invoked);
-        self.overwritten.push((overwritten, self.invoked.len() as Origin));
+        self.overwritten.push((overwritten, self.invoked.len() as WriteNumber));
     }
 }

@@ -35,7 +35,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use crate::origins::{Origin, Origins};
+use crate::origins::{Origins, WriteNumber};
 use crate::{Completion, History, Operation, OperationId};
 
 /// The result of checking the read-modify-writes of a history, which are called updates here.
@@ -111,9 +111,9 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
             };
             let origin = |version| origins.find(version, &operations[read.0 as usize]);
             let (first, version) = match replaced.add(write, versions, initial, origin) {
-                Earlier::SameVersion(first, version) => (first, version),
+                UpdateConflict::SameVersion(first, version) => (first, version),
                 other => {
-                    report.undecided += u64::from(matches!(other, Earlier::SameValue));
+                    report.undecided += u64::from(matches!(other, UpdateConflict::SameValue));
                     continue;
                 }
             };
@@ -141,10 +141,10 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
 }
 
 /// For each value of a key, the first update that replaced each version with that value.
-struct Replaced<'history, V>(BTreeMap<&'history V, BTreeMap<Option<Origin>, OperationId>>);
+struct Replaced<'history, V>(BTreeMap<&'history V, BTreeMap<Option<WriteNumber>, OperationId>>);
 
 /// The conflict between an update and the earlier updates of its key.
-enum Earlier<'history, V> {
+enum UpdateConflict<'history, V> {
     Nothing,
     /// An earlier update read the same value, but that value was written several times.
     SameValue,
@@ -164,21 +164,21 @@ impl<'history, V: Ord> Replaced<'history, V> {
         update: OperationId,
         values: &'history [V],
         initial: &V,
-        origin: impl Fn(&'history V) -> Option<Origin>,
-    ) -> Earlier<'history, V> {
-        let mut earlier = Earlier::Nothing;
+        origin: impl Fn(&'history V) -> Option<WriteNumber>,
+    ) -> UpdateConflict<'history, V> {
+        let mut earlier = UpdateConflict::Nothing;
         for value in values {
             let versions = self.0.entry(value).or_default();
             let origin = origin(value);
             let first = *versions.entry(origin).or_insert(update);
             let is_unclear = value == initial || versions.contains_key(&None);
-            if matches!(earlier, Earlier::SameVersion(..)) {
+            if matches!(earlier, UpdateConflict::SameVersion(..)) {
                 continue;
             }
             if first != update && origin.is_some() {
-                earlier = Earlier::SameVersion(first, value);
+                earlier = UpdateConflict::SameVersion(first, value);
             } else if is_unclear && (first != update || versions.len() > 1) {
-                earlier = Earlier::SameValue;
+                earlier = UpdateConflict::SameValue;
             }
         }
         earlier

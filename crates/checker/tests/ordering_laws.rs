@@ -1,7 +1,7 @@
 //! Sequential consistency and causal memory, against brute force that follows their definitions.
 
 use proptest::prelude::*;
-use ringside_checker::ordering::{Model, Verdict, check};
+use ringside_checker::ordering::{Model, OrderingVerdict, check};
 use ringside_checker::register::SearchLimits;
 use ringside_checker::{Call, History};
 
@@ -39,7 +39,7 @@ fn histories(is_unique: bool) -> impl Strategy<Value = Vec<Step>> {
     )
 }
 
-fn verdict(steps: &[Step], model: Model) -> Verdict {
+fn verdict(steps: &[Step], model: Model) -> OrderingVerdict {
     let mut history = History::new();
     for step in steps {
         if step.is_write {
@@ -120,7 +120,7 @@ fn holds(steps: &[Step], model: Model) -> bool {
 /// Checks a verdict and its evidence. Only with unique values does a write have readers of its own that go with it.
 fn assert_is_right(steps: &[Step], model: Model, is_unique: bool) {
     match verdict(steps, model) {
-        Verdict::Explained(explanations) => {
+        OrderingVerdict::Explained(explanations) => {
             assert!(holds(steps, model), "{model:?} does not hold");
             for explanation in explanations {
                 let listed: Vec<usize> = explanation.order.iter().map(|id| id.0 as usize).collect();
@@ -130,7 +130,7 @@ fn assert_is_right(steps: &[Step], model: Model, is_unique: bool) {
                 assert!(can_arrange(steps, &listed, &order, [0; 2]), "{explanation:?}");
             }
         }
-        Verdict::Contradicted(contradiction) => {
+        OrderingVerdict::Contradicted(contradiction) => {
             let part: Vec<Step> =
                 contradiction.operations.iter().map(|id| steps[id.0 as usize]).collect();
             assert!(!holds(steps, model) && !holds(&part, model), "{model:?} holds");
@@ -173,6 +173,6 @@ fn a_search_that_reaches_its_limit_says_unknown() {
     }
     let limits = SearchLimits { steps: 10, ..SearchLimits::default() };
     for model in [Model::Sequential, Model::Causal] {
-        assert!(matches!(check(&history, &0, model, limits), Verdict::Unknown(_)));
+        assert!(matches!(check(&history, &0, model, limits), OrderingVerdict::Unknown(_)));
     }
 }

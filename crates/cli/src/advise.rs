@@ -10,7 +10,7 @@ use clap::Args;
 use ringside_lab::format::{count, indicator_name};
 use ringside_lab::pbs::ReadsTo;
 use ringside_lab::{BuiltIn, Duration, Scenario};
-use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Deployment, Row};
+use ringside_planning::advisor::{Advice, AdviceRow, Advisor, AdvisorSlo, Deployment};
 
 use crate::changes::Changes;
 use crate::cluster::Cluster;
@@ -212,7 +212,7 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
                 .to_owned(),
         );
     }
-    let why = |row: &Row| {
+    let why = |row: &AdviceRow| {
         Some(format!("{} {} {}  {}", row.facts.n, row.facts.r, row.facts.w, row.reasons().first()?))
     };
     let against: Vec<String> = advice.rows.iter().take(ROWS).filter_map(why).collect();
@@ -228,7 +228,7 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
 }
 
 /// Explains why a choice misses the SLO, or returns `None` if the choice meets it.
-fn misses(row: &Row) -> Option<String> {
+fn misses(row: &AdviceRow) -> Option<String> {
     let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
     (!row.meets()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
 }

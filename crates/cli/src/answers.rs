@@ -1,6 +1,6 @@
 //! The answers of a run's requests, as lines for people and as JSON for programs.
 
-use ringside_lab::answers::{Answer, Holdings, Status, Subject};
+use ringside_lab::answers::{Answer, AnswerSubject, KeyHoldings, Status};
 use ringside_lab::format::{client_name, moment};
 use ringside_lab::{ClientId, Operation};
 use ringside_teaching::example::statement_of;
@@ -12,7 +12,7 @@ const WIDEST: usize = 48;
 
 /// An answer as JSON.
 #[derive(Serialize)]
-pub(crate) struct Entry<'answer> {
+pub(crate) struct AnswerJson<'answer> {
     #[serde(skip_serializing_if = "Option::is_none")]
     line: Option<u32>,
     at_ms: f64,
@@ -43,10 +43,10 @@ enum EntryResult<'answer> {
     },
 }
 
-impl<'answer> Entry<'answer> {
+impl<'answer> AnswerJson<'answer> {
     pub(crate) fn of(answer: &'answer Answer) -> Self {
         let result = match &answer.subject {
-            Subject::Request(requested) => EntryResult::Request {
+            AnswerSubject::Request(requested) => EntryResult::Request {
                 client: client_name(ClientId::of(requested.request)),
                 operation: match requested.operation {
                     Operation::Get => "read",
@@ -60,7 +60,7 @@ impl<'answer> Entry<'answer> {
                 outcome: requested.status,
                 values: &requested.values,
             },
-            Subject::Show(Holdings { replicas, nodes, hints, .. }) => EntryResult::Show {
+            AnswerSubject::Show(KeyHoldings { replicas, nodes, hints, .. }) => EntryResult::Show {
                 operation: "show",
                 replicas: replicas.iter().map(ToString::to_string).collect(),
                 held: nodes.iter().map(|held| (held.node.to_string(), json!(held.values))).collect(),
@@ -101,13 +101,13 @@ pub(crate) fn with_times(answers: &[Answer]) -> Vec<String> {
 }
 
 /// A request's location (its line or its time), its question, and its answer if there is one.
-type Row<'answer> = (String, String, Option<&'answer Answer>);
+type AnswerRow<'answer> = (String, String, Option<&'answer Answer>);
 
-fn timed(answer: &Answer) -> Row<'_> {
+fn timed(answer: &Answer) -> AnswerRow<'_> {
     (moment(answer.at), answer.question(), Some(answer))
 }
 
-fn table(rows: &[Row<'_>]) -> Vec<String> {
+fn table(rows: &[AnswerRow<'_>]) -> Vec<String> {
     let location_width =
         rows.iter().map(|(location, ..)| location.chars().count()).max().unwrap_or_default();
     let asked = rows

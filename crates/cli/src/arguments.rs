@@ -31,14 +31,14 @@ use crate::version::{VERSION, WITH_FORMATS};
 #[command(name = "ringside", version = VERSION, long_version = &**WITH_FORMATS)]
 pub(crate) struct Arguments {
     #[command(subcommand)]
-    pub(crate) task: Task,
+    pub(crate) task: CliCommand,
 }
 
 // `help.rs` has the group, the examples and the exit statuses of each command.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Task {
+pub(crate) enum CliCommand {
     /// Run a scenario or a typed example, and print the results
-    Run(Run),
+    Run(RunArguments),
     /// List the built-in scenarios, or print one
     #[command(alias = "list")]
     Scenarios(Scenarios),
@@ -108,7 +108,7 @@ impl ChosenRun {
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct Run {
+pub(crate) struct RunArguments {
     #[command(flatten)]
     pub(crate) chosen: ChosenRun,
 

@@ -28,7 +28,7 @@ pub(crate) struct Clock {
 
 /// The relation of two clocks, as JSON.
 #[derive(Serialize)]
-struct Summary {
+struct ClockSummary {
     /// The relation of the first clock to the second.
     relation: Relation,
     merged: SortedMap<String, u64>,
@@ -45,7 +45,7 @@ pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
     }
     let (relation, merged, lamport) = (clocks.relation(), clocks.merged(), clocks.lamport());
     if arguments.json {
-        let summary = Summary { relation, merged, lamport };
+        let summary = ClockSummary { relation, merged, lamport };
         return print_json(&summary);
     }
     let merged: Vec<String> =

@@ -9,14 +9,14 @@ use std::thread;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::client_text;
-use ringside_lab::model_checking::{Answer as Orders, Faults, Inquiry, Question};
+use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult as Orders, Question};
 use ringside_lab::story::Moment;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
 use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
 use serde::Serialize;
 
 use crate::changes::Changes;
-use crate::model_checking::{ModelCheckOptions, Summary, scope_lines};
+use crate::model_checking::{ModelCheckOptions, ModelCheckSummary, scope_lines};
 use crate::output::{explain_link, print_json};
 use crate::problem::Problem;
 use crate::source::Source;
@@ -97,12 +97,12 @@ struct Answer {
     condition: String,
     /// The number of seeds searched, up to and including the matching seed if there is one.
     searched: u64,
-    found: Option<Run>,
+    found: Option<FoundRun>,
 }
 
 /// The run that was found, as JSON.
 #[derive(Serialize)]
-struct Run {
+struct FoundRun {
     seed: u64,
     at_ms: f64,
     caption: String,
@@ -147,7 +147,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     };
     let is_found = found.is_some();
     if arguments.json {
-        let answer = Answer { condition, searched, found: found.map(Run::from) };
+        let answer = Answer { condition, searched, found: found.map(FoundRun::from) };
         print_json(&answer)?;
     } else if let Some(found) = found {
         let Found { seed, at, caption, .. } = &found;
@@ -193,7 +193,7 @@ fn find_by_model_checking(
     };
     match &answer {
         _ if arguments.json => {
-            let summary = Summary::from(&answer);
+            let summary = ModelCheckSummary::from(&answer);
             print_json(
                 &serde_json::json!({ "condition": condition.describe(), "operations": tried, "orders": summary }),
             )?;
@@ -242,7 +242,7 @@ fn shows(lab: &mut Lab, question: Question) -> bool {
     question.is_shown_by(lab)
 }
 
-impl From<Found> for Run {
+impl From<Found> for FoundRun {
     fn from(found: Found) -> Self {
         let link = found.url_fragment();
         let Found { seed, at, caption, key, .. } = found;

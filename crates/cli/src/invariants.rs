@@ -31,7 +31,7 @@ pub(crate) struct Invariants {
 
 /// An invariant, as JSON.
 #[derive(Serialize)]
-struct Row<'a> {
+struct InvariantRow<'a> {
     id: &'static str,
     name: &'static str,
     #[serde(rename = "promised")]
@@ -58,7 +58,7 @@ pub(crate) fn list(arguments: &Invariants) -> Result<(), Problem> {
         None => lab.invariants_of_all_keys(),
     };
     if arguments.json {
-        let rows: Vec<Row> = list.iter().map(row).collect();
+        let rows: Vec<InvariantRow> = list.iter().map(row).collect();
         return print_json(&rows);
     }
     let title = format!("{}, at {}", lab.scenario().title, lab.now());
@@ -66,7 +66,7 @@ pub(crate) fn list(arguments: &Invariants) -> Result<(), Problem> {
     print_wrapped(&[title, String::new()].into_iter().chain(lines).collect::<Vec<_>>().join("\n"))
 }
 
-fn row(status: &InvariantStatus) -> Row<'_> {
+fn row(status: &InvariantStatus) -> InvariantRow<'_> {
     let (holds, broken_at_ms, why) = match &status.finding {
         Finding::Holds => (Some(true), None, None),
         Finding::Broken(evidence) => {
@@ -77,7 +77,7 @@ fn row(status: &InvariantStatus) -> Row<'_> {
     };
     let (id, name) = (status.invariant.id(), status.invariant.name());
     let (guaranteed, exception) = (status.exception.is_none(), status.exception.as_deref());
-    Row { id, name, guaranteed, exception, holds, broken_at_ms, why }
+    InvariantRow { id, name, guaranteed, exception, holds, broken_at_ms, why }
 }
 
 /// Returns the lines of an invariant.

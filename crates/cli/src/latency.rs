@@ -7,7 +7,7 @@ use ringside_lab::format::brief;
 use ringside_lab::pbs::{self, Preset};
 use ringside_lab::{BuiltIn, Duration};
 use ringside_planning::latencies::{
-    self, Content, Format, Latencies, MeasuredLevel, MeasurementPoint, Models, Note, Options,
+    self, Format, Latencies, LatencyData, MeasuredLevel, MeasurementPoint, Models, Note, Options,
     Setting, Setup, Unit, Unread,
 };
 
@@ -209,7 +209,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
         None => format!("{name}: {text}"),
     };
     notes.extend(latencies.notes.iter().chain(&models.notes).map(with_option));
-    if matches!(latencies.content, Content::Legs(_)) {
+    if matches!(latencies.content, LatencyData::Legs(_)) {
         let given = [
             (Setting::RoundTrip, setup.rtt.is_some()),
             (Setting::MeasuredAt, setup.measured_at.is_some()),

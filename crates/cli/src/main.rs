@@ -48,7 +48,7 @@ use clap::FromArgMatches;
 use clap::error::ErrorKind;
 use ringside_lab::format::brief;
 
-use arguments::{Arguments, Task};
+use arguments::{Arguments, CliCommand};
 
 /// The exit status of a bad scenario, file or option, which is also clap's for bad usage.
 const BAD_INPUT: u8 = 2;
@@ -58,28 +58,30 @@ const LICENCES: &str = include_str!("../../../static/licences.txt");
 
 fn main() -> ExitCode {
     let done = match parse().task {
-        Task::Run(arguments) => run::run(&arguments),
-        Task::Scenarios(arguments) => scenarios::list(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Tell(arguments) => tell::tell(&arguments),
-        Task::Find(arguments) => find::find(&arguments),
-        Task::Invariants(arguments) => invariants::list(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Predict(arguments) => predict::predict(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Advise(arguments) => advise::advise(&arguments),
-        Task::Clock(arguments) => clock::clock(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Quorum(arguments) => quorum::quorum(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Lessons(arguments) => lesson::list(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Lesson(arguments) => lesson::lesson(&arguments),
-        Task::Grade(arguments) => grade::grade(&arguments),
-        Task::Check(arguments) => check::check(&arguments),
-        Task::Export(arguments) => export::export(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Sweep(arguments) => sweep::sweep(&arguments),
-        Task::Merge(arguments) => sweep::merge(&arguments),
-        Task::Report(arguments) => report::write(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Completions(arguments) => {
+        CliCommand::Run(arguments) => run::run(&arguments),
+        CliCommand::Scenarios(arguments) => scenarios::list(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Tell(arguments) => tell::tell(&arguments),
+        CliCommand::Find(arguments) => find::find(&arguments),
+        CliCommand::Invariants(arguments) => {
+            invariants::list(&arguments).map(|()| ExitCode::SUCCESS)
+        }
+        CliCommand::Predict(arguments) => predict::predict(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Advise(arguments) => advise::advise(&arguments),
+        CliCommand::Clock(arguments) => clock::clock(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Quorum(arguments) => quorum::quorum(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Lessons(arguments) => lesson::list(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Lesson(arguments) => lesson::lesson(&arguments),
+        CliCommand::Grade(arguments) => grade::grade(&arguments),
+        CliCommand::Check(arguments) => check::check(&arguments),
+        CliCommand::Export(arguments) => export::export(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Sweep(arguments) => sweep::sweep(&arguments),
+        CliCommand::Merge(arguments) => sweep::merge(&arguments),
+        CliCommand::Report(arguments) => report::write(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Completions(arguments) => {
             completions::completions(&arguments).map(|()| ExitCode::SUCCESS)
         }
-        Task::Man(arguments) => man::man(&arguments).map(|()| ExitCode::SUCCESS),
-        Task::Licences => terminal::print(LICENCES.trim_end()).map(|()| ExitCode::SUCCESS),
+        CliCommand::Man(arguments) => man::man(&arguments).map(|()| ExitCode::SUCCESS),
+        CliCommand::Licences => terminal::print(LICENCES.trim_end()).map(|()| ExitCode::SUCCESS),
     };
     match done {
         Ok(code) => code,

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
-use ringside_lab::model_checking::{Answer, Faults, Inquiry, Limits, Question, Scope, Setting};
+use ringside_lab::model_checking::{
+    Faults, Inquiry, Limits, ModelCheckResult, Question, Scope, Setting,
+};
 use serde::Serialize;
 
 use crate::values;
@@ -39,7 +41,7 @@ const STATES: u32 = 300_000;
 
 /// An answer, as JSON.
 #[derive(Serialize)]
-pub(crate) struct Summary {
+pub(crate) struct ModelCheckSummary {
     /// Whether it can happen, or `None` if that was not decided.
     possible: Option<bool>,
     /// The length of the shortest run. If it was not decided, the length up to which there is none.
@@ -76,7 +78,7 @@ impl ModelCheckOptions {
     }
 
     /// Answers all questions, each on a thread of its own.
-    pub(crate) fn answers(&self, setting: &Setting) -> Vec<(Question, Answer)> {
+    pub(crate) fn answers(&self, setting: &Setting) -> Vec<(Question, ModelCheckResult)> {
         let all = self.limits();
         let limits = Limits { megabytes: all.megabytes / 2, ..all };
         std::thread::scope(|scope| {
@@ -89,13 +91,15 @@ impl ModelCheckOptions {
     }
 }
 
-impl From<&Answer> for Summary {
-    fn from(answer: &Answer) -> Self {
+impl From<&ModelCheckResult> for ModelCheckSummary {
+    fn from(answer: &ModelCheckResult) -> Self {
         let (moves, states, run) = match answer {
-            Answer::Never { states, .. } => (None, Some(*states), None),
-            Answer::Possible { states, moves, run } => (Some(*moves), Some(*states), Some(run)),
-            Answer::Undecided { states, moves } => (Some(*moves), Some(*states), None),
-            Answer::Unsupported(_) => (None, None, None),
+            ModelCheckResult::Never { states, .. } => (None, Some(*states), None),
+            ModelCheckResult::Possible { states, moves, run } => {
+                (Some(*moves), Some(*states), Some(run))
+            }
+            ModelCheckResult::Undecided { states, moves } => (Some(*moves), Some(*states), None),
+            ModelCheckResult::Unsupported(_) => (None, None, None),
         };
         let steps =
             run.map(|run| run.moves.iter().map(|(_, description)| description.clone()).collect());
@@ -118,12 +122,14 @@ impl From<&Answer> for Summary {
 }
 
 /// Returns the answers by the identifiers of their questions.
-pub(crate) fn summaries(answers: &[(Question, Answer)]) -> BTreeMap<&'static str, Summary> {
+pub(crate) fn summaries(
+    answers: &[(Question, ModelCheckResult)],
+) -> BTreeMap<&'static str, ModelCheckSummary> {
     answers.iter().map(|(question, answer)| (question.id(), answer.into())).collect()
 }
 
 /// Returns a line for each answer, and the scope of each "never". What all scopes share stands once, at the end.
-pub(crate) fn lines(answers: &[(Question, Answer)]) -> Vec<String> {
+pub(crate) fn lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
     let scopes = || answers.iter().filter_map(|(_, answer)| answer.scope());
     let is_shared = |clause: &String| {
         scopes().all(|scope| scope.parts().iter().any(|(_, clauses)| clauses.contains(clause)))

@@ -10,13 +10,13 @@ use ringside_lab::{Duration, Lab, Refusal, Scenario};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::answers::{self, Entry};
+use crate::answers::{self, AnswerJson};
 use crate::problem::Problem;
 use crate::terminal::{coloured, note, print, print_wrapped, warn};
 
 /// The JSON object of a run.
 #[derive(Serialize)]
-struct Summary<'a> {
+struct RunSummary<'a> {
     title: &'a str,
     seed: u64,
     digest: String,
@@ -31,7 +31,7 @@ struct Summary<'a> {
     measured: Measured,
     slo: SloOutput,
     refused: Vec<Refused<'a>>,
-    requests: Vec<Entry<'a>>,
+    requests: Vec<AnswerJson<'a>>,
 }
 
 /// A scheduled command that was refused.
@@ -100,7 +100,7 @@ pub(crate) fn print_link(scenario: Scenario) -> Result<(), Problem> {
 
 /// Prints the run as one JSON object.
 pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
-    let summary = Summary {
+    let summary = RunSummary {
         title: &lab.scenario().title,
         seed: lab.scenario().seed,
         digest: lab.digest().to_string(),
@@ -118,7 +118,7 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
             .iter()
             .map(|Refusal { at, command, reason }| Refused { at_ms: at.as_ms(), command, reason })
             .collect(),
-        requests: answers.iter().map(Entry::of).collect(),
+        requests: answers.iter().map(AnswerJson::of).collect(),
     };
     let mut summary = serde_json::to_value(&summary).map_err(|error| error.to_string())?;
     // Move the figures of the hint queue into the `hints` object, where a reader expects them.

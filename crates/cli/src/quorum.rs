@@ -66,7 +66,7 @@ pub(crate) struct Quorum {
 
 /// The facts about a choice of N, R and W, as JSON.
 #[derive(Serialize)]
-struct Summary {
+struct QuorumSummary {
     #[serde(flatten)]
     facts: QuorumFacts,
     /// The chance that a read right after the write is stale, with the delays of `--latency`. If the delays allow
@@ -78,7 +78,7 @@ struct Summary {
     p_stale_least: Option<f64>,
     /// The answers from model checking, or `None` if model checking does not support this configuration.
     #[serde(rename = "orders")]
-    model_check: Option<BTreeMap<&'static str, model_checking::Summary>>,
+    model_check: Option<BTreeMap<&'static str, model_checking::ModelCheckSummary>>,
     /// The reason why model checking does not support this configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename = "orders_reason")]
@@ -108,7 +108,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     if arguments.json {
         let (model_check, model_check_refusal) =
             (answers.as_deref().ok().map(model_checking::summaries), answers.err());
-        return print_json(&Summary {
+        return print_json(&QuorumSummary {
             facts,
             p_stale,
             p_stale_least,

@@ -9,7 +9,7 @@ use ringside_lab::answers::Recorder;
 use ringside_lab::export::{Shiviz, Transcript, csv};
 use ringside_lab::{Duration, Entry, Instant, Interest, Lab};
 
-use crate::arguments::Run;
+use crate::arguments::RunArguments;
 use crate::identity::check_apart;
 use crate::input;
 use crate::output;
@@ -22,7 +22,7 @@ use crate::terminal::{note, warn};
 const SLICE: u64 = 200_000;
 
 /// Runs a scenario or a link and prints a summary.
-pub(crate) fn run(arguments: &Run) -> Result<ExitCode, Problem> {
+pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
     let (lab, until) = arguments.chosen.open(arguments.until)?;
     let wants_messages = arguments.journal.is_some() || arguments.shiviz.is_some();
     let interest = if wants_messages { Interest::Journal } else { Interest::Operations };

@@ -11,7 +11,7 @@ use crate::source::proposal;
 use crate::terminal::print;
 
 #[derive(Serialize)]
-struct Row {
+struct ScenarioRow {
     name: &'static str,
     group: String,
     title: String,
@@ -21,7 +21,7 @@ struct Row {
     shows: Option<String>,
 }
 
-impl Row {
+impl ScenarioRow {
     fn new(built_in: BuiltIn, group: &str, shows: Option<String>) -> Result<Self, Problem> {
         let scenario =
             built_in.scenario().map_err(|error| format!("{}: {error}", built_in.name))?;
@@ -38,15 +38,20 @@ pub(crate) fn list(arguments: &Scenarios) -> Result<(), Problem> {
         })?;
         return print(built_in.json().trim_end());
     }
-    let rows: Result<Vec<Row>, Problem> = if arguments.gallery {
+    let rows: Result<Vec<ScenarioRow>, Problem> = if arguments.gallery {
         let themes = gallery::themes().map_err(|error| error.to_string())?;
         let rows = themes.iter().flat_map(|theme| {
             let cards = theme.cards.iter().filter_map(|card| Some((card.built_in()?, &card.shows)));
-            cards.map(|(built_in, shows)| Row::new(built_in, &theme.name, Some(shows.clone())))
+            cards.map(|(built_in, shows)| {
+                ScenarioRow::new(built_in, &theme.name, Some(shows.clone()))
+            })
         });
         rows.collect()
     } else {
-        BUILT_IN.into_iter().map(|built_in| Row::new(built_in, built_in.group, None)).collect()
+        BUILT_IN
+            .into_iter()
+            .map(|built_in| ScenarioRow::new(built_in, built_in.group, None))
+            .collect()
     };
     let rows = rows?;
     if arguments.json {
@@ -58,8 +63,9 @@ pub(crate) fn list(arguments: &Scenarios) -> Result<(), Problem> {
             lines.push(String::new());
         }
         lines.extend(group.first().map(|row| row.group.clone()));
-        let line =
-            |row: &Row| format!("  {:<20}{}", row.name, row.shows.as_ref().unwrap_or(&row.title));
+        let line = |row: &ScenarioRow| {
+            format!("  {:<20}{}", row.name, row.shows.as_ref().unwrap_or(&row.title))
+        };
         lines.extend(group.iter().map(line));
     }
     print(&lines.join("\n"))

@@ -40,7 +40,7 @@ pub(crate) struct Tell {
 #[derive(Serialize)]
 struct Story<'a> {
     title: &'a str,
-    steps: Vec<Step<'a>>,
+    steps: Vec<StepOutput<'a>>,
     rules: &'a [String],
     #[serde(rename = "try")]
     suggestion: &'a str,
@@ -53,7 +53,7 @@ struct Story<'a> {
 
 /// A step of a story, as JSON.
 #[derive(Serialize)]
-struct Step<'a> {
+struct StepOutput<'a> {
     /// The virtual time of the step.
     at_ms: f64,
     caption: &'a str,
@@ -139,7 +139,7 @@ fn tell_events(
         ));
     }
     captions.sort_by_key(|(at, ..)| *at);
-    let steps = captions.iter().map(|(at, caption, key)| Step {
+    let steps = captions.iter().map(|(at, caption, key)| StepOutput {
         at_ms: at.as_ms(),
         caption,
         view: None,
@@ -162,9 +162,9 @@ fn tell_events(
     Ok(ExitCode::SUCCESS)
 }
 
-fn steps<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<Step<'a>> {
+fn steps<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<StepOutput<'a>> {
     let steps = timed_story.steps.iter().zip(shown_at_ms);
-    let step = |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| Step {
+    let step = |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
         at_ms: timed_step.at.as_ms(),
         caption: &timed_step.step.caption,
         view: timed_step.view,

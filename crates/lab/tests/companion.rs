@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use ringside_lab::export::{Record, RecordFormat, csv};
+use ringside_lab::export::{RecordFormat, RunExport, csv};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Companion, Difference, TwinSetting};
 use ringside_lab::{
@@ -299,14 +299,14 @@ fn a_record_in_pieces_equals_a_record_in_one_piece() {
     shown.command(Command::Crash(NodeId(2))).expect("it is up");
     shown.advance_to(ms(9_000));
     for format in [RecordFormat::History, RecordFormat::Shiviz] {
-        let mut pieces = Record::of(shown.lab(), format);
+        let mut pieces = RunExport::of(shown.lab(), format);
         assert!(pieces.part() < 1e-9);
         let mut times = 0;
         while !pieces.go_on(700) {
             times += 1;
         }
         assert!(times > 3 && (pieces.part() - 1.0).abs() < 1e-9);
-        let mut whole = Record::of(shown.lab(), format);
+        let mut whole = RunExport::of(shown.lab(), format);
         while !whole.go_on(u64::MAX) {}
         let text = pieces.into_text();
         assert_eq!(text, whole.into_text());

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use ringside_lab::merkle::{Ending, ExchangeFrame, Fate, TreeNode, TreesFrame};
+use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, Fate, TreeNode, TreesFrame};
 use ringside_lab::timeline::{Landmark, SearchForward, Timeline};
 use ringside_lab::{
     BuiltIn, Command, Duration, Instant, Lab, MessageKind, NodeId, RequestId, Scenario,
@@ -270,7 +270,7 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
     }
     assert!(repaired > 3, "C was cut off for six seconds");
     let newest = lab.exchanges().remove(0);
-    assert_eq!(newest.ended.map(|(_, ending)| ending), Some(Ending::Complete));
+    assert_eq!(newest.ended.map(|(_, ending)| ending), Some(ExchangeEnding::Complete));
     assert_eq!(newest.differing, 0, "all replicas are equal at the end");
 }
 
@@ -281,7 +281,7 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
     let line = timeline.lab().exchanges().remove(0);
     timeline.command(Command::Crash(line.ends[0])).expect("it runs");
     let broken = timeline.lab().exchange(line.exchange, None).and_then(|it| it.exchange);
-    assert_eq!(broken.and_then(|it| it.ended), Some((timeline.now(), Ending::BrokenOff)));
+    assert_eq!(broken.and_then(|it| it.ended), Some((timeline.now(), ExchangeEnding::BrokenOff)));
     let from_disk =
         timeline.lab().standing_trees(line.ends, None).expect("the disk is still there");
     timeline.command(Command::Restart(line.ends[0])).expect("it is down");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_lab::guarantees::{Evidence, Finding, Invariant, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome, Violation};
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::verdict::Verdict;
@@ -17,7 +17,7 @@ fn status(list: &[InvariantStatus], invariant: Invariant) -> &InvariantStatus {
     list.iter().find(|it| it.invariant == invariant).expect("it is listed")
 }
 
-fn evidence(list: &[InvariantStatus], invariant: Invariant) -> Option<&Evidence> {
+fn evidence(list: &[InvariantStatus], invariant: Invariant) -> Option<&Violation> {
     match &status(list, invariant).finding {
         Finding::Broken(evidence) => Some(evidence),
         _ => None,

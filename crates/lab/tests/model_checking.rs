@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ringside_lab::Person;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::model_checking::{
-    Answer, Faults, Inquiry, Limits, Next, Outcomes, Question, Script, Setting,
+    Faults, Inquiry, Limits, ModelCheckResult, Next, OutcomeSearch, Question, Script, Setting,
 };
 use ringside_lab::{BuiltIn, Lab, Scenario};
 
@@ -25,7 +25,7 @@ fn run([n, r, w]: [u16; 3], fields: &[&str]) -> Lab {
     Lab::open(Scenario::from_value(file).unwrap()).unwrap()
 }
 
-fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> Answer {
+fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> ModelCheckResult {
     let setting = Setting::of_run(&run(sizes, fields)).unwrap().with_faults(faults).unwrap();
     Inquiry::new(&setting, question, Limits::default()).finish()
 }
@@ -33,8 +33,8 @@ fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> 
 /// Returns the length of the shortest run, or `None` for never. The run's link must show what was asked.
 fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> Option<u32> {
     match ask(sizes, fields, faults, question) {
-        Answer::Never { .. } => None,
-        Answer::Possible { moves, run, .. } => {
+        ModelCheckResult::Never { .. } => None,
+        ModelCheckResult::Possible { moves, run, .. } => {
             let (mut lab, moment) = Lab::open_link(&run.link).unwrap();
             lab.advance_to(moment);
             assert!(lab.refusals().is_empty(), "{:?}", lab.refusals());
@@ -85,7 +85,8 @@ fn three_replicas_have_the_known_answers() {
 
 #[test]
 fn the_shortest_run_is_described_step_by_step() {
-    let Answer::Possible { run, .. } = ask([3, 2, 1], &[], NONE, Question::StaleRead) else {
+    let ModelCheckResult::Possible { run, .. } = ask([3, 2, 1], &[], NONE, Question::StaleRead)
+    else {
         panic!()
     };
     let descriptions: Vec<&str> =
@@ -133,7 +134,10 @@ fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
     let limits = Limits { states: 300, ..Limits::default() };
     let answer =
         Inquiry::new(&Setting::plain(3, 3, 1).unwrap(), Question::BackwardRead, limits).finish();
-    assert!(matches!(answer, Answer::Undecided { states: 300..330, moves: 3.. }), "{answer:?}");
+    assert!(
+        matches!(answer, ModelCheckResult::Undecided { states: 300..330, moves: 3.. }),
+        "{answer:?}"
+    );
     assert_eq!(answer.is_possible(), None);
     assert_eq!(Setting::plain(6, 3, 4).unwrap_err(), "Model checking supports up to 5 replicas.");
     let centres = Lab::open(BuiltIn::find("local-quorum").unwrap().scenario().unwrap()).unwrap();
@@ -152,7 +156,7 @@ fn breakable(setting: &Setting) -> BTreeSet<Invariant> {
     ];
     let mut all = BTreeSet::new();
     for script in scripts {
-        let mut outcomes = Outcomes::new(setting, script, Limits::default());
+        let mut outcomes = OutcomeSearch::new(setting, script, Limits::default());
         loop {
             match outcomes.advance(u32::MAX).unwrap() {
                 Next::Searching => {}

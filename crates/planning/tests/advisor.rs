@@ -2,7 +2,9 @@
 
 use ringside_lab::pbs::{Delay, Legs, Preset, ReadsTo};
 use ringside_lab::{CoordinatorChoice, Duration, Instant, Lab};
-use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Band, Deployment, Failure, Row};
+use ringside_planning::advisor::{
+    Advice, AdviceRow, Advisor, AdvisorSlo, Band, Deployment, Failure,
+};
 use ringside_planning::latencies::{self, Options, Setup};
 
 const TRIALS: u32 = 200_000;
@@ -18,8 +20,8 @@ fn advice(legs: Legs, slo: &str, n: u16, down: u16, trials: u32) -> Advice {
     advisor.advice()
 }
 
-fn row(advice: &Advice, sizes: (u16, u16, u16)) -> &Row {
-    let is_it = |row: &&Row| (row.facts.n, row.facts.r, row.facts.w) == sizes;
+fn row(advice: &Advice, sizes: (u16, u16, u16)) -> &AdviceRow {
+    let is_it = |row: &&AdviceRow| (row.facts.n, row.facts.r, row.facts.w) == sizes;
     advice.rows.iter().find(is_it).unwrap_or_else(|| panic!("no row {sizes:?}"))
 }
 

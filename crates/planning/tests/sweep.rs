@@ -4,12 +4,14 @@ use std::sync::LazyLock;
 
 use proptest::prelude::*;
 use ringside_lab::{BuiltIn, Duration, Instant, Lab};
-use ringside_planning::sweep::{Axis, Cells, Field, Plan, PlanError, Rows, Shard, Sweep};
+use ringside_planning::sweep::{
+    Axis, Field, FinishedCells, PlanError, Rows, Shard, Sweep, SweepPlan,
+};
 
-fn plan(vary: &[&str], seeds: u32) -> Plan {
+fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
     let healthy = BuiltIn::find("healthy").expect("built in");
     let axis = |text: &&str| text.parse::<Axis>().expect("an axis");
-    Plan {
+    SweepPlan {
         program: "2".to_owned(),
         scenario: serde_json::from_str(healthy.json()).expect("JSON"),
         vary: vary.iter().map(axis).collect(),
@@ -22,15 +24,15 @@ fn plan(vary: &[&str], seeds: u32) -> Plan {
 }
 
 /// A sweep of twelve cells, and the results of all cells.
-static WHOLE: LazyLock<(Sweep, Cells)> = LazyLock::new(|| {
+static WHOLE: LazyLock<(Sweep, FinishedCells)> = LazyLock::new(|| {
     let plan = plan(&["cluster.r=1..2", "load.rate=50,200"], 3);
     let sweep = Sweep::new(plan).expect("possible");
     let cells = run_cells(&sweep, 0..sweep.cells());
     (sweep, cells)
 });
 
-fn run_cells(sweep: &Sweep, numbers: impl IntoIterator<Item = u64>) -> Cells {
-    let mut cells = Cells::default();
+fn run_cells(sweep: &Sweep, numbers: impl IntoIterator<Item = u64>) -> FinishedCells {
+    let mut cells = FinishedCells::default();
     for number in numbers {
         let cell = sweep.run(number, &|| false).expect("possible").expect("not stopped");
         cells.add(sweep, number, cell).expect("a valid cell");
@@ -87,11 +89,11 @@ fn seeds_start_at_the_seed_of_the_scenario_and_end_at_the_largest_number() {
         let sweep = Sweep::new(plan).expect("possible");
         (0..sweep.cells()).map(|cell| sweep.describe_cell(cell)).collect::<Vec<_>>()
     };
-    let own = describe_cells(Plan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
+    let own = describe_cells(SweepPlan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
     assert_eq!(own, ["cluster.r=2 seed 1", "cluster.r=2 seed 2"]);
-    let last = Plan { first_seed: Some(u64::MAX - 1), ..plan(&[], 2) };
+    let last = SweepPlan { first_seed: Some(u64::MAX - 1), ..plan(&[], 2) };
     assert_eq!(describe_cells(last)[1], format!("the unchanged scenario seed {}", u64::MAX));
-    let past = Plan { first_seed: Some(u64::MAX), ..plan(&[], 2) };
+    let past = SweepPlan { first_seed: Some(u64::MAX), ..plan(&[], 2) };
     assert_eq!(Sweep::new(past).map(|_| ()), Err(PlanError::Seeds));
     assert_eq!(Sweep::new(plan(&[], 0)).map(|_| ()), Err(PlanError::Seeds));
     let many = Sweep::new(plan(&["cluster.request_timeout=1s,2s"], 500_001)).map(|_| ());
@@ -104,13 +106,13 @@ fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
     let sweep = |plan| Sweep::new(plan).expect("possible");
     let difference = |plan| sweep(base()).difference(&sweep(plan));
     let set = |path: &str, value: &str| {
-        let mut plan = Plan { first_seed: Some(1), ..base() };
+        let mut plan = SweepPlan { first_seed: Some(1), ..base() };
         ringside_lab::scenario::set(&mut plan.scenario, path, value).expect("a path");
         plan
     };
     for same in [
-        Plan { program: "3".to_owned(), ..base() },
-        Plan { skip_impossible: true, ..base() },
+        SweepPlan { program: "3".to_owned(), ..base() },
+        SweepPlan { skip_impossible: true, ..base() },
         set("title", "Corrected"),
         set("description", "Corrected"),
         set("seed", "7"),
@@ -120,25 +122,25 @@ fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
         set("store.read_repair", "asynchronous"),
         set("network.reordering", "0"),
         set("cluster.r", "3"),
-        Plan { until: None, ..set("duration", "600ms") },
+        SweepPlan { until: None, ..set("duration", "600ms") },
     ] {
         assert_eq!(difference(same.clone()), None, "{same:?}");
     }
     let scenario = Some("the scenario or its --set");
     assert_eq!(difference(set("store.read_repair", "off")), scenario);
-    assert_eq!(difference(Plan { until: None, ..base() }), Some("--until"));
-    let of_duration = |duration| sweep(Plan { until: None, ..set("duration", duration) });
+    assert_eq!(difference(SweepPlan { until: None, ..base() }), Some("--until"));
+    let of_duration = |duration| sweep(SweepPlan { until: None, ..set("duration", duration) });
     assert_eq!(of_duration("1s").difference(&of_duration("2s")), scenario);
 }
 
 #[test]
 fn a_part_file_says_which_program_made_which_runs() {
     let program = |name: &str| {
-        let plan = Plan { program: name.to_owned(), ..plan(&["cluster.r=1..2"], 2) };
+        let plan = SweepPlan { program: name.to_owned(), ..plan(&["cluster.r=1..2"], 2) };
         Sweep::new(plan).expect("possible")
     };
     let (old, new) = (program("0.1.0"), program("0.2.0"));
-    let mut cells = Cells::default();
+    let mut cells = FinishedCells::default();
     cells.read(&new, &run_cells(&old, [0, 3]).text(&old)).expect("a part of it");
     for number in cells.missing(&new) {
         let cell = new.run(number, &|| false).expect("possible").expect("not stopped");
@@ -148,7 +150,7 @@ fn a_part_file_says_which_program_made_which_runs() {
     let headers: Vec<bool> = text.lines().map(Sweep::is_header).collect();
     assert_eq!(headers, [true, false, false, true, false, false]);
     assert!(cells.programs().into_iter().eq(["0.1.0", "0.2.0"]));
-    let mut again = Cells::default();
+    let mut again = FinishedCells::default();
     again.read(&old, &text).expect("its own text");
     assert_eq!(again, cells);
     // The same run with other results is refused, whichever program made it.
@@ -182,7 +184,7 @@ proptest! {
         for (line, parts_of_it) in lines.iter().zip(&shards_by_line) {
             parts_of_it.iter().for_each(|&part| parts[part].extend([line, "\n"]));
         }
-        let mut joined = Cells::default();
+        let mut joined = FinishedCells::default();
         for part in order {
             parts[part].push_str(torn.map_or("", |length| &lines[0][..length]));
             let read = joined.read(sweep, &parts[part]);

@@ -12,7 +12,7 @@ const SORTED_MAX: usize = 32;
 
 /// The sort key of an event: its time in microseconds, and the slot that holds the event.
 #[derive(Clone, Copy, Debug)]
-struct Due {
+struct EventKey {
     at: u64,
     slot: u32,
 }
@@ -33,10 +33,10 @@ struct Due {
 #[derive(Clone, Debug)]
 pub(crate) struct Queue<T> {
     /// The keys of the events up to the horizon, latest first.
-    sorted: Vec<Due>,
+    sorted: Vec<EventKey>,
     horizon: u64,
     /// The keys of the events after the horizon. Keys with the same time are in insertion order.
-    buckets: Vec<Vec<Due>>,
+    buckets: Vec<Vec<EventKey>>,
     /// A bit mask of the buckets that are not empty.
     occupied: u64,
     /// The slab of events, each with its insertion number.
@@ -71,7 +71,7 @@ impl<T> Queue<T> {
             self.slots.push(event);
             (self.slots.len() - 1) as u32
         };
-        self.add(Due { at: at.as_us(), slot });
+        self.add(EventKey { at: at.as_us(), slot });
     }
 
     /// Removes the first event at `until` or before, and returns it with its instant.
@@ -121,7 +121,7 @@ impl<T> Queue<T> {
 
     /// Adds the key of an event.
     #[inline]
-    fn add(&mut self, due: Due) {
+    fn add(&mut self, due: EventKey) {
         if due.at <= self.horizon {
             let index = self.sorted.partition_point(|other| other.at > due.at);
             self.sorted.insert(index, due);

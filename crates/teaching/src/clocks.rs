@@ -164,7 +164,7 @@ impl Clocks {
         let base = BuiltIn::find("versions-d1-d5").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
-        let mut run = Run { at: Duration::from_ms(500), events: Vec::new(), values: 0 };
+        let mut run = ScheduleBuilder { at: Duration::from_ms(500), events: Vec::new(), values: 0 };
         let is_conflict = ahead.iter().all(|it| !it.is_empty());
         // Without a conflict, the last write that the clocks share is the older of the two versions.
         let common_last = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
@@ -249,7 +249,7 @@ impl Display for Clocks {
 }
 
 /// A builder for the events of a generated scenario.
-struct Run {
+struct ScheduleBuilder {
     /// The time of the next command.
     at: Duration,
     events: Vec<Event>,
@@ -257,7 +257,7 @@ struct Run {
     values: u32,
 }
 
-impl Run {
+impl ScheduleBuilder {
     fn act(&mut self, command: Command) {
         self.events.push(Event { at: self.at, command });
         self.at = Duration::from_us(self.at.as_us() + GAP.as_us());

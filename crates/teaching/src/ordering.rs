@@ -1,7 +1,7 @@
 //! Describes verdicts on sequential and causal consistency, with operations in textbook notation.
 
 use ringside_lab::checker::ordering::{
-    Cause, Contradiction, Explanation, Model, Precedence, Verdict, Why,
+    Cause, Explanation, Model, OrderingContradiction, OrderingVerdict, Precedence, Why,
 };
 use ringside_lab::checker::{Call, Datum, History, OperationId};
 use ringside_lab::format::{Reason, capital};
@@ -30,32 +30,38 @@ pub fn named(history: &History<Datum, Datum>, id: OperationId) -> String {
 }
 
 /// Returns the verdict in one sentence.
-pub fn headline(model: Model, verdict: &Verdict) -> &'static str {
+pub fn headline(model: Model, verdict: &OrderingVerdict) -> &'static str {
     match (model, verdict) {
-        (Model::Sequential, Verdict::Explained(_)) => {
+        (Model::Sequential, OrderingVerdict::Explained(_)) => {
             text!("The history is sequentially consistent.")
         }
-        (Model::Sequential, Verdict::Contradicted(_)) => {
+        (Model::Sequential, OrderingVerdict::Contradicted(_)) => {
             text!("The history is not sequentially consistent.")
         }
-        (Model::Causal, Verdict::Explained(_)) => text!("The history is causally consistent."),
-        (Model::Causal, Verdict::Contradicted(_)) => {
+        (Model::Causal, OrderingVerdict::Explained(_)) => {
+            text!("The history is causally consistent.")
+        }
+        (Model::Causal, OrderingVerdict::Contradicted(_)) => {
             text!("The history is not causally consistent.")
         }
-        (_, Verdict::Unknown(_) | Verdict::Unsupported(_)) => text!("The answer is unknown."),
+        (_, OrderingVerdict::Unknown(_) | OrderingVerdict::Unsupported(_)) => {
+            text!("The answer is unknown.")
+        }
     }
 }
 
 /// Explains a verdict in sentences. They give the orders of operations that explain the reads, the steps of the
 /// contradiction, or the reason why the checker could not decide.
-pub fn sentences(history: &History<Datum, Datum>, verdict: &Verdict) -> Vec<String> {
+pub fn sentences(history: &History<Datum, Datum>, verdict: &OrderingVerdict) -> Vec<String> {
     match verdict {
-        Verdict::Explained(explanations) => {
+        OrderingVerdict::Explained(explanations) => {
             explanations.iter().map(|explanation| order(history, explanation)).collect()
         }
-        Verdict::Contradicted(contradiction) => contradiction_sentences(history, contradiction),
-        Verdict::Unknown(exhausted) => vec![format!("{}.", capital(&exhausted.reason()))],
-        Verdict::Unsupported(cas) => {
+        OrderingVerdict::Contradicted(contradiction) => {
+            contradiction_sentences(history, contradiction)
+        }
+        OrderingVerdict::Unknown(exhausted) => vec![format!("{}.", capital(&exhausted.reason()))],
+        OrderingVerdict::Unsupported(cas) => {
             vec![text!(
                 "Causal memory has only reads and writes, but {cas} is a compare-and-set.",
                 cas = named(history, *cas)
@@ -81,7 +87,7 @@ fn order(history: &History<Datum, Datum>, Explanation { process, order }: &Expla
 
 fn contradiction_sentences(
     history: &History<Datum, Datum>,
-    contradiction: &Contradiction,
+    contradiction: &OrderingContradiction,
 ) -> Vec<String> {
     let name = |id: OperationId| named(history, id);
     let cycle = match &contradiction.cause {

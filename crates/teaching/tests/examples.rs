@@ -1,7 +1,7 @@
 //! Typed examples: the manual's, their reasons, their errors, and texts as other programs change them.
 
 use ringside_lab::answers::{Answer, answers_of};
-use ringside_lab::checker::ordering::{Model, Verdict, check};
+use ringside_lab::checker::ordering::{Model, OrderingVerdict, check};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::{Instant, Lab, Scenario};
 use ringside_teaching::example::{ExampleError, MAX_LINES, STARTERS, Script, TextbookHistory};
@@ -45,7 +45,7 @@ fn verdicts(text: &str) -> String {
     let [sequential, causal] = [Model::Sequential, Model::Causal].map(|model| {
         let verdict =
             check(&typed.record.history, &typed.beginning().0, model, SearchLimits::default());
-        if matches!(verdict, Verdict::Explained(_)) { "yes" } else { "no" }
+        if matches!(verdict, OrderingVerdict::Explained(_)) { "yes" } else { "no" }
     });
     format!("sequential {sequential}, causal {causal}")
 }

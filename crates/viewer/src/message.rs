@@ -1,6 +1,6 @@
 //! Messages: all inputs that the user or the browser can send to the viewer.
 
-use ringside_lab::guarantees::{Evidence, Invariant};
+use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
@@ -296,7 +296,7 @@ pub enum TimeMessage {
     /// Seeks to a moment and selects an operation there.
     ToOperation(Instant, RequestId),
     /// Seeks to the event that broke an invariant, and explains it.
-    ToEvidence(Invariant, Evidence),
+    ToEvidence(Invariant, Violation),
     /// Seeks to a mark and explains its operation there.
     ExplainAt(Mark),
     /// Shows the branch with this index, at the moment at which the user left it.

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use ringside_lab::frame::{Frame, LogLine, Reader};
+use ringside_lab::frame::{ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::ring::{RingFrame, Sentence};
+use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, InFlight, NodeId, Scenario};
@@ -172,7 +172,7 @@ pub struct Snapshot {
     /// The numbers of stale reads and of all reads under the current N, R and W.
     pub reads: (u64, u64),
     /// The versions of the selected key that the form's person has read, while the form is open.
-    pub reader: Option<Reader>,
+    pub reader: Option<ClientReads>,
     /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     pub flights: Vec<InFlight>,
     /// The number of messages that are in flight or held.
@@ -204,9 +204,9 @@ pub struct Snapshot {
     /// The diagram of all messages with its settings, while the details of Messages are open.
     pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
     /// The caption of the open view, or `None` if the view uses the ring's caption.
-    pub view_sentence: Option<Sentence>,
+    pub view_sentence: Option<Caption>,
     /// A caption that overrides both the ring's caption and the open view's caption, if any.
-    pub leading_sentence: Option<Sentence>,
+    pub leading_sentence: Option<Caption>,
     /// The editor of a typed example, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
@@ -254,7 +254,7 @@ pub enum ViewFrame {
 
 impl Snapshot {
     /// Returns the caption of the picture.
-    pub fn sentence(&self) -> &Sentence {
+    pub fn sentence(&self) -> &Caption {
         self.leading_sentence
             .as_ref()
             .or(self.view_sentence.as_ref())

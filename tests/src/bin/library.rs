@@ -27,7 +27,7 @@ mod work {
     use ringside_lab::{BuiltIn, Duration, Instant, Lab, Scenario};
     use ringside_planning::latencies;
     use ringside_planning::latencies::{Options, Unit};
-    use ringside_planning::sweep::{Cells, Plan, Rows, Sweep};
+    use ringside_planning::sweep::{FinishedCells, Rows, Sweep, SweepPlan};
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 
@@ -180,7 +180,7 @@ mod work {
     }
 
     fn sweep() {
-        let plan = Plan {
+        let plan = SweepPlan {
             program: String::new(),
             scenario: scenario(),
             vary: vec![VARY.parse().expect("it is a field with values")],
@@ -191,7 +191,7 @@ mod work {
             skip_impossible: false,
         };
         let sweep = Sweep::new(plan).expect("it is possible");
-        let mut cells = Cells::default();
+        let mut cells = FinishedCells::default();
         for number in cells.missing(&sweep) {
             let cell = sweep.run(number, &|| false).expect("it is possible");
             cells.add(&sweep, number, cell.expect("nothing stops it")).expect("it is a new one");

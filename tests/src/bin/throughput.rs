@@ -88,11 +88,11 @@ fn read(log: &str) -> u64 {
     let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
     let latencies = latencies::read("log", log.as_bytes(), &options);
     match latencies.expect("it is a log").content {
-        latencies::Content::Measured(series) => {
+        latencies::LatencyData::Measured(series) => {
             let median_ms = series.first().and_then(|it| it.distribution.quantile(0.5));
             median_ms.map_or(0, |(low_ms, _)| low_ms.to_bits())
         }
-        latencies::Content::Legs(_) => 0,
+        latencies::LatencyData::Legs(_) => 0,
     }
 }
 

@@ -73,7 +73,7 @@ pub fn run(seed: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> S
 
 fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
     let plan = Plan::draw(seed);
-    let mut run = Run {
+    let mut run = SwarmRun {
         lab: Lab::open(plan.scenario.clone()).expect("plans are possible"),
         rules: Rules::new(&plan),
         accounts: Accounts::default(),
@@ -89,7 +89,7 @@ fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Ent
 }
 
 /// A run in progress, with its observers.
-struct Run<'a> {
+struct SwarmRun<'a> {
     lab: Lab,
     rules: Rules,
     accounts: Accounts,
@@ -99,7 +99,7 @@ struct Run<'a> {
     slice: u64,
 }
 
-impl Run<'_> {
+impl SwarmRun<'_> {
     /// Applies the plan, heals the cluster, and waits until it is quiescent.
     fn play(&mut self, plan: &Plan) -> Result<(), String> {
         for (at, step) in &plan.steps {

@@ -5,7 +5,7 @@
 //! vectors or registers. The requests run many times with random delays. The model checker is then asked only about the
 //! anomalies that some run has shown, which tests the same property and is much faster.
 
-use ringside_lab::model_checking::{Answer, Faults, Inquiry, Limits, Question, Setting};
+use ringside_lab::model_checking::{Faults, Inquiry, Limits, ModelCheckResult, Question, Setting};
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
 use ringside_lab::settings::{Ask, Order, ReadRepair, Truncation};
 use ringside_lab::{
@@ -71,16 +71,16 @@ pub fn check(seed: u64) -> Result<u64, String> {
             Inquiry::new(&Setting::of_run(&lab)?, question, LIMITS)
         };
         match inquiry.finish() {
-            Answer::Never { scope, .. } => {
+            ModelCheckResult::Never { scope, .. } => {
                 let anomaly = question.describe();
                 let link = lab.link();
                 return Err(format!("{anomaly}: never within {scope:?}, but in the run #{link}"));
             }
-            Answer::Unsupported(reason) => {
+            ModelCheckResult::Unsupported(reason) => {
                 return Err(format!("{}: {reason} #{}", question.describe(), lab.link()));
             }
-            Answer::Possible { .. } => confirmed += 1,
-            Answer::Undecided { .. } => {}
+            ModelCheckResult::Possible { .. } => confirmed += 1,
+            ModelCheckResult::Undecided { .. } => {}
         }
     }
     Ok(confirmed)

@@ -84,7 +84,7 @@ pub fn measure_with(
     let mut measured = Measured { trials, fresh, reads_us, writes_us, handled: 0 };
     for (batch, first) in (0..).zip((0..trials).step_by(BATCH as usize)) {
         let seed = Seed::new(seed).child(u64::from(batch));
-        let mut run = Run::new(setup, times_us, seed);
+        let mut run = TrialBatch::new(setup, times_us, seed);
         run.write_all(BATCH.min(trials - first));
         run.finish(&mut measured, &mut |entry| sink(batch, entry));
         measured.handled += run.cluster.handled();
@@ -105,7 +105,7 @@ struct PendingOperation {
 }
 
 /// A batch of trials that share one cluster.
-struct Run<'setup> {
+struct TrialBatch<'setup> {
     setup: &'setup Setup,
     times_us: &'setup [u64],
     cluster: Cluster,
@@ -118,7 +118,7 @@ struct Run<'setup> {
     seen: u64,
 }
 
-impl<'setup> Run<'setup> {
+impl<'setup> TrialBatch<'setup> {
     fn new(setup: &'setup Setup, times_us: &'setup [u64], seed: Seed) -> Self {
         let cluster = Cluster::new(config(setup, seed.child(0).draws().bits()));
         Self {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 
 use crate::lazy::file_url;
-use crate::translations::Source;
+use crate::translations::LanguageFile;
 
 /// The script that starts a worker: see `static/worker.js`.
 const SCRIPT: &str = "worker.js";
@@ -40,7 +40,7 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
     let program = META.with(|meta| String::from(meta.url()));
     let wasm = format!("{}_bg.wasm", program.strip_suffix(".js").unwrap_or(&program));
     let mut arguments = vec![program, wasm];
-    if let Some(language) = Source::loaded() {
+    if let Some(language) = LanguageFile::loaded() {
         arguments.extend([language.tag, language.url]);
     }
     let script = file_url(SCRIPT).unwrap_or_else(|| SCRIPT.to_owned());
@@ -53,7 +53,7 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
 }
 
 /// In a worker, returns what [`start`] has written into its address: its kind, and its language unless that is English.
-pub(crate) fn own_task() -> Option<(WorkerKind, Option<Source>)> {
+pub(crate) fn own_task() -> Option<(WorkerKind, Option<LanguageFile>)> {
     let location = Reflect::get(&js_sys::global(), &"location".into()).ok()?;
     let fragment = Reflect::get(&location, &"hash".into()).ok()?.as_string()?;
     let mut arguments = fragment.strip_prefix('#')?.split('&');
@@ -61,7 +61,7 @@ pub(crate) fn own_task() -> Option<(WorkerKind, Option<Source>)> {
     let kind = WorkerKind::ALL.into_iter().find(|kind| kind.name() == name)?;
     let mut language = arguments.skip(2).filter_map(|text| js_sys::decode_uri_component(text).ok());
     let language = language.next().zip(language.next());
-    Some((kind, language.map(|(tag, url)| Source { tag: tag.into(), url: url.into() })))
+    Some((kind, language.map(|(tag, url)| LanguageFile { tag: tag.into(), url: url.into() })))
 }
 
 thread_local! {

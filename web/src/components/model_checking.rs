@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::model_checking::{Answer, Question, Scope};
+use ringside_lab::model_checking::{ModelCheckResult, Question, Scope};
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;
@@ -11,9 +11,9 @@ use crate::runtime::use_runtime;
 
 /// The question of a [`Proof`].
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ProofProps {
     /// The answer, or `None` if there is none yet.
-    pub(crate) answer: Option<Rc<Answer>>,
+    pub(crate) answer: Option<Rc<ModelCheckResult>>,
     pub(crate) question: Question,
     /// Whether the sentence stands under one that says what can happen, and only adds what that rests on.
     #[prop_or_default]
@@ -25,25 +25,25 @@ pub(crate) struct Props {
 
 /// The answer to a question, with the way to the shortest run if there is one.
 #[component]
-pub(crate) fn Proof(Props { answer, question, is_brief, is_excepted }: &Props) -> Html {
+pub(crate) fn Proof(ProofProps { answer, question, is_brief, is_excepted }: &ProofProps) -> Html {
     let (runtime, question) = (use_runtime(), *question);
     let operations = question.describe_operations();
     match answer.as_deref() {
-        Some(Answer::Never { .. }) if *is_brief && *is_excepted => Html::default(),
-        Some(Answer::Never { scope, .. }) if *is_brief => {
+        Some(ModelCheckResult::Never { .. }) if *is_brief && *is_excepted => Html::default(),
+        Some(ModelCheckResult::Never { scope, .. }) if *is_brief => {
             let parts = scope
                 .parts()
                 .map(|(heading, clauses)| format!("{heading}: {}", clauses.join("; ")));
             html! { <span title={parts.join("\n")}>{ text!("Model checked for {operations}, without faults.") }</span> }
         }
-        Some(never @ Answer::Never { scope, .. }) => html! {
+        Some(never @ ModelCheckResult::Never { scope, .. }) => html! {
             <>
                 { text!("Without faults, the guarantee holds in every interleaving of {operations}.") }{ " " }{ never.describe() }
                 if *is_excepted { { " " }{ text!("This run is outside the checked scope.") } }
                 { scope_details(text!("What was checked"), scope) }
             </>
         },
-        Some(possible @ Answer::Possible { run, .. }) => {
+        Some(possible @ ModelCheckResult::Possible { run, .. }) => {
             let on_show =
                 runtime.sends(RunMessage::OpenShortest(question, Rc::new((**run).clone())));
             html! {

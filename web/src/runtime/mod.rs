@@ -36,12 +36,12 @@ pub(crate) trait Painter {
 
 /// A handle to the runtime. The runtime lives as long as the app, and all clones share it.
 #[derive(Clone)]
-pub(crate) struct Runtime(Rc<Shared>);
+pub(crate) struct Runtime(Rc<RuntimeState>);
 
 /// The view model that Yew received last, and the callback that passes it the next one.
 type Published = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
 
-struct Shared {
+struct RuntimeState {
     viewer: RefCell<Viewer>,
     load: fn(Part) -> Loading<Code>,
     /// The render functions of the parts that are loaded.

@@ -14,10 +14,10 @@ use ringside_viewer::{BrowserMessage, Environment, Part, Viewer};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
-use super::{Code, Runtime, Shared, clock_ms};
+use super::{Code, Runtime, RuntimeState, clock_ms};
 use crate::browser::{history, storage, url};
 use crate::lazy::{Loading, Missing};
-use crate::translations::Source;
+use crate::translations::LanguageFile;
 
 const PREFERS_DARK: &str = "(prefers-color-scheme: dark)";
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
@@ -40,7 +40,7 @@ impl Runtime {
         }
         load_language(&mut environment).await;
         let navigation = if has_run { Some(load(Part::Navigation).await?) } else { None };
-        let runtime = Self(Rc::new(Shared {
+        let runtime = Self(Rc::new(RuntimeState {
             viewer: RefCell::new(Viewer::new(environment, Rc::new(clock_ms))),
             load,
             renderers: RefCell::default(),
@@ -117,7 +117,7 @@ async fn load_language(environment: &mut Environment) {
     if language == Language::English {
         return;
     }
-    if Source::of(language.tag()).load().await.is_ok() {
+    if LanguageFile::of(language.tag()).load().await.is_ok() {
         environment.language = language;
         _ = gloo::utils::document_element().set_attribute("lang", language.tag());
     } else {

@@ -49,17 +49,21 @@ pub enum Model {
 
 /// The result of checking a history against a [`Model`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum OrderingVerdict {
     /// These orders explain all reads. Sequential consistency has one order; causal memory has one order for each
     /// process that reads.
     Explained(Vec<Explanation>),
     /// No order explains the reads.
-    Contradicted(Contradiction),
+    Contradicted(OrderingContradiction),
     /// The search reached a limit before it could decide.
     Unknown(Exhausted),
     /// This operation is a compare-and-set, but causal memory is defined only for reads and writes.
     Unsupported(OperationId),
 }
+
+/// The former name of [`OrderingVerdict`].
+#[deprecated(note = "renamed to `OrderingVerdict`")]
+pub type Verdict = OrderingVerdict;
 
 /// An order in which each read returns the latest write.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,7 +76,7 @@ pub struct Explanation {
 
 /// Operations that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Contradiction {
+pub struct OrderingContradiction {
     /// The operations, by number.
     pub operations: Vec<OperationId>,
     /// Whether removing any one operation resolves the contradiction. Removing a write also removes the reads of its
@@ -81,6 +85,10 @@ pub struct Contradiction {
     /// The reason why no order exists.
     pub cause: Cause,
 }
+
+/// The former name of [`OrderingContradiction`].
+#[deprecated(note = "renamed to `OrderingContradiction`")]
+pub type Contradiction = OrderingContradiction;
 
 /// The reason for a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -123,7 +131,7 @@ pub fn check<K: Ord, V: Ord>(
     initial: &V,
     model: Model,
     limits: SearchLimits,
-) -> Verdict {
+) -> OrderingVerdict {
     let whole = Problem::of(history, initial);
     let is_cas = |id: &OperationId| {
         history.get(*id).is_some_and(|operation| matches!(operation.call, Call::Cas { .. }))
@@ -131,12 +139,12 @@ pub fn check<K: Ord, V: Ord>(
     if model == Model::Causal
         && let Some(cas) = whole.steps.iter().map(|step| step.id).find(is_cas)
     {
-        return Verdict::Unsupported(cas);
+        return OrderingVerdict::Unsupported(cas);
     }
     let mut cause = match decide(&whole, model, &mut SearchBudget::new(limits)) {
-        Ok(Ok(explanations)) => return Verdict::Explained(explanations),
+        Ok(Ok(explanations)) => return OrderingVerdict::Explained(explanations),
         Ok(Err(cause)) => cause,
-        Err(exhausted) => return Verdict::Unknown(exhausted),
+        Err(exhausted) => return OrderingVerdict::Unknown(exhausted),
     };
     let mut budget = SearchBudget::new(limits);
     let mut is_minimal = true;
@@ -155,7 +163,7 @@ pub fn check<K: Ord, V: Ord>(
             "these operations were found to contradict each other within the limits: {cause:?}"
         ),
     }
-    Verdict::Contradicted(Contradiction { operations, is_minimal, cause })
+    OrderingVerdict::Contradicted(OrderingContradiction { operations, is_minimal, cause })
 }
 
 /// The result of a search. The outer error is a limit that was reached; the inner error is a contradiction.

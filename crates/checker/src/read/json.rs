@@ -8,7 +8,7 @@ pub(super) fn read(
     text: &str,
     mut event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    let mut reader = Reader { text, at: 0, line: 1 };
+    let mut reader = JsonReader { text, at: 0, line: 1 };
     // The lines of the opening brackets.
     let mut open: Vec<u32> = Vec::new();
     loop {
@@ -37,7 +37,7 @@ pub(super) fn read(
 
 /// Whether a text is JSON, by its first event: its first key is a string with a colon after it.
 pub(super) fn is_json(text: &str) -> bool {
-    let mut reader = Reader { text, at: 0, line: 1 };
+    let mut reader = JsonReader { text, at: 0, line: 1 };
     reader.skip();
     while reader.rest().starts_with('[') {
         reader.advance(1);
@@ -56,7 +56,7 @@ pub(super) fn is_json(text: &str) -> bool {
 
 /// Refuses a text whose first event has names in other quotation marks than those of JSON.
 pub(super) fn check_quotes(text: &str) -> Result<(), ReadError> {
-    let mut reader = Reader { text, at: 0, line: 1 };
+    let mut reader = JsonReader { text, at: 0, line: 1 };
     reader.skip();
     let first =
         reader.rest().trim_start_matches(|letter: char| letter == '[' || letter.is_whitespace());
@@ -75,13 +75,13 @@ pub(super) fn check_quotes(text: &str) -> Result<(), ReadError> {
     Err(ReadError { line: reader.line, problem: problem.to_owned() })
 }
 
-struct Reader<'text> {
+struct JsonReader<'text> {
     text: &'text str,
     at: usize,
     line: u32,
 }
 
-impl<'text> Reader<'text> {
+impl<'text> JsonReader<'text> {
     fn rest(&self) -> &'text str {
         self.text.get(self.at..).unwrap_or_default()
     }

@@ -22,7 +22,7 @@ use crate::{Completion, History, OperationId};
 
 /// An operation that a session did on a key before a write, with the version that it had of that key.
 #[derive(Clone, Copy)]
-struct Earlier {
+struct EarlierOp {
     returned: u32,
     /// The position at which the write of the version began.
     began: u32,
@@ -46,7 +46,7 @@ pub(super) struct AcrossKeys<'keys, K> {
     /// The write of each version of each key.
     writers: Vec<BTreeMap<VersionId, SessionOp>>,
     /// The operations of each session on each key, by their ends. Each entry has the newest version so far.
-    earlier: BTreeMap<(u64, usize), Vec<Earlier>>,
+    earlier: BTreeMap<(u64, usize), Vec<EarlierOp>>,
 }
 
 impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
@@ -56,13 +56,13 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
             .iter()
             .map(|(_, key)| key.ops.iter().filter_map(|op| Some((op.written?, *op))).collect())
             .collect();
-        let mut earlier: BTreeMap<(u64, usize), Vec<Earlier>> = BTreeMap::new();
+        let mut earlier: BTreeMap<(u64, usize), Vec<EarlierOp>> = BTreeMap::new();
         for (index, (_, key)) in keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.returned != u32::MAX) {
                 let version = op.version(guarantee == Guarantee::MonotonicWrites);
                 let Some(write) = version.and_then(|it| writers[index].get(&it)) else { continue };
                 let (began, returned) = (write.invoked, op.returned);
-                let it = Earlier { returned, began, id: op.id, write: write.id };
+                let it = EarlierOp { returned, began, id: op.id, write: write.id };
                 earlier.entry((op.process, index)).or_default().push(it);
             }
         }
@@ -71,7 +71,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
             for index in 1..list.len() {
                 if list[index].began < list[index - 1].began {
                     let returned = list[index].returned;
-                    list[index] = Earlier { returned, ..list[index - 1] };
+                    list[index] = EarlierOp { returned, ..list[index - 1] };
                 }
             }
         }
@@ -117,7 +117,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
     }
 
     /// Returns what came before a write that a session has seen, if what it reads now is older.
-    fn older(&self, index: usize, op: &SessionOp, seen: &Seen) -> Option<(Earlier, Seen)> {
+    fn older(&self, index: usize, op: &SessionOp, seen: &Seen) -> Option<(EarlierOp, Seen)> {
         let earlier = self.earlier.get(&(seen.write.process, index))?;
         let before = earlier.partition_point(|it| it.returned < seen.write.invoked);
         let earlier = earlier[..before].last()?;
@@ -130,7 +130,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         history: &History<K, V>,
         index: usize,
         op: &SessionOp,
-        earlier: Earlier,
+        earlier: EarlierOp,
         seen: Seen,
     ) -> SessionWitness<K> {
         let (key, other) = (self.keys[index].0, self.keys[seen.key].0);

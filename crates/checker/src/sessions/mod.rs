@@ -61,7 +61,7 @@ use crate::register::{self, SearchLimits, Verdict};
 use crate::{Call, Completion, History, OperationId};
 
 use across_keys::AcrossKeys;
-use versions::{Doubt, KeyOps, Origin, SessionOp};
+use versions::{Doubt, KeyOps, SessionOp, SourceAssumption};
 pub use with_version_order::check_with_version_order;
 
 /// One of the four guarantees.
@@ -210,7 +210,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     let versions =
         |ids: &[OperationId], origin| KeyOps::new(history, ids, initial, &siblings, origin);
     let keys: Vec<(&K, KeyOps)> =
-        by_key.iter().map(|(key, ids)| (*key, versions(ids, Origin::Open))).collect();
+        by_key.iter().map(|(key, ids)| (*key, versions(ids, SourceAssumption::Open))).collect();
     let register = OnceCell::new();
     // A linearizable key keeps all four guarantees.
     let is_linearizable = |index: usize| {
@@ -247,7 +247,8 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                     without_version_order::cycle(&ops, &ops.ops, guarantee).is_none()
                 };
                 let is_repeated = matches!(doubt, Doubt::Repeated(_));
-                let holds = is_repeated && (explains(Origin::Newest) || explains(Origin::Settled))
+                let holds = is_repeated
+                    && (explains(SourceAssumption::Newest) || explains(SourceAssumption::Settled))
                     || is_linearizable(index);
                 if holds { unordered() } else { Some(undecided(history, key, doubt)) }
             })

@@ -53,7 +53,7 @@ pub(super) enum Doubt {
 
 /// The write that a read is assumed to have returned, when its value could come from several writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Origin {
+pub(super) enum SourceAssumption {
     /// No assumption. The read gets a placeholder version, written at some time within the span of those writes.
     Open,
     /// The last write that began before the read returned.
@@ -89,7 +89,7 @@ impl KeyOps {
         ids: &[OperationId],
         initial: &V,
         siblings: impl Fn(&V) -> &[V],
-        origin: Origin,
+        origin: SourceAssumption,
     ) -> Self {
         let mut key = Self {
             ops: Vec::with_capacity(ids.len()),
@@ -218,7 +218,7 @@ impl KeyOps {
         value: u32,
         writes: &[Write],
         op: &SessionOp,
-        origin: Origin,
+        origin: SourceAssumption,
     ) -> (VersionId, Option<Span>) {
         if let [only] = writes {
             return (only.version, None);
@@ -230,9 +230,9 @@ impl KeyOps {
         self.add_doubt(Doubt::Repeated(op.id));
         let settled = candidates.iter().rfind(|write| write.span.end < op.invoked);
         let assumed = match origin {
-            Origin::Open => None,
-            Origin::Newest => candidates.last(),
-            Origin::Settled => settled.or(candidates.first()),
+            SourceAssumption::Open => None,
+            SourceAssumption::Newest => candidates.last(),
+            SourceAssumption::Settled => settled.or(candidates.first()),
         };
         if let Some(write) = assumed {
             return (write.version, None);

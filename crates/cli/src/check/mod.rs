@@ -37,7 +37,7 @@ const IN_FOLDER: [&str; 4] = ["history.edn", "history.jsonl", "history.json", "l
 
 /// The JSON object of a check, with the fields of its model.
 #[derive(Serialize)]
-struct Summary<'a> {
+struct CheckSummary<'a> {
     file: String,
     model: &'static str,
     #[serde(flatten)]
@@ -96,7 +96,7 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
     if arguments.json {
         let empty = serde_json::Map::new();
         let result = result.json.as_object().unwrap_or(&empty);
-        let summary = Summary { file, model, size: &size, result, time_ms };
+        let summary = CheckSummary { file, model, size: &size, result, time_ms };
         print_json(&summary)?;
     } else {
         result.lines.push(format!("{size}, {time_ms:.1} ms"));

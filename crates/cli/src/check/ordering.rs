@@ -1,6 +1,6 @@
 //! Whether a history is sequentially consistent, or causally consistent.
 
-use ringside_lab::checker::ordering::{self, Cause, Explanation, Model, Verdict};
+use ringside_lab::checker::ordering::{self, Cause, Explanation, Model, OrderingVerdict};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{Datum, OperationId, RecordedHistory};
 use ringside_teaching::ordering::{named, sentences};
@@ -28,12 +28,12 @@ pub(super) fn check(
     let mut json = json!({});
     let mut operations = Vec::new();
     let (holds, word) = match &result {
-        Verdict::Explained(explanations) => {
+        OrderingVerdict::Explained(explanations) => {
             let order = |Explanation { process, order }: &Explanation| json!({ "process": process.map(|process| history.process_name(process)), "operations": listed(order) });
             json["orders"] = explanations.iter().map(order).collect();
             (Some(true), "yes")
         }
-        Verdict::Contradicted(contradiction) => {
+        OrderingVerdict::Contradicted(contradiction) => {
             json["witness"] = json!({ "why": why.join(" "), "operations": listed(&contradiction.operations), "minimal": contradiction.is_minimal });
             if let Cause::Unwritten(_) = contradiction.cause
                 && let Some((_, question)) = initial::question(record, initial)
@@ -48,12 +48,12 @@ pub(super) fn check(
             );
             (Some(false), "no")
         }
-        Verdict::Unknown(exhausted) => {
+        OrderingVerdict::Unknown(exhausted) => {
             why.push(format!("{}.", more(*exhausted)));
             json["exhausted"] = json!({ "why": why.join(" ") });
             (None, "unknown")
         }
-        Verdict::Unsupported(cas) => {
+        OrderingVerdict::Unsupported(cas) => {
             return Err(format!("line {}: {}", record.line(*cas), why.join(" ")));
         }
     };

@@ -14,7 +14,7 @@ const BROKEN_LINES: usize = 200;
 
 /// A student's entry.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Entry {
+pub(super) struct StudentEntry {
     /// The student's name, which is empty if the list has no names.
     pub(super) name: String,
     pub(super) link: Option<String>,
@@ -22,7 +22,7 @@ pub(super) struct Entry {
 
 /// Reads the entries of a class list. Cells may be separated by tabs, semicolons or commas, and the first row may be a
 /// header.
-pub(super) fn read(text: &str) -> Vec<Entry> {
+pub(super) fn read(text: &str) -> Vec<StudentEntry> {
     let text = with_whole_links(text);
     let separator = separator(&text);
     let mut reader = csv::ReaderBuilder::new();
@@ -56,7 +56,7 @@ pub(super) fn likeness(word: &str) -> u8 {
 
 /// Extracts the name and the link from a row. If no name columns are known, the name is the text before the link, or
 /// else the first text after it.
-fn entry(mut row: Vec<String>, names: &[usize], separator: char) -> Entry {
+fn entry(mut row: Vec<String>, names: &[usize], separator: char) -> StudentEntry {
     let words = row
         .iter()
         .enumerate()
@@ -86,7 +86,7 @@ fn entry(mut row: Vec<String>, names: &[usize], separator: char) -> Entry {
         let cells = names.iter().filter_map(|column| row.get(*column)).map(|cell| cell.trim());
         cells.filter(|cell| !cell.is_empty()).collect::<Vec<_>>().join(" ")
     };
-    Entry { name, link: found.map(|(_, link)| link.trim_matches('"').to_owned()) }
+    StudentEntry { name, link: found.map(|(_, link)| link.trim_matches('"').to_owned()) }
 }
 
 /// Whether a row holds column headers. A cell such as "Student 1" counts as a name, not as a header.

@@ -108,7 +108,7 @@ fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
     let is_of_one = entries.len() == 1 && !input::is_standard(path);
     let file =
         path.file_stem().filter(|_| is_of_one).map(|stem| stem.to_string_lossy().into_owned());
-    for class_list::Entry { name, link } in entries {
+    for class_list::StudentEntry { name, link } in entries {
         let name = Some(name).filter(|name| !name.is_empty()).or_else(|| file.clone());
         works.push(Work { name: name.unwrap_or_else(|| number(works)), link });
     }

@@ -4,7 +4,7 @@ use ringside_lab::format::{count, moment, setting_changes};
 use ringside_lab::{BuiltIn, Command, Instant, Scenario};
 use ringside_planning::report;
 use ringside_teaching::lesson;
-use ringside_teaching::lesson::{Lesson, Question, Run};
+use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
 use super::open;
 use super::roles::roles;
@@ -101,7 +101,10 @@ fn section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Item = S
 }
 
 /// Finds the correct answer to each question of a run by simulating the run.
-pub(super) fn answers<'a>(lesson: &Lesson, run: &'a Run) -> Result<Vec<Answered<'a>>, Problem> {
+pub(super) fn answers<'a>(
+    lesson: &Lesson,
+    run: &'a LessonRun,
+) -> Result<Vec<Answered<'a>>, Problem> {
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
     let scenario = run.scenario(&lesson.text).map_err(problem)?;
     let timed_story = scenario.tell().map_err(problem)?.ok_or("the run has no story")?;

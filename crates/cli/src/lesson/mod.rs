@@ -32,15 +32,15 @@ pub(crate) struct Lessons {
 #[derive(Args, Debug)]
 pub(crate) struct LessonTask {
     #[command(subcommand)]
-    task: Task,
+    task: LessonCommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Task {
+enum LessonCommand {
     /// List the built-in lessons, as `ringside lessons` does
     List(Lessons),
     /// Run a lesson, and list where its texts and its runs disagree
-    Check(Check),
+    Check(LessonCheck),
     /// Print the teacher's guide as Markdown
     Guide(Named),
     /// Print how this store differs from a production store, as Markdown
@@ -56,7 +56,7 @@ struct Named {
 }
 
 #[derive(Args, Debug)]
-struct Check {
+struct LessonCheck {
     #[command(flatten)]
     named: Named,
 
@@ -84,7 +84,7 @@ struct Found<'a> {
 
 /// A lesson, as JSON.
 #[derive(Serialize)]
-struct Row {
+struct LessonRow {
     name: String,
     title: String,
     minutes: u16,
@@ -97,7 +97,7 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
     let row = |name: &&str| {
         let lesson = open(name)?;
         let (title, questions) = (lesson.text.get("title").to_owned(), lesson.questions());
-        Ok(Row {
+        Ok(LessonRow {
             title,
             questions,
             name: lesson.name,
@@ -105,11 +105,11 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
             after: lesson.after,
         })
     };
-    let rows: Vec<Row> = LESSONS.iter().map(row).collect::<Result<_, Problem>>()?;
+    let rows: Vec<LessonRow> = LESSONS.iter().map(row).collect::<Result<_, Problem>>()?;
     if arguments.json {
         return print_json(&rows);
     }
-    let line = |row: &Row| {
+    let line = |row: &LessonRow| {
         format!(
             "  {:<14}{:>3} min  {:<13}{}",
             row.name,
@@ -124,11 +124,13 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
 /// Runs a subcommand of `ringside lesson`.
 pub(crate) fn lesson(arguments: &LessonTask) -> Result<ExitCode, Problem> {
     match &arguments.task {
-        Task::Check(arguments) => return check(&arguments.named.lesson, arguments.json),
-        Task::Guide(named) => print(guide::guide(&open(&named.lesson)?)?.trim_end())?,
-        Task::List(lessons) => list(lessons)?,
-        Task::Simplified => print(guide::simplified()?.trim_end())?,
-        Task::Handout(named) => print(handout::handout(&open(&named.lesson)?)?.trim_end())?,
+        LessonCommand::Check(arguments) => return check(&arguments.named.lesson, arguments.json),
+        LessonCommand::Guide(named) => print(guide::guide(&open(&named.lesson)?)?.trim_end())?,
+        LessonCommand::List(lessons) => list(lessons)?,
+        LessonCommand::Simplified => print(guide::simplified()?.trim_end())?,
+        LessonCommand::Handout(named) => {
+            print(handout::handout(&open(&named.lesson)?)?.trim_end())?
+        }
     }
     Ok(ExitCode::SUCCESS)
 }

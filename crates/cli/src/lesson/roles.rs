@@ -18,7 +18,7 @@ pub(super) struct Card {
 }
 
 /// A message that a node has handled, with those that it sent at once.
-struct Step {
+struct NodeStep {
     at: Instant,
     /// The message, or `None` if the node has waited in vain.
     received: Option<String>,
@@ -38,7 +38,7 @@ pub(super) fn roles(scenario: &Scenario) -> Result<Vec<Card>, ScenarioError> {
         }
     }
     let mut lab = Lab::open(scenario.clone())?;
-    let mut cards: BTreeMap<NodeId, Vec<Step>> = BTreeMap::new();
+    let mut cards: BTreeMap<NodeId, Vec<NodeStep>> = BTreeMap::new();
     let mut clients: Vec<String> = Vec::new();
     let mut asked: BTreeMap<RequestId, String> = BTreeMap::new();
     let end = Instant::ZERO + scenario.duration;
@@ -58,7 +58,7 @@ fn note(
     acted: &[RequestId],
     asked: &mut BTreeMap<RequestId, String>,
     clients: &mut Vec<String>,
-    cards: &mut BTreeMap<NodeId, Vec<Step>>,
+    cards: &mut BTreeMap<NodeId, Vec<NodeStep>>,
 ) {
     let Some(request) = entry.kind.request().filter(|request| acted.contains(request)) else {
         return;
@@ -80,7 +80,7 @@ fn note(
             (Endpoint::Node(node), to) => {
                 let steps = cards.entry(node).or_default();
                 if steps.last().is_some_and(|step| step.at != entry.at) {
-                    steps.push(Step { at: entry.at, received: None, sent: Vec::new() });
+                    steps.push(NodeStep { at: entry.at, received: None, sent: Vec::new() });
                 }
                 if let Some(step) = steps.last_mut() {
                     step.sent.push((message.kind, to));
@@ -97,7 +97,7 @@ fn note(
                         MessageKind::Request => format!("{about} ({})", asked[&request]),
                         _ => about,
                     };
-                    cards.entry(node).or_default().push(Step {
+                    cards.entry(node).or_default().push(NodeStep {
                         at: entry.at,
                         received: Some(received),
                         sent: Vec::new(),
@@ -129,7 +129,7 @@ fn name(endpoint: Endpoint) -> String {
 }
 
 /// Writes one step: `When the write from D arrives, send an acknowledgement to D.`
-fn line(step: &Step) -> String {
+fn line(step: &NodeStep) -> String {
     let mut kinds: Vec<(MessageKind, Vec<String>)> = Vec::new();
     for (kind, to) in &step.sent {
         match kinds.iter_mut().find(|(it, _)| it == kind) {

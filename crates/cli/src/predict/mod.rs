@@ -31,7 +31,7 @@ const LONG: u32 = 2_000_000;
 
 /// The JSON object of a prediction.
 #[derive(Serialize)]
-struct Summary<'a> {
+struct PredictionSummary<'a> {
     latency: &'a str,
     n: u16,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -68,7 +68,7 @@ struct Predicted {
     #[serde(skip)]
     means: String,
     #[serde(flatten)]
-    results: latencies::Predicted,
+    results: latencies::ModelPrediction,
 }
 
 impl Results {
@@ -129,7 +129,7 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
         None => coordinator,
     };
     let through = arguments.cluster.nodes.map(|_| arguments.cluster.through());
-    let summary = Summary {
+    let summary = PredictionSummary {
         latency,
         n,
         r,

@@ -3,11 +3,11 @@
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
 use ringside_planning::latencies;
 
-use super::{Predicted, Summary};
+use super::{Predicted, PredictionSummary};
 
 /// Returns a prediction as a table for people.
-pub(super) fn table(summary: &Summary<'_>) -> String {
-    let Summary { latency, reads_to, coordinator, seed, results, .. } = summary;
+pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
+    let PredictionSummary { latency, reads_to, coordinator, seed, results, .. } = summary;
     let results = results.all();
     let asked = match reads_to {
         pbs::ReadsTo::All if summary.centres.read_level.is_some() => "all replicas that count",
@@ -123,7 +123,7 @@ fn point(points: &[&Point]) -> String {
 fn quantiles(
     name: &str,
     results: &[Predicted],
-    of: fn(&latencies::Predicted) -> (&[Quantile], &[f64]),
+    of: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
 ) -> Vec<String> {
     let Some((known, unmeasured)) = results.first().map(|it| of(&it.results)) else {
         return Vec::new();

@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::process::ExitCode;
 
-use ringside_planning::sweep::{Cells, Rows, Sweep};
+use ringside_planning::sweep::{FinishedCells, Rows, Sweep};
 
 use super::arguments::{Merge, Out};
-use super::output::{self, Summary};
+use super::output::{self, SweepSummary};
 use super::part_file::replace;
 use crate::input;
 use crate::problem::Problem;
@@ -22,7 +22,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     if let Some(Out::Part(path)) = arguments.out.as_ref().filter(|out| out.path().exists()) {
         parts.push(path);
     }
-    let mut whole: Option<(Sweep, Cells)> = None;
+    let mut whole: Option<(Sweep, FinishedCells)> = None;
     for part in parts {
         let name = input::name(part);
         let mut text = input::read(part)?;
@@ -36,7 +36,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
                 text.trim_start().split_once('\n').map(|(line, _)| Sweep::from_header(line));
             let header = header.unwrap_or_else(|| Err("this is not a sweep's shard file".into()));
             let sweep = header.map_err(|reason| format!("{name}: line 1: {reason}"))?;
-            whole = Some((sweep, Cells::default()));
+            whole = Some((sweep, FinishedCells::default()));
         }
         let Some((sweep, cells)) = &mut whole else { continue };
         cells.read(sweep, &text).map_err(|error| format!("{name}: {error}"))?;
@@ -44,7 +44,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     let Some((sweep, cells)) = whole else { return Err("there are no shard files".into()) };
     output::report_programs(&cells.programs());
     let missing = describe_missing(&sweep, &cells);
-    let mut summary = Summary::new(&sweep, &cells, 0);
+    let mut summary = SweepSummary::new(&sweep, &cells, 0);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     if let Some(out @ Out::Part(path)) = &arguments.out {
         replace(path, cells.text(&sweep).as_bytes())?;
@@ -70,7 +70,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
 }
 
 /// Returns a sentence that names the missing runs, or `None` if all are there.
-fn describe_missing(sweep: &Sweep, cells: &Cells) -> Option<String> {
+fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
     let missing = cells.missing(sweep);
     if missing.is_empty() {
         return None;

@@ -12,7 +12,7 @@ use std::process::ExitCode;
 use std::thread;
 
 use ringside_lab::{Instant, Scenario};
-use ringside_planning::sweep::{Cells, Plan, PlanError, Rows, Sweep as Planned};
+use ringside_planning::sweep::{FinishedCells, PlanError, Rows, Sweep as Planned, SweepPlan};
 
 use crate::identity::check_apart;
 use crate::problem::Problem;
@@ -24,7 +24,7 @@ use crate::warnings;
 use arguments::Out;
 pub(crate) use arguments::{Merge, Sweep};
 pub(crate) use merge::merge;
-use output::Summary;
+use output::SweepSummary;
 use part_file::{PartFile, replace};
 
 /// Runs a sweep, or one part of it, and prints the results.
@@ -39,7 +39,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
     for skipped in sweep.skipped() {
         note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
-    let mut cells = Cells::default();
+    let mut cells = FinishedCells::default();
     let mut part = match &arguments.out {
         None => None,
         Some(out) => Some(PartFile::open(&out.part(), &sweep, &mut cells, arguments.shard)?),
@@ -95,7 +95,7 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
             Instant::ZERO + arguments.until.map_or(base.duration, |until| until.max(base.duration));
         warnings::of_late_events(&base, end).iter().for_each(|warning| warn(warning));
     }
-    let plan = Plan {
+    let plan = SweepPlan {
         program: VERSION.to_owned(),
         scenario,
         vary: arguments.vary.clone(),
@@ -117,12 +117,12 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
 fn finish(
     arguments: &Sweep,
     sweep: &Planned,
-    cells: &Cells,
+    cells: &FinishedCells,
     part: Option<PartFile>,
     before: u64,
     is_finished: bool,
 ) -> Result<(), Problem> {
-    let mut summary = Summary::new(sweep, cells, cells.count() - before);
+    let mut summary = SweepSummary::new(sweep, cells, cells.count() - before);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     let counts = format!("{} of {} runs", cells.count(), sweep.cells());
     if let Some(out @ Out::Part(_)) = &arguments.out {

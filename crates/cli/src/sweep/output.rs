@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_planning::sweep::{Cells, Field, Impossible, Sweep, Table};
+use ringside_planning::sweep::{Field, FinishedCells, Impossible, Sweep, SweepTable};
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
@@ -11,7 +11,7 @@ use crate::terminal::warn;
 
 /// The JSON object of a sweep.
 #[derive(Serialize)]
-pub(super) struct Summary<'a> {
+pub(super) struct SweepSummary<'a> {
     pub(super) title: &'a str,
     /// The file that was written.
     pub(super) out: Option<String>,
@@ -24,7 +24,7 @@ pub(super) struct Summary<'a> {
     pub(super) skipped: &'a [Impossible],
     /// The table, or `None` if a shard file is written instead.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) rows: Option<&'a Table>,
+    pub(super) rows: Option<&'a SweepTable>,
 }
 
 /// Counts of runs.
@@ -38,8 +38,8 @@ pub(super) struct Runs {
     pub(super) ran: u64,
 }
 
-impl<'a> Summary<'a> {
-    pub(super) fn new(sweep: &'a Sweep, cells: &Cells, ran: u64) -> Self {
+impl<'a> SweepSummary<'a> {
+    pub(super) fn new(sweep: &'a Sweep, cells: &FinishedCells, ran: u64) -> Self {
         Self {
             title: sweep.rows().first().map_or("", |row| row.title.as_str()),
             out: None,
@@ -69,7 +69,7 @@ pub(super) fn report_programs(programs: &BTreeSet<String>) {
 }
 
 /// Returns a table as CSV (RFC 4180, except that lines end as in text files).
-pub(super) fn csv(table: &Table) -> Result<Vec<u8>, Problem> {
+pub(super) fn csv(table: &SweepTable) -> Result<Vec<u8>, Problem> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     writer.write_record(&table.columns).map_err(|error| error.to_string())?;
     for row in &table.rows {
@@ -105,7 +105,7 @@ const COLUMNS: [(&str, &str, Form); 12] = [
 ];
 
 /// Returns a table for people: the settings and the most important columns.
-pub(super) fn people(table: &Table) -> String {
+pub(super) fn people(table: &SweepTable) -> String {
     let has_seeds = table.columns.get(table.varied).is_some_and(|name| name == "seed");
     let settings = table.varied + usize::from(has_seeds);
     // Each heading has two lines. That of a field is split at its last dot.
@@ -146,7 +146,7 @@ impl Form {
 }
 
 /// Returns one line for each set of caveats of the predictions, with its number of rows.
-fn caveats(table: &Table) -> Vec<String> {
+fn caveats(table: &SweepTable) -> Vec<String> {
     let mut groups: Vec<(String, usize)> = Vec::new();
     for row in 0..table.rows.len() {
         let Some(Field::Text(caveats)) = table.field(row, "prediction_caveats") else { continue };

@@ -4,7 +4,7 @@ use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use ringside_planning::sweep::{Cells, Shard, Sweep};
+use ringside_planning::sweep::{FinishedCells, Shard, Sweep};
 
 use crate::problem::Problem;
 
@@ -21,7 +21,7 @@ impl PartFile {
     pub(super) fn open(
         path: &Path,
         sweep: &Sweep,
-        cells: &mut Cells,
+        cells: &mut FinishedCells,
         shard: Option<Shard>,
     ) -> Result<Self, Problem> {
         let problem = |error: std::io::Error| format!("--out {}: {error}", path.display());
@@ -67,7 +67,7 @@ impl PartFile {
     }
 
     /// Sorts the runs by the grid, so that the file does not depend on which run finished first.
-    pub(super) fn put_in_order(self, sweep: &Sweep, cells: &Cells) -> Result<(), Problem> {
+    pub(super) fn put_in_order(self, sweep: &Sweep, cells: &FinishedCells) -> Result<(), Problem> {
         let Self { path, file } = self;
         drop(file);
         replace(&path, cells.text(sweep).as_bytes())

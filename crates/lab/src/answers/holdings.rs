@@ -12,7 +12,7 @@ use crate::lab::Lab;
 
 /// The replicas of a key, and the values that each node holds for the key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Holdings {
+pub struct KeyHoldings {
     /// The type of the key, or `None` if it holds ordinary values.
     pub data_type: Option<DataType>,
     /// The replicas, in the order of the ring.
@@ -49,7 +49,7 @@ pub struct Hint {
 
 impl Lab {
     /// Returns what each node holds of a key now.
-    pub fn holdings_of(&self, key: &str) -> Holdings {
+    pub fn holdings_of(&self, key: &str) -> KeyHoldings {
         let key = self.key(key);
         let members = self.members();
         let replicas = self.cluster().preference_list(&key).to_vec();
@@ -69,11 +69,11 @@ impl Lab {
                 nodes.push(Held { node: view.id, is_up: view.up, values, is_deleted });
             }
         }
-        Holdings { data_type: key.data_type(), replicas, nodes, hints }
+        KeyHoldings { data_type: key.data_type(), replicas, nodes, hints }
     }
 }
 
-impl Holdings {
+impl KeyHoldings {
     /// Whether a node is a replica, or holds the key all the same.
     pub fn has_part(&self, held: &Held) -> bool {
         self.replicas.contains(&held.node) || held.is_deleted || !held.values.is_empty()

@@ -20,7 +20,7 @@ mod record;
 mod recorder;
 mod update_reasons;
 
-pub use holdings::{Held, Hint, Holdings};
+pub use holdings::{Held, Hint, KeyHoldings};
 pub use recorder::Recorder;
 
 use ringside_language::text;
@@ -47,7 +47,7 @@ pub struct Answer {
     /// The name of the key.
     pub key: String,
     /// The request or the `show` command, with its result.
-    pub subject: Subject,
+    pub subject: AnswerSubject,
     /// The result in a few words, such as `ok` or `v1 and v2`.
     pub summary: String,
     /// An explanation of the result in whole sentences. It is empty if the result needs no explanation.
@@ -56,11 +56,11 @@ pub struct Answer {
 
 /// The command that an [`Answer`] belongs to.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Subject {
+pub enum AnswerSubject {
     /// A read, write or delete.
     Request(Requested),
     /// A `show` command, with the values that each node held for the key.
-    Show(Holdings),
+    Show(KeyHoldings),
 }
 
 /// A request with its result.
@@ -95,8 +95,8 @@ impl Answer {
     /// Returns the request, or `None` for a `show`.
     pub const fn request(&self) -> Option<&Requested> {
         match &self.subject {
-            Subject::Request(requested) => Some(requested),
-            Subject::Show(_) => None,
+            AnswerSubject::Request(requested) => Some(requested),
+            AnswerSubject::Show(_) => None,
         }
     }
 
@@ -120,8 +120,10 @@ impl Answer {
     /// Returns the question with its result as a sentence: `Ann reads x: v1.`
     pub fn sentence(&self) -> String {
         match &self.subject {
-            Subject::Request(_) => format!("{}: {}.", capital(&self.question()), self.summary),
-            Subject::Show(_) => text!(
+            AnswerSubject::Request(_) => {
+                format!("{}: {}.", capital(&self.question()), self.summary)
+            }
+            AnswerSubject::Show(_) => text!(
                 "Values of {key} by node: {held}.",
                 key = client_text(&self.key),
                 held = self.summary

@@ -9,7 +9,7 @@ use ringside_store::version::{Context, Siblings, Version};
 use ringside_store::{Event, NodeId, Operation};
 
 use super::reasons::counted_fallbacks;
-use super::record::Record;
+use super::record::RequestRecord;
 use super::update_reasons::surprise_among;
 use super::{Status, describe_value, describe_values, values_of};
 use crate::format::{capital, client_text, first_few, list};
@@ -22,9 +22,9 @@ const COMPARED_READS: usize = 10;
 
 /// Explains a successful read, using the requests on its key that began before the read ended.
 pub(super) struct Read<'run> {
-    record: &'run Record,
+    record: &'run RequestRecord,
     found: &'run Siblings,
-    earlier: &'run [&'run Record],
+    earlier: &'run [&'run RequestRecord],
     /// The nodes whose answers counted towards the quorum.
     voters: Vec<NodeId>,
     /// The versions that the read returned, and all versions that they replace.
@@ -33,9 +33,9 @@ pub(super) struct Read<'run> {
 
 impl<'run> Read<'run> {
     pub(super) fn new(
-        record: &'run Record,
+        record: &'run RequestRecord,
         found: &'run Siblings,
-        earlier: &'run [&'run Record],
+        earlier: &'run [&'run RequestRecord],
     ) -> Self {
         let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
         Self { record, found, earlier, voters, included: found.context() }
@@ -69,7 +69,7 @@ impl<'run> Read<'run> {
         let missed = self.missed_write().or_else(|| {
             (!anomalies.is_empty()).then(|| format!("{}.", capital(&describe_anomalies(anomalies))))
         });
-        let applied: Vec<&Record> = self
+        let applied: Vec<&RequestRecord> = self
             .writes()
             .filter(|write| write.dot.is_some_and(|dot| self.included.contains(dot)))
             .collect();
@@ -105,17 +105,17 @@ impl<'run> Read<'run> {
     }
 
     /// Lists the earlier writes of the key, the latest first.
-    fn writes(&self) -> impl Iterator<Item = &'run Record> {
+    fn writes(&self) -> impl Iterator<Item = &'run RequestRecord> {
         self.earlier.iter().rev().copied().filter(|other| other.operation != Operation::Get)
     }
 
     /// Lists the writes that were acknowledged before the read began, the latest first.
-    fn acknowledged(&self) -> impl Iterator<Item = (&'run Record, &'run Version)> {
+    fn acknowledged(&self) -> impl Iterator<Item = (&'run RequestRecord, &'run Version)> {
         let ended = self.writes().filter(|write| write.has_ended_by(self.record.invoked));
         ended.filter_map(|write| Some((write, &**write.acknowledged()?)))
     }
 
-    fn writer_of(&self, version: &Version) -> Option<&'run Record> {
+    fn writer_of(&self, version: &Version) -> Option<&'run RequestRecord> {
         self.writes().find(|write| write.dot == Some(version.dot))
     }
 

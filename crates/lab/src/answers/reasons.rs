@@ -4,12 +4,12 @@ use ringside_language::{count, text};
 use ringside_sim::{Endpoint, EntryKind, Loss, MessageKind, Outcome};
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
-use super::record::Record;
+use super::record::RequestRecord;
 use crate::format::{capital, list};
 use crate::views::frame::{Ask, OperationFrame, Vote};
 
 /// Explains how a request ended. An ordinary success needs no sentence.
-pub(super) fn of_outcome(record: &Record) -> Vec<String> {
+pub(super) fn of_outcome(record: &RequestRecord) -> Vec<String> {
     let frame = record.frame();
     let mut sentences = Vec::new();
     match record.returned.as_ref().map(|(_, outcome)| outcome) {
@@ -54,7 +54,7 @@ pub(super) fn of_outcome(record: &Record) -> Vec<String> {
 }
 
 /// Whether the coordinator's reply was lost, or an answer to a person who coordinates.
-fn has_lost_reply(record: &Record) -> bool {
+fn has_lost_reply(record: &RequestRecord) -> bool {
     record.entries.iter().any(|entry| match entry.kind {
         EntryKind::Lost { message, why: Loss::Dropped } => {
             message.kind == MessageKind::Reply || matches!(message.to.shown(), Endpoint::Client(_))

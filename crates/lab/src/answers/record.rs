@@ -15,7 +15,7 @@ use crate::views::frame::{OperationFrame, operation_frame};
 
 /// A request with its journal entries.
 #[derive(Debug)]
-pub(super) struct Record {
+pub(super) struct RequestRecord {
     pub(super) request: RequestId,
     pub(super) operation: Operation,
     pub(super) key: String,
@@ -32,7 +32,7 @@ pub(super) struct Record {
     pub(super) entries: Vec<Entry>,
 }
 
-impl Record {
+impl RequestRecord {
     pub(super) fn add(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Returned { outcome, .. } => {

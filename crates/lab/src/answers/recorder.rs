@@ -10,9 +10,10 @@ use ringside_store::{Instant, Operation, RequestId, Settings};
 
 use super::holdings::clocks;
 use super::read_reasons::Read;
-use super::record::Record;
+use super::record::RequestRecord;
 use super::{
-    Answer, Requested, Status, Subject, describe_values, reasons, update_reasons, values_of_key,
+    Answer, AnswerSubject, Requested, Status, describe_values, reasons, update_reasons,
+    values_of_key,
 };
 use crate::lab::Lab;
 use crate::scenario::Command;
@@ -23,7 +24,7 @@ const LOOKED_BACK: usize = 200;
 /// Records the requests that people and the schedule make. It ignores the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
-    records: Vec<Record>,
+    records: Vec<RequestRecord>,
     indices: BTreeMap<RequestId, usize>,
     /// The scenario's future requests in order of time, each with its index in the scenario's events.
     requests: VecDeque<(Instant, usize, Command)>,
@@ -90,7 +91,7 @@ impl Recorder {
                 key: key.clone(),
                 summary: holdings.describe(),
                 reason: remarks.join(" "),
-                subject: Subject::Show(holdings),
+                subject: AnswerSubject::Show(holdings),
             });
         }
         has_arrived && stop == until
@@ -107,7 +108,7 @@ impl Recorder {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 let event = self.take_event(entry.at, ClientId::of(*request), key.name());
                 self.indices.insert(*request, self.records.len());
-                self.records.push(Record {
+                self.records.push(RequestRecord {
                     request: *request,
                     operation: *operation,
                     key: key.name().to_owned(),
@@ -151,7 +152,7 @@ impl Recorder {
 
     /// Returns the answers so far, in the order in which they were requested.
     pub fn answers(&self, lab: &Lab) -> Vec<Answer> {
-        let mut on_key: BTreeMap<&str, Vec<&Record>> = BTreeMap::new();
+        let mut on_key: BTreeMap<&str, Vec<&RequestRecord>> = BTreeMap::new();
         for record in &self.records {
             on_key.entry(&record.key).or_default().push(record);
         }
@@ -173,7 +174,7 @@ impl Recorder {
     }
 
     /// Builds the answer to one request. `earlier` holds the latest requests on the key that began before it ended.
-    fn answer(&self, lab: &Lab, record: &Record, earlier: &[&Record]) -> Answer {
+    fn answer(&self, lab: &Lab, record: &RequestRecord, earlier: &[&RequestRecord]) -> Answer {
         let key = lab.key(&record.key);
         let values = record.found().map(|found| values_of_key(&key, found)).unwrap_or_default();
         let summary = match record.status() {
@@ -200,7 +201,7 @@ impl Recorder {
             at: record.invoked,
             ended: record.returned.as_ref().map(|(at, _)| *at),
             key: record.key.clone(),
-            subject: Subject::Request(Requested {
+            subject: AnswerSubject::Request(Requested {
                 request: record.request,
                 operation: record.operation,
                 value: record.value.as_ref().map(|value| value.as_str().to_owned()),

@@ -6,11 +6,11 @@ use ringside_store::Operation;
 use ringside_store::crdt::State;
 use ringside_store::version::Siblings;
 
-use super::record::Record;
+use super::record::RequestRecord;
 use super::{Status, describe_value};
 
 /// Explains an update. `earlier` are the requests on its key that began before it ended.
-pub(super) fn of_update(record: &Record, earlier: &[&Record]) -> Vec<String> {
+pub(super) fn of_update(record: &RequestRecord, earlier: &[&RequestRecord]) -> Vec<String> {
     let forwarded = record.entries.iter().find_map(|entry| match entry.kind {
         EntryKind::Sent {
             message:
@@ -36,7 +36,7 @@ pub(super) fn of_update(record: &Record, earlier: &[&Record]) -> Vec<String> {
 }
 
 /// Whether an update is the same as an earlier one of its client that was not confirmed.
-fn repeats(record: &Record, earlier: &Record) -> bool {
+fn repeats(record: &RequestRecord, earlier: &RequestRecord) -> bool {
     earlier.status() != Status::Ok
         && earlier.has_ended_by(record.invoked)
         && (earlier.who(), earlier.operation, &earlier.value)
@@ -44,7 +44,7 @@ fn repeats(record: &Record, earlier: &Record) -> bool {
 }
 
 /// Names an update that surprises among those that a read has found, which come with the latest first.
-pub(super) fn surprise_among(applied: &[&Record], found: &Siblings) -> Option<String> {
+pub(super) fn surprise_among(applied: &[&RequestRecord], found: &Siblings) -> Option<String> {
     let State::Set(set) = found.state()? else {
         let unconfirmed = applied.iter().find(|update| update.status() != Status::Ok)?;
         return Some(text!(
@@ -54,7 +54,7 @@ pub(super) fn surprise_among(applied: &[&Record], found: &Siblings) -> Option<St
     };
     set.members().find_map(|member| {
         let last = applied.iter().find(|update| update.value.as_ref() == Some(member))?;
-        let has_lost = |remove: &&&Record| {
+        let has_lost = |remove: &&&RequestRecord| {
             // An add that follows a remove simply puts the member back.
             let is_added_again = last.operation == Operation::Add
                 && last.acknowledged().zip(remove.dot).is_none_or(|(state, dot)| state.past.contains(dot));

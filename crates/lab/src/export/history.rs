@@ -43,7 +43,7 @@ const STORE: u64 = 1 << 16;
 #[derive(Clone, Debug)]
 pub struct Transcript {
     operations: u32,
-    open: SortedMap<RequestId, Open>,
+    open: SortedMap<RequestId, OpenOperation>,
     /// The number of puts that the user has made.
     by_hand: u64,
     /// The unique name of each value that the user has put, by request.
@@ -62,7 +62,7 @@ pub struct Transcript {
 
 /// An operation that has not ended.
 #[derive(Clone, Debug)]
-struct Open {
+struct OpenOperation {
     id: OperationId,
     operation: RegisterOperation<Key, Datum>,
     /// The versions of the key that the client had seen when the operation began.
@@ -136,7 +136,7 @@ impl Transcript {
                 line(file, id, Phase::Invoke, &requested)?;
                 let key = (ClientId::of(*request), requested.key.clone());
                 let seen = self.seen.get(&key).cloned().unwrap_or_default();
-                let mut open = Open { id, operation: requested, seen, expiry: None };
+                let mut open = OpenOperation { id, operation: requested, seen, expiry: None };
                 if *operation == Operation::Put && (ttl.is_some() || self.expire) {
                     self.expire(&mut open, file)?;
                 }
@@ -194,7 +194,7 @@ impl Transcript {
 
     /// Records the versions that a client has received. Returns whether they replace every version that the client had
     /// seen when its operation began.
-    fn see(&mut self, id: RequestId, open: &Open, versions: &[Arc<Version>]) -> bool {
+    fn see(&mut self, id: RequestId, open: &OpenOperation, versions: &[Arc<Version>]) -> bool {
         let latest_wins = self.latest_wins;
         let replaces = |older: &Arc<Version>| {
             let older = Seen::new(older, latest_wins);
@@ -240,7 +240,7 @@ impl Transcript {
     }
 
     /// Writes the invocation of the operation that expires a put's value. The value may expire at any later time.
-    fn expire(&mut self, open: &mut Open, file: &mut dyn Write) -> io::Result<()> {
+    fn expire(&mut self, open: &mut OpenOperation, file: &mut dyn Write) -> io::Result<()> {
         let id = self.next_id();
         open.expiry = Some(id);
         line(file, id, Phase::Invoke, &expiry_of(&open.operation))

@@ -38,20 +38,20 @@ pub enum RecordFormat {
 /// assert!(record.into_text().starts_with('{'));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Record {
+pub struct RunExport {
     lab: Lab,
     until: Instant,
-    writer: Writer,
+    writer: FormatWriter,
     text: Vec<u8>,
 }
 
 #[derive(Clone, Debug)]
-enum Writer {
+enum FormatWriter {
     History(Transcript),
     Shiviz(Shiviz),
 }
 
-impl Record {
+impl RunExport {
     /// Begins the export of a run up to its present time, including everything due at that instant.
     pub fn of(lab: &Lab, format: RecordFormat) -> Self {
         let interest = match format {
@@ -61,8 +61,8 @@ impl Record {
         let mut start = lab.at_start().for_interest(interest);
         start.run.set_commands(lab.commands().to_vec());
         let writer = match format {
-            RecordFormat::History => Writer::History(Transcript::new(&start)),
-            RecordFormat::Shiviz => Writer::Shiviz(Shiviz::new(false)),
+            RecordFormat::History => FormatWriter::History(Transcript::new(&start)),
+            RecordFormat::Shiviz => FormatWriter::Shiviz(Shiviz::new(false)),
         };
         Self { lab: start, until: lab.now(), writer, text: Vec::new() }
     }
@@ -72,8 +72,8 @@ impl Record {
         let Self { lab, until, writer, text } = self;
         lab.advance_with(*until, most, &mut |entry| match writer {
             // Writing to memory can't fail.
-            Writer::History(transcript) => _ = transcript.take(entry, text),
-            Writer::Shiviz(shiviz) => {
+            FormatWriter::History(transcript) => _ = transcript.take(entry, text),
+            FormatWriter::Shiviz(shiviz) => {
                 text.extend(shiviz.lines(entry).into_iter().flat_map(String::into_bytes));
             }
         })

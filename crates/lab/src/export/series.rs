@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use ringside_staleness::Window;
 
 /// A column: its name with the unit, and its value in a window, or `None` if nothing was measured.
-type Column = (&'static str, fn(&Window) -> Option<f64>);
+type SeriesColumn = (&'static str, fn(&Window) -> Option<f64>);
 
-const COLUMNS: [Column; 27] = [
+const COLUMNS: [SeriesColumn; 27] = [
     ("from_ms", |it| Some(it.from_ms)),
     ("to_ms", |it| Some(it.to_ms)),
     ("reads", |it| Some(it.reads as f64)),

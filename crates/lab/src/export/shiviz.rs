@@ -16,7 +16,7 @@ use crate::format::{self, Person};
 use crate::views::frame::log;
 
 /// A vector clock: the number of known events of each host.
-type Clock = SortedMap<Endpoint, u64>;
+type VectorClock = SortedMap<Endpoint, u64>;
 
 /// Writes a journal as a ShiViz log, entry by entry.
 ///
@@ -25,8 +25,8 @@ type Clock = SortedMap<Endpoint, u64>;
 #[derive(Clone, Debug, Default)]
 pub struct Shiviz {
     background: bool,
-    clocks: SortedMap<Endpoint, Clock>,
-    sent: BTreeMap<MessageId, Clock>,
+    clocks: SortedMap<Endpoint, VectorClock>,
+    sent: BTreeMap<MessageId, VectorClock>,
 }
 
 impl Shiviz {
@@ -79,7 +79,7 @@ impl Shiviz {
 
     /// Advances the clock of a host by an event and, for a delivery, merges the clock of the message. Returns
     /// the host's clock.
-    fn tick(&mut self, host: Endpoint, entry: &Entry, message: Option<&Envelope>) -> Clock {
+    fn tick(&mut self, host: Endpoint, entry: &Entry, message: Option<&Envelope>) -> VectorClock {
         let clock = self.clocks.entry(host).or_default();
         *clock.entry(host).or_default() += 1;
         match (&entry.kind, message) {

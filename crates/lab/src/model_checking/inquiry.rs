@@ -7,7 +7,7 @@ use ringside_model_checker::{Faults, Limits};
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{Next, Outcomes, Question, Replay, Scope, Script, Setting};
+use super::{Next, OutcomeSearch, Question, Replay, Scope, Script, Setting};
 use crate::lab::Lab;
 use crate::run::{LinkError, url_fragment};
 use crate::scenario::Scenario;
@@ -15,7 +15,7 @@ use crate::story::{Look, Moment, Step, Story};
 
 /// The result of model checking: whether an anomaly can happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Answer {
+pub enum ModelCheckResult {
     /// The anomaly happens in no interleaving within the scope.
     Never {
         /// The total number of states.
@@ -69,7 +69,7 @@ pub struct Shortest {
 pub struct Inquiry {
     question: Question,
     scope: Scope,
-    outcomes: Outcomes,
+    outcomes: OutcomeSearch,
 }
 
 impl Inquiry {
@@ -112,7 +112,7 @@ impl Inquiry {
     fn of_script(setting: &Setting, script: Script, question: Question, limits: Limits) -> Self {
         let script = if question == Question::LostWrite { script.watching_disks() } else { script };
         let scope = Scope::new(setting, &script, question);
-        Self { question, scope, outcomes: Outcomes::new(setting, script, limits) }
+        Self { question, scope, outcomes: OutcomeSearch::new(setting, script, limits) }
     }
 
     /// Returns the operations whose interleavings are checked.
@@ -126,7 +126,7 @@ impl Inquiry {
     }
 
     /// Explores up to `max_states` more states, or replays one run. Returns the result once it is known.
-    pub fn advance(&mut self, max_states: u32) -> Option<Answer> {
+    pub fn advance(&mut self, max_states: u32) -> Option<ModelCheckResult> {
         let next = self.outcomes.advance(max_states);
         let states = self.outcomes.states();
         match next {
@@ -135,20 +135,20 @@ impl Inquiry {
                 let request = self.question.shown_by(&replay.lab)?.request;
                 let moves = replay.moves.len() as u32;
                 Some(match self.shortest(*replay, request) {
-                    Ok(run) => Answer::Possible { states, moves, run: Box::new(run) },
-                    Err(reason) => Answer::Unsupported(reason),
+                    Ok(run) => ModelCheckResult::Possible { states, moves, run: Box::new(run) },
+                    Err(reason) => ModelCheckResult::Unsupported(reason),
                 })
             }
             Ok(Next::Exhausted) => {
-                Some(Answer::Never { states, scope: Box::new(self.scope.clone()) })
+                Some(ModelCheckResult::Never { states, scope: Box::new(self.scope.clone()) })
             }
-            Ok(Next::Stopped(moves)) => Some(Answer::Undecided { states, moves }),
-            Err(reason) => Some(Answer::Unsupported(reason)),
+            Ok(Next::Stopped(moves)) => Some(ModelCheckResult::Undecided { states, moves }),
+            Err(reason) => Some(ModelCheckResult::Unsupported(reason)),
         }
     }
 
     /// Runs the search to its end, and returns the result.
-    pub fn finish(mut self) -> Answer {
+    pub fn finish(mut self) -> ModelCheckResult {
         loop {
             if let Some(answer) = self.advance(u32::MAX) {
                 return answer;
@@ -179,7 +179,7 @@ impl Inquiry {
     }
 }
 
-impl Answer {
+impl ModelCheckResult {
     /// Whether the anomaly can happen, or `None` if that is not known.
     pub const fn is_possible(&self) -> Option<bool> {
         match self {

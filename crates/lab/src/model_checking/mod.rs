@@ -1,7 +1,7 @@
 //! Model checking: whether something can happen in any interleaving of the messages of a few operations.
 //!
 //! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key. An
-//! [`Outcomes`] uses `ringside_model_checker` to find a shortest path to each possible outcome. Each path is replayed as an
+//! [`OutcomeSearch`] uses `ringside_model_checker` to find a shortest path to each possible outcome. Each path is replayed as an
 //! ordinary run, in which commands hold and release the messages, so the usual checkers classify it. An [`Inquiry`]
 //! asks the checkers one [`Question`]. The search begins in each of several starting states, and "never" holds only
 //! within a [`Scope`].
@@ -27,8 +27,8 @@ mod setting;
 mod start;
 mod text;
 
-pub use inquiry::{Answer, Inquiry, Shortest};
-pub use outcomes::{Next, Outcomes};
+pub use inquiry::{Inquiry, ModelCheckResult, Shortest};
+pub use outcomes::{Next, OutcomeSearch};
 pub use question::Question;
 pub use replay::Replay;
 pub use ringside_model_checker::{Faults, Limits};

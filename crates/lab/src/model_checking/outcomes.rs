@@ -30,13 +30,13 @@ pub enum Next {
 /// It searches from all starting states in turn, one step deeper at a time, so outcomes are found in order of their
 /// length. When the searches together reach a limit, only the first remaining search continues, up to the same limit.
 #[derive(Debug)]
-pub struct Outcomes {
+pub struct OutcomeSearch {
     setting: Setting,
     script: Script,
     limits: Limits,
     /// The starting states that are not set up yet, the next one last. `None` before the first slice.
     waiting: Option<Vec<Start>>,
-    searches: Vec<Search>,
+    searches: Vec<StartSearch>,
     /// If some searches were abandoned at a limit, the length up to which all runs had been checked.
     given_up_at: Option<u32>,
     /// The number of states that the ended searches explored.
@@ -47,15 +47,15 @@ pub struct Outcomes {
 
 /// The search from one starting state.
 #[derive(Debug)]
-struct Search {
+struct StartSearch {
     start: Start,
     /// A run that is in the starting state.
     lab: Lab,
     explorer: Explorer,
 }
 
-impl Outcomes {
-    /// Prepares a search. No work is done until the first call of [`Outcomes::advance`].
+impl OutcomeSearch {
+    /// Prepares a search. No work is done until the first call of [`OutcomeSearch::advance`].
     pub fn new(setting: &Setting, script: Script, limits: Limits) -> Self {
         Self {
             setting: setting.clone(),
@@ -109,7 +109,7 @@ impl Outcomes {
         if let Some(start) = waiting.pop() {
             let lab = start.open(&self.script)?;
             let explorer = Explorer::new(self.plan(&start, &lab), self.limits);
-            self.searches.push(Search { start, lab, explorer });
+            self.searches.push(StartSearch { start, lab, explorer });
             return Ok(Next::Searching);
         }
         let depths = self.explorers().map(Explorer::depth).enumerate();
@@ -127,7 +127,7 @@ impl Outcomes {
             }
             return Ok(Next::Searching);
         }
-        let Search { start, lab, explorer } = &mut self.searches[index];
+        let StartSearch { start, lab, explorer } = &mut self.searches[index];
         Ok(match explorer.advance(max_states.min(SLICE)) {
             Progress::Searching => Next::Searching,
             Progress::Outcome(run) => {
@@ -142,7 +142,7 @@ impl Outcomes {
     }
 
     fn end(&mut self, index: usize) {
-        let Search { explorer, .. } = self.searches.remove(index);
+        let StartSearch { explorer, .. } = self.searches.remove(index);
         self.states += explorer.states();
         self.moves += explorer.moves();
     }

@@ -6,7 +6,7 @@ use ringside_store::Operation;
 use ringside_store::settings::Order;
 use serde::{Deserialize, Serialize};
 
-use super::script::Line;
+use super::script::ScriptedOperation;
 use super::setting::uses_timestamp_order;
 use super::{Question, Script, Setting};
 use crate::format::{Person, client_text};
@@ -98,7 +98,7 @@ fn operations(script: &Script) -> String {
     text!("on the key {key}, {steps}", key = client_text(&script.key), steps = steps.join(", "))
 }
 
-fn operation(line: &Line) -> String {
+fn operation(line: &ScriptedOperation) -> String {
     let who = match (Person::of(line.client), line.client.node()) {
         (Some(person), _) => person.name(),
         (None, Some(node)) => text!("the client at {node}"),

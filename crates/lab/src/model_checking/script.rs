@@ -20,7 +20,7 @@ const CANDIDATES: usize = 24;
 
 /// An operation of a script.
 #[derive(Clone, Debug)]
-pub(super) struct Line {
+pub(super) struct ScriptedOperation {
     pub(super) client: ClientId,
     pub(super) operation: Operation,
     pub(super) value: Option<String>,
@@ -35,7 +35,7 @@ pub struct Script {
     pub(super) key: String,
     /// The value that all replicas hold and both people have seen at the start, or `None` if the key is new.
     pub(super) old: Option<&'static str>,
-    pub(super) lines: Vec<Line>,
+    pub(super) lines: Vec<ScriptedOperation>,
     pub(super) watches_disks: bool,
 }
 
@@ -56,11 +56,11 @@ impl Script {
         let mut events: Vec<_> = scenario.events.iter().collect();
         ringside_sorted::sort_by_key(&mut events, |event| event.at);
         let requests = || events.iter().filter_map(|event| event.command.request());
-        let mut by_key: SortedMap<&str, Vec<Line>> = SortedMap::new();
+        let mut by_key: SortedMap<&str, Vec<ScriptedOperation>> = SortedMap::new();
         for request in requests().filter(|request| scenario.data_type(request.key).is_none()) {
             let lines = by_key.entry(request.key).or_default();
             if lines.len() < CANDIDATES {
-                lines.push(Line {
+                lines.push(ScriptedOperation {
                     client: request.client,
                     operation: request.operation,
                     value: request.value.map(str::to_owned),
@@ -132,7 +132,13 @@ impl Script {
         waits: bool,
     ) -> Self {
         let (client, value) = (person.client(), value.map(str::to_owned));
-        self.lines.push(Line { client, operation, value, through: Through::Any, waits });
+        self.lines.push(ScriptedOperation {
+            client,
+            operation,
+            value,
+            through: Through::Any,
+            waits,
+        });
         self
     }
 
@@ -158,7 +164,10 @@ impl Script {
 }
 
 /// Returns the earliest three candidates that `fits` accepts together. With fewer than three, tests all of them.
-fn choose(lines: &[Line], fits: impl Fn(&[&Line]) -> bool) -> Option<Vec<Line>> {
+fn choose(
+    lines: &[ScriptedOperation],
+    fits: impl Fn(&[&ScriptedOperation]) -> bool,
+) -> Option<Vec<ScriptedOperation>> {
     if lines.len() < 3 {
         return fits(&lines.iter().collect::<Vec<_>>()).then(|| lines.to_vec());
     }
@@ -176,7 +185,7 @@ fn choose(lines: &[Line], fits: impl Fn(&[&Line]) -> bool) -> Option<Vec<Line>> 
 }
 
 /// Whether some store could show the anomaly of a question with these operations on a new key.
-fn can_show(lines: &[&Line], question: Question, loses_disks: bool) -> bool {
+fn can_show(lines: &[&ScriptedOperation], question: Question, loses_disks: bool) -> bool {
     let of_kind = |kind| (0..lines.len()).filter(move |index| lines[*index].operation == kind);
     let puts = || of_kind(Operation::Put);
     let gets = || of_kind(Operation::Get);

@@ -59,9 +59,9 @@ impl Column {
 
 /// The columns of a run, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Line(pub(crate) Vec<Column>);
+pub(crate) struct TimelineColumns(pub(crate) Vec<Column>);
 
-impl Observer for Line {
+impl Observer for TimelineColumns {
     fn begin(_: &Cluster) -> Self {
         Self::default()
     }

@@ -36,7 +36,7 @@ use ringside_sim::{Cluster, Entry, Observation};
 use checklist::Progress;
 use gossip::PhiRecorder;
 use interventions::Interventions;
-use line::Line;
+use line::TimelineColumns;
 use merkle::Exchanges;
 use operations::UserOperations;
 use verdict::Histories;
@@ -103,7 +103,7 @@ observers! {
     exchanges: Exchanges,
     histories: Histories,
     interventions: Interventions,
-    line: Line,
+    line: TimelineColumns,
     lineages: Lineages,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,

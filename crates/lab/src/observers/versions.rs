@@ -60,13 +60,13 @@ pub(crate) enum VersionEvent {
 
 /// A log of bounded length, which drops its oldest events.
 #[derive(Clone, Debug, Default)]
-struct Log {
+struct EventLog {
     /// The time from which the log is complete, or `None` if it is complete from the start of the run.
     since: Option<Instant>,
     happened: VecDeque<TimedEvent>,
 }
 
-impl Log {
+impl EventLog {
     fn push(&mut self, happened: TimedEvent, max_events: usize) {
         self.happened.push_back(happened);
         self.shorten(max_events);
@@ -98,9 +98,9 @@ impl Log {
 /// Each key that the user has sent requests for has its own log, so that a fast workload does not push its events out.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lineages {
-    all: Log,
+    all: EventLog,
     /// The logs of the keys that the user has sent requests for, the most recently used last.
-    own: Vec<(Key, Log)>,
+    own: Vec<(Key, EventLog)>,
     /// The operations that have not ended, with the values that they write.
     open: HashTable<RequestId, (Key, Operation, Option<Value>)>,
 }
@@ -196,7 +196,7 @@ impl Lineages {
             self.all.since = Some(at);
         }
         let happened = self.all.of(key).cloned().collect();
-        let mut log = Log { since: self.all.since, happened };
+        let mut log = EventLog { since: self.all.since, happened };
         log.shorten(MAX_EVENTS_PER_USER_KEY);
         self.own.push((key.clone(), log));
     }
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_shortened_log_knows_the_time_from_which_it_is_complete() {
-        let mut log = Log::default();
+        let mut log = EventLog::default();
         for us in 1..=5 {
             let at = Instant::from_us(us);
             log.push(TimedEvent { key: None, at, what: VersionEvent::Wiped(NodeId(0)) }, 9);

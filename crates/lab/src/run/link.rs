@@ -29,13 +29,13 @@ const LONGEST_UNPACKED: usize = 4_000_000;
 
 /// The content of a link: everything that determines a run, and the time at which the link was copied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Packed {
+pub(crate) struct LinkContent {
     pub(crate) scenario: Scenario,
     pub(crate) commands: Vec<(Instant, Command)>,
     pub(crate) moment: Instant,
 }
 
-impl Packed {
+impl LinkContent {
     /// Packs a run into URL-safe text.
     pub(crate) fn pack(&self) -> String {
         Self::pack_plain(&self.plain())

@@ -25,7 +25,7 @@ use crate::format::{Person, Reason};
 use crate::scenario::ScenarioError;
 use crate::scenario::{Command, Event, LatencyModel, Legs, Scenario, Service, Workload};
 use journal_translations::JournalTranslations;
-use link::Packed;
+use link::LinkContent;
 use schedule::Schedule;
 
 /// A scenario with its seed, and the commands given to it.
@@ -98,7 +98,7 @@ impl Run {
     ///
     /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub(crate) fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
-        let Packed { scenario, commands, moment } = Packed::unpack(link)?;
+        let LinkContent { scenario, commands, moment } = LinkContent::unpack(link)?;
         // A command may name a node that joins through the schedule or through an earlier command. The cluster itself
         // refuses a node that is named before it has joined.
         let scheduled = scenario.events.iter().map(|event| &event.command);
@@ -124,17 +124,17 @@ impl Run {
 
     /// Returns the content of a link to the run up to now. If the run was stopped between two events of one instant,
     /// the link opens at the end of that instant.
-    pub(crate) fn link(&self) -> Packed {
+    pub(crate) fn link(&self) -> LinkContent {
         let (scenario, commands) = (self.scenario.clone(), self.commands().to_vec());
-        Packed { scenario, commands, moment: self.now() }
+        LinkContent { scenario, commands, moment: self.now() }
     }
 
     /// Like [`Run::link`], but includes future commands. The link opens at `furthest`, or at the last command if that
     /// is later.
-    pub(crate) fn whole_link(&self, furthest: Instant) -> Packed {
+    pub(crate) fn whole_link(&self, furthest: Instant) -> LinkContent {
         let (scenario, commands) = (self.scenario.clone(), self.commands.clone());
         let moment = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
-        Packed { scenario, commands, moment }
+        LinkContent { scenario, commands, moment }
     }
 
     /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its

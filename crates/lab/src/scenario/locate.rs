@@ -10,21 +10,21 @@ use crate::scenario::{ErrorLocation, ScenarioError};
 
 /// A step of a path, from a value to a value inside it.
 #[derive(Debug, PartialEq)]
-enum Step<'a> {
+enum PathStep<'a> {
     Field(&'a str),
     Item(usize),
 }
 
 /// Parses a path such as `events[2].do.crash`.
-fn steps(path: &str) -> Vec<Step<'_>> {
+fn steps(path: &str) -> Vec<PathStep<'_>> {
     let mut steps = Vec::new();
     for part in path.split('.').filter(|part| !part.is_empty()) {
         let (name, items) = part.split_once('[').map_or((part, ""), |(name, rest)| (name, rest));
         if !name.is_empty() {
-            steps.push(Step::Field(name));
+            steps.push(PathStep::Field(name));
         }
         let items = items.split('[').filter_map(|item| item.trim_end_matches(']').parse().ok());
-        steps.extend(items.map(Step::Item));
+        steps.extend(items.map(PathStep::Item));
     }
     steps
 }
@@ -101,8 +101,8 @@ impl Walk<'_> {
 
     /// Descends one step of a path, and stops at the start of the value there. Returns the offset at which the item or
     /// the field's name begins, or `None` if there is no such value.
-    fn enter(&mut self, step: &Step<'_>) -> Option<usize> {
-        let opens = if matches!(step, Step::Field(_)) { b'{' } else { b'[' };
+    fn enter(&mut self, step: &PathStep<'_>) -> Option<usize> {
+        let opens = if matches!(step, PathStep::Field(_)) { b'{' } else { b'[' };
         if !self.pass(opens) {
             return None;
         }
@@ -110,8 +110,8 @@ impl Walk<'_> {
         while !matches!(self.peek()?, b'}' | b']') {
             let begins = self.at;
             let found = match step {
-                Step::Item(wanted) => index == *wanted,
-                Step::Field(wanted) => {
+                PathStep::Item(wanted) => index == *wanted,
+                PathStep::Field(wanted) => {
                     let name = self.string();
                     if !self.pass(b':') {
                         return None;

@@ -103,7 +103,7 @@ impl<'de> Deserialize<'de> for Tokens {
         if deserializer.is_human_readable() {
             deserializer.deserialize_any(NumberOrPlaced)
         } else {
-            deserializer.deserialize_tuple(2, Packed)
+            deserializer.deserialize_tuple(2, BinaryTokensVisitor)
         }
     }
 }
@@ -129,9 +129,9 @@ impl<'de> Visitor<'de> for NumberOrPlaced {
 }
 
 /// A visitor that reads tokens from the binary form in links.
-struct Packed;
+struct BinaryTokensVisitor;
 
-impl<'de> Visitor<'de> for Packed {
+impl<'de> Visitor<'de> for BinaryTokensVisitor {
     type Value = Tokens;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

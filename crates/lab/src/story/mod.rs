@@ -15,10 +15,10 @@ mod text;
 mod timing;
 mod watched;
 
-pub use moment::{Any, Change, Moment, OfNode, OfOperation};
+pub use moment::{Any, ClusterChange, Moment, OfNode, OfOperation};
 pub use narrator::{Cue, Narrator, Rehearsal};
-pub use timing::{Search, TimedStep, TimedStory, UnreachedStep};
-pub use watched::{Seen, Watched};
+pub use timing::{StepSearch, TimedStep, TimedStory, UnreachedStep};
+pub use watched::{Watched, WatchedOperation};
 
 use ringside_store::{Duration, NodeId};
 use serde::{Deserialize, Serialize};

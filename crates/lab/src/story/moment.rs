@@ -6,7 +6,7 @@ use ringside_store::{Duration, Event, NodeId, Operation, RequestId, Response, St
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
-use super::watched::Seen;
+use super::watched::WatchedOperation;
 use crate::observers::{Mark, MarkKind};
 
 /// The trigger of a step: a time, or the first event that meets a condition.
@@ -43,7 +43,7 @@ pub enum Moment {
     /// An SLO alert begins or ends.
     Alert(Any),
     /// A command or a random fault changes the cluster.
-    Changed(Change),
+    Changed(ClusterChange),
     /// A node keeps a hint for its peer.
     HintKept(OfNode),
     /// A node refuses to keep a hint for its peer, because it holds too many hints or the peer has been away too long.
@@ -123,7 +123,7 @@ pub struct OfNode {
 /// A kind of outside change to the cluster, named after its command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Change {
+pub enum ClusterChange {
     /// A node stopped.
     Crash,
     /// A node started again.
@@ -161,19 +161,19 @@ pub enum Change {
 
 impl OfOperation {
     /// Whether an operation matches, apart from the value.
-    fn is_kind_of(&self, request: RequestId, seen: &Seen) -> bool {
+    fn is_kind_of(&self, request: RequestId, seen: &WatchedOperation) -> bool {
         self.operation.is_none_or(|it| it == seen.operation)
             && self.key.as_ref().is_none_or(|it| *it == seen.key)
             && self.through.is_none_or(|it| ClientId::of(request).node() == Some(it))
     }
 
-    fn matches_written(&self, request: RequestId, seen: &Seen) -> bool {
+    fn matches_written(&self, request: RequestId, seen: &WatchedOperation) -> bool {
         let value = seen.value.as_deref();
         self.is_kind_of(request, seen) && self.value.as_deref().is_none_or(|it| Some(it) == value)
     }
 
     /// Whether an ended operation matches. For a read, the filter's value is compared with the returned values.
-    fn matches(&self, request: RequestId, seen: &Seen, outcome: &Outcome) -> bool {
+    fn matches(&self, request: RequestId, seen: &WatchedOperation, outcome: &Outcome) -> bool {
         match (&self.value, outcome) {
             (Some(value), Outcome::Answered(Response::Found { siblings, .. })) => {
                 self.is_kind_of(request, seen) && holds(siblings, value)
@@ -203,7 +203,7 @@ impl Moment {
     }
 
     /// Whether an anomaly or an alert meets the condition. `seen` is the operation that the mark belongs to.
-    pub fn is_mark(&self, mark: &Mark, seen: Option<&Seen>) -> bool {
+    pub fn is_mark(&self, mark: &Mark, seen: Option<&WatchedOperation>) -> bool {
         let of = match (self, mark.kind) {
             (Self::StaleRead(of), MarkKind::StaleRead)
             | (Self::BackwardRead(of), MarkKind::BackwardRead)
@@ -219,7 +219,7 @@ impl Moment {
     }
 
     /// Whether an entry meets the condition. `seen` is the operation that the entry belongs to.
-    pub fn is(&self, entry: &Entry, seen: Option<&Seen>) -> bool {
+    pub fn is(&self, entry: &Entry, seen: Option<&WatchedOperation>) -> bool {
         let asked = seen.map(|seen| seen.key.as_str());
         match (&entry.kind, seen) {
             (EntryKind::Invoked { request, .. }, Some(seen)) => {
@@ -303,26 +303,26 @@ impl Moment {
 }
 
 /// Returns the kind of change that an intervention makes, or `None` if stories can't refer to it.
-const fn change_of(intervention: &Intervention) -> Option<Change> {
+const fn change_of(intervention: &Intervention) -> Option<ClusterChange> {
     let change = match intervention {
-        Intervention::Crash(_) => Change::Crash,
-        Intervention::Restart(_) => Change::Restart,
-        Intervention::Wipe(_) => Change::Wipe,
-        Intervention::Pause(_) => Change::Pause,
-        Intervention::Resume(_) => Change::Resume,
-        Intervention::Cut(_) => Change::Cut,
-        Intervention::Heal | Intervention::Mend(_) => Change::Heal,
-        Intervention::Quorum(_) | Intervention::Levels { .. } => Change::Quorum,
-        Intervention::Settings(_) => Change::Settings,
-        Intervention::Load(_) => Change::Workload,
+        Intervention::Crash(_) => ClusterChange::Crash,
+        Intervention::Restart(_) => ClusterChange::Restart,
+        Intervention::Wipe(_) => ClusterChange::Wipe,
+        Intervention::Pause(_) => ClusterChange::Pause,
+        Intervention::Resume(_) => ClusterChange::Resume,
+        Intervention::Cut(_) => ClusterChange::Cut,
+        Intervention::Heal | Intervention::Mend(_) => ClusterChange::Heal,
+        Intervention::Quorum(_) | Intervention::Levels { .. } => ClusterChange::Quorum,
+        Intervention::Settings(_) => ClusterChange::Settings,
+        Intervention::Load(_) => ClusterChange::Workload,
         Intervention::Latency(_) | Intervention::Legs(_) | Intervention::Regions(_) => {
-            Change::Latency
+            ClusterChange::Latency
         }
-        Intervention::Clock { .. } => Change::Clock,
-        Intervention::Join(_) => Change::Join,
-        Intervention::Leave(_) => Change::Leave,
-        Intervention::Remove { .. } => Change::Remove,
-        Intervention::Coordinator(_) => Change::Coordinator,
+        Intervention::Clock { .. } => ClusterChange::Clock,
+        Intervention::Join(_) => ClusterChange::Join,
+        Intervention::Leave(_) => ClusterChange::Leave,
+        Intervention::Remove { .. } => ClusterChange::Remove,
+        Intervention::Coordinator(_) => ClusterChange::Coordinator,
         _ => return None,
     };
     Some(change)

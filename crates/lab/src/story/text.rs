@@ -3,7 +3,7 @@
 use ringside_language::text;
 use ringside_store::Operation;
 
-use super::{Change, Moment, OfNode, OfOperation};
+use super::{ClusterChange, Moment, OfNode, OfOperation};
 use crate::views::guarantees::Invariant;
 
 impl Moment {
@@ -135,24 +135,24 @@ fn event(of: &OfNode, does: &str, towards: &str) -> String {
     }
 }
 
-fn changed(change: Change) -> &'static str {
+fn changed(change: ClusterChange) -> &'static str {
     match change {
-        Change::Crash => text!("a node crashes"),
-        Change::Restart => text!("a node restarts"),
-        Change::Wipe => text!("a node loses its disk"),
-        Change::Pause => text!("a node is paused"),
-        Change::Resume => text!("a node is resumed"),
-        Change::Cut => text!("links are cut"),
-        Change::Heal => text!("links are healed"),
-        Change::Quorum => text!("N, R or W changes"),
-        Change::Settings => text!("the store\u{2019}s settings change"),
-        Change::Workload => text!("the workload changes"),
-        Change::Latency => text!("the latency changes"),
-        Change::Clock => text!("a wall clock is set"),
-        Change::Join => text!("a node is asked to join"),
-        Change::Leave => text!("a node is asked to leave"),
-        Change::Remove => text!("a node is removed"),
-        Change::Coordinator => text!("the choice of coordinators changes"),
+        ClusterChange::Crash => text!("a node crashes"),
+        ClusterChange::Restart => text!("a node restarts"),
+        ClusterChange::Wipe => text!("a node loses its disk"),
+        ClusterChange::Pause => text!("a node is paused"),
+        ClusterChange::Resume => text!("a node is resumed"),
+        ClusterChange::Cut => text!("links are cut"),
+        ClusterChange::Heal => text!("links are healed"),
+        ClusterChange::Quorum => text!("N, R or W changes"),
+        ClusterChange::Settings => text!("the store\u{2019}s settings change"),
+        ClusterChange::Workload => text!("the workload changes"),
+        ClusterChange::Latency => text!("the latency changes"),
+        ClusterChange::Clock => text!("a wall clock is set"),
+        ClusterChange::Join => text!("a node is asked to join"),
+        ClusterChange::Leave => text!("a node is asked to leave"),
+        ClusterChange::Remove => text!("a node is removed"),
+        ClusterChange::Coordinator => text!("the choice of coordinators changes"),
     }
 }
 

@@ -71,7 +71,7 @@ impl Scenario {
     ///
     /// Returns an error that names the invalid field of the scenario.
     pub fn tell(&self) -> Result<Option<TimedStory>, ScenarioError> {
-        let Some(mut search) = Search::begin(self)? else { return Ok(None) };
+        let Some(mut search) = StepSearch::begin(self)? else { return Ok(None) };
         while !search.advance(u64::MAX) {}
         Ok(Some(search.into_timed_story()))
     }
@@ -79,7 +79,7 @@ impl Scenario {
 
 /// Searches a separate run for the times of a story's steps. It works in slices, so that the app stays responsive.
 #[derive(Debug)]
-pub struct Search {
+pub struct StepSearch {
     story: Arc<Story>,
     lab: Lab,
     end: Instant,
@@ -87,7 +87,7 @@ pub struct Search {
     watched: Watched,
 }
 
-impl Search {
+impl StepSearch {
     /// Starts the search at the beginning of a scenario. Returns `None` if the scenario has no story.
     ///
     /// # Errors

@@ -6,7 +6,7 @@ use ringside_store::{Instant, NodeId, Operation, RequestId};
 
 /// An operation as a condition sees it.
 #[derive(Clone, Debug)]
-pub struct Seen {
+pub struct WatchedOperation {
     /// The kind of operation.
     pub operation: Operation,
     /// The key.
@@ -15,7 +15,7 @@ pub struct Seen {
     pub value: Option<String>,
 }
 
-impl Seen {
+impl WatchedOperation {
     /// Whether it is a get of a key through a node, each if given.
     pub fn is_get_of(
         &self,
@@ -33,14 +33,14 @@ impl Seen {
 #[derive(Debug, Default)]
 pub struct Watched {
     /// The clients' operations.
-    seen: SortedMap<RequestId, Seen>,
+    seen: SortedMap<RequestId, WatchedOperation>,
     /// The time at which each operation and background task was first seen.
     begun: SortedMap<RequestId, Instant>,
 }
 
 impl Watched {
     /// Returns an operation, or `None` if there is none or it belongs to no client.
-    pub fn of(&self, request: Option<RequestId>) -> Option<&Seen> {
+    pub fn of(&self, request: Option<RequestId>) -> Option<&WatchedOperation> {
         self.seen.get(&request?)
     }
 
@@ -53,7 +53,8 @@ impl Watched {
     pub fn note(&mut self, entry: &Entry) -> Option<RequestId> {
         if let EntryKind::Invoked { request, operation, key, value, .. } = &entry.kind {
             let value = value.as_ref().map(|value| value.as_str().to_owned());
-            let seen = Seen { operation: *operation, key: key.name().to_owned(), value };
+            let seen =
+                WatchedOperation { operation: *operation, key: key.name().to_owned(), value };
             self.seen.insert(*request, seen);
         }
         let request = entry.kind.task();

@@ -5,7 +5,7 @@ use ringside_sorted::SortedSet;
 use ringside_store::{Duration, NodeId, Status};
 
 use crate::format::{describe_levels, joined, list, percent};
-use crate::observers::metrics::Outcomes;
+use crate::observers::metrics::OutcomeCounts;
 use crate::views::frame::{Frame, NodeFrame};
 
 /// The maximum number of links that are listed by name.
@@ -216,8 +216,8 @@ impl FrameDiff {
         let (earlier, later) = if self.back { (to, from) } else { (from, to) };
         let (earlier, later) = (&earlier.totals, &later.totals);
         let stale = later.stale.saturating_sub(earlier.stale);
-        let reads = Ended::between(&earlier.reads, &later.reads);
-        let writes = Ended::between(&earlier.writes, &later.writes);
+        let reads = EndedOperations::between(&earlier.reads, &later.reads);
+        let writes = EndedOperations::between(&earlier.writes, &later.writes);
         let parts = [
             (reads.all > 0).then(|| reads.noted(count!(reads.all, "# read", "# reads"), stale)),
             (writes.all > 0).then(|| writes.noted(count!(writes.all, "# write", "# writes"), 0)),
@@ -290,13 +290,13 @@ fn linked(links: &[(NodeId, NodeId)]) -> String {
 }
 
 /// The operations of one kind that ended between two moments.
-struct Ended {
+struct EndedOperations {
     all: u64,
     failed: u64,
 }
 
-impl Ended {
-    fn between(earlier: &Outcomes, later: &Outcomes) -> Self {
+impl EndedOperations {
+    fn between(earlier: &OutcomeCounts, later: &OutcomeCounts) -> Self {
         let failed = later.failed.saturating_sub(earlier.failed);
         Self { all: later.ok.saturating_sub(earlier.ok) + failed, failed }
     }

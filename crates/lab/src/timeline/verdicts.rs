@@ -7,7 +7,7 @@ use ringside_store::RequestId;
 
 use super::{Mark, MarkKind, Timeline};
 use crate::observers::Anomaly;
-use crate::views::explain::{Explanation, Sentence};
+use crate::views::explain::{Explanation, ExplanationSentence};
 use crate::views::frame::{Focus, Frame, LogLine};
 use crate::views::verdict::{Breach, Verdict};
 
@@ -70,7 +70,7 @@ impl Timeline {
         if !anomalies.iter().any(Anomaly::is_stale) {
             explanation.title = text!("this answer is not linearizable");
         }
-        explanation.sentences.push(Sentence {
+        explanation.sentences.push(ExplanationSentence {
             text: why.clone(),
             entries: vec![breach.entry],
             times: vec![breach.at],

@@ -8,7 +8,7 @@ use ringside_staleness::slo::Slo;
 use ringside_staleness::{Finding, Gauges, Histogram, Meters, Sessions, Staleness, Tallies};
 use ringside_store::{Ring, Settings};
 
-use crate::observers::metrics::{Replicas, RingsideStore, Rules};
+use crate::observers::metrics::{OracleRules, Replicas, RingsideStore};
 
 /// The measurements of one run, over the operations that both runs have answered.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,7 +44,7 @@ pub struct AnsweredOperations {
 #[derive(Clone, Debug)]
 pub(super) struct AnswerChecker {
     oracle: Oracle<RingsideStore>,
-    rules: Rules,
+    rules: OracleRules,
 }
 
 impl AnswerChecker {
@@ -53,14 +53,14 @@ impl AnswerChecker {
         // Without replicas, each write has converged at once.
         let ring = Arc::new(Ring::new([], 1));
         let oracle = Oracle::new(Replicas { ring, n: 1 }, OracleLimits::default());
-        Self { oracle, rules: Rules::new(settings) }
+        Self { oracle, rules: OracleRules::new(settings) }
     }
 
     /// Processes an entry of the journal. Returns the measurements of the operation that ended with it, or
     /// `None` if none did.
     pub(super) fn take(&mut self, entry: &Entry) -> Option<Finding> {
         if let EntryKind::Intervention(Intervention::Settings(settings)) = &entry.kind {
-            self.rules = Rules::new(settings);
+            self.rules = OracleRules::new(settings);
         }
         self.rules.pass_operation(&mut self.oracle, entry);
         let is_end =

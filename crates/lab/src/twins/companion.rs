@@ -5,7 +5,7 @@ use ringside_store::Instant;
 
 use super::answered::Answered;
 use super::comparison::{ComparedAnswers, Comparison, Difference, Unpaired};
-use super::reader::Reader;
+use super::reader::JournalReader;
 use super::setting::TwinSetting;
 use crate::lab::Lab;
 use crate::scenario::Command;
@@ -37,7 +37,7 @@ pub struct Companion {
     setting: Option<TwinSetting>,
     /// The commands of the shown run at the latest call of `sync_commands`.
     commands: Vec<(Instant, Command)>,
-    readers: [Reader; 2],
+    readers: [JournalReader; 2],
     comparison: Comparison,
     /// The time of the latest entry that was compared.
     until: Instant,
@@ -65,7 +65,7 @@ impl Companion {
             timeline: other,
             setting: None,
             commands: shown.lab().run.all_commands().to_vec(),
-            readers: [Reader::default(), Reader::default()],
+            readers: [JournalReader::default(), JournalReader::default()],
             until: Instant::ZERO,
         }
     }
@@ -159,7 +159,7 @@ impl Companion {
             self.commands.iter().zip(commands).take_while(|(known, given)| known == given).count();
         let is_more = same == self.commands.len();
         if !is_more || commands.get(same).is_some_and(|(at, _)| *at < self.until) {
-            self.readers = [Reader::default(), Reader::default()];
+            self.readers = [JournalReader::default(), JournalReader::default()];
             self.comparison = compare(shown, &self.timeline);
             self.until = Instant::ZERO;
         }

@@ -53,7 +53,7 @@ struct Asked {
 #[derive(Clone, Debug)]
 struct End {
     asked: Asked,
-    answer: Answer,
+    answer: ClientAnswer,
     outcome: Outcome,
     took_us: u64,
     finding: Option<Finding>,
@@ -83,7 +83,7 @@ pub struct Unpaired {
 
 /// An answer to a client, without its time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Answer {
+enum ClientAnswer {
     Found(Vec<Value>),
     Stored,
     Unavailable,
@@ -214,18 +214,18 @@ impl Comparison {
     }
 }
 
-fn answer_of(outcome: &Outcome) -> Answer {
+fn answer_of(outcome: &Outcome) -> ClientAnswer {
     match outcome {
         Outcome::Answered(Response::Found { siblings, .. }) => {
             // Compare only the values. Equal values may have different dots, which do not matter to a client.
             let mut values: Vec<Value> = siblings.values().cloned().collect();
             sort_few(&mut values);
-            Answer::Found(values)
+            ClientAnswer::Found(values)
         }
-        Outcome::Answered(Response::Stored { .. }) => Answer::Stored,
-        Outcome::Answered(Response::Unavailable { .. }) => Answer::Unavailable,
-        Outcome::Silence => Answer::Silence,
-        Outcome::Refused => Answer::Refused,
+        Outcome::Answered(Response::Stored { .. }) => ClientAnswer::Stored,
+        Outcome::Answered(Response::Unavailable { .. }) => ClientAnswer::Unavailable,
+        Outcome::Silence => ClientAnswer::Silence,
+        Outcome::Refused => ClientAnswer::Refused,
     }
 }
 

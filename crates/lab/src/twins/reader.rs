@@ -10,14 +10,14 @@ const REPLAYED_AT_ONCE: u64 = 4_000;
 
 /// A reader of a run's journal that passes on each entry once.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reader {
+pub(super) struct JournalReader {
     /// The number of entries read so far.
     read: u64,
     /// A replay of the run's past, if the run no longer keeps the next entry.
     past: Option<Lab>,
 }
 
-impl Reader {
+impl JournalReader {
     /// Reads towards the present time of a run, and passes each new entry to `take`. Returns whether all
     /// entries are read.
     pub(super) fn read(&mut self, run: &Timeline, take: &mut dyn FnMut(&Entry)) -> bool {

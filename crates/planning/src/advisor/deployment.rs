@@ -7,7 +7,7 @@ use ringside_store::Duration;
 use ringside_store::settings::Ask;
 use serde::{Deserialize, Serialize};
 
-use super::{Row, latency_model};
+use super::{AdviceRow, latency_model};
 use crate::latencies::{Model, Models};
 use ringside_lab::ScenarioError;
 use ringside_lab::format::duration;
@@ -91,7 +91,7 @@ impl Deployment {
     /// # Errors
     ///
     /// Fails if the scenario would be invalid, for example with delays of years.
-    pub fn scenario(&self, row: &Row) -> Result<Scenario, ScenarioError> {
+    pub fn scenario(&self, row: &AdviceRow) -> Result<Scenario, ScenarioError> {
         let base = BuiltIn::find("latency-alone").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;

@@ -5,7 +5,7 @@ use ringside_store::Duration;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Advice, Band, Figures, FreshAfter, PerOperation, Percentiles, Row};
+use super::{Advice, AdviceRow, Band, Figures, FreshAfter, PerOperation, PercentileBands};
 use ringside_lab::format::duration;
 use ringside_lab::guarantees::QuorumFacts;
 
@@ -28,8 +28,8 @@ struct JsonRow<'a> {
     failures: Vec<String>,
 }
 
-impl<'a> From<&'a Row> for JsonRow<'a> {
-    fn from(row: &'a Row) -> Self {
+impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
+    fn from(row: &'a AdviceRow) -> Self {
         Self {
             facts: row.facts,
             meets: row.meets(),
@@ -79,7 +79,7 @@ impl Advice {
     }
 
     /// Returns the name and the value of each column of a row.
-    fn fields(&self, row: &Row) -> Vec<(String, String)> {
+    fn fields(&self, row: &AdviceRow) -> Vec<(String, String)> {
         let facts = row.facts;
         let mut fields: Vec<(String, String)> = [
             ("n", facts.n.to_string()),
@@ -150,7 +150,7 @@ impl Advice {
         names.extend(times.iter().map(name));
         let others = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
         names.extend(others.map(str::to_owned));
-        let row = |row: &Row| {
+        let row = |row: &AdviceRow| {
             let (facts, figures) = (row.facts, &row.whole);
             let mut cells: Vec<String> =
                 [facts.n, facts.r, facts.w].map(|it| it.to_string()).into();
@@ -171,7 +171,7 @@ impl Advice {
 }
 
 /// Returns the reasons why a choice does not meet the SLO, in English.
-fn reasons(row: &Row) -> Vec<String> {
+fn reasons(row: &AdviceRow) -> Vec<String> {
     in_english(|| row.reasons())
 }
 
@@ -183,7 +183,7 @@ fn figures(of: &Figures) -> Vec<(String, Option<Band>)> {
     let groups =
         [("t_visibility", of.t_visibility_ms), ("read", of.read_ms), ("write", of.write_ms)];
     for (name, percentiles) in groups {
-        let Percentiles { p50, p99, p99_9 } = percentiles;
+        let PercentileBands { p50, p99, p99_9 } = percentiles;
         for (percentile, band) in [("p50", p50), ("p99", p99), ("p99.9", p99_9)] {
             named.push((format!("{name}_{percentile}_ms"), band));
         }

@@ -51,8 +51,8 @@ use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::scenario::bounds::between;
 
 pub use deployment::Deployment;
-pub use row::{Band, Failure, Figures, FreshAfter, PerOperation, Percentiles, Row};
-pub use slo::{AdvisorSlo, AdvisorSloError, Part};
+pub use row::{AdviceRow, Band, Failure, Figures, FreshAfter, PerOperation, PercentileBands};
+pub use slo::{AdvisorSlo, AdvisorSloError, Requirement};
 
 /// The largest N that the advisor considers. The work grows with the square of N.
 const MAX_REPLICAS: u16 = 12;
@@ -89,14 +89,14 @@ pub struct Advice {
     pub slo: AdvisorSlo,
     /// The mean time between two writes of a key, on which the share of stale reads depends.
     pub write_every: Duration,
-    /// The number of a key's replicas that are down in [`Row::degraded`].
+    /// The number of a key's replicas that are down in [`AdviceRow::degraded`].
     pub down: u16,
     /// The replicas that a read asks.
     pub reads_to: ReadsTo,
     /// The number of trials behind each prediction.
     pub trials: u32,
     /// The choices, best first. Empty before the first trial.
-    pub rows: Vec<Row>,
+    pub rows: Vec<AdviceRow>,
 }
 
 impl Advisor {
@@ -182,7 +182,7 @@ impl Advisor {
     /// Ranks the choices by the trials that have run so far.
     pub fn advice(&self) -> Advice {
         let trials = self.sizes.first().and_then(|size| size.whole.first());
-        let mut rows: Vec<Row> = self.sizes.iter().flat_map(|size| self.rows(size)).collect();
+        let mut rows: Vec<AdviceRow> = self.sizes.iter().flat_map(|size| self.rows(size)).collect();
         rank(&mut rows);
         Advice {
             slo: self.slo.clone(),
@@ -195,7 +195,7 @@ impl Advisor {
     }
 
     /// Returns a row for each R and W of one N.
-    fn rows<'a>(&'a self, size: &'a Size) -> impl Iterator<Item = Row> + 'a {
+    fn rows<'a>(&'a self, size: &'a Size) -> impl Iterator<Item = AdviceRow> + 'a {
         let pairs = (1..=size.n).flat_map(|r| (1..=size.n).map(move |w| (r, w)));
         pairs.filter_map(move |(r, w)| {
             let of = |grids: &'a [QuorumGrid], down: u16| Predictions {
@@ -215,7 +215,7 @@ impl Advisor {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
             sort_by_key(&mut failures, Failure::is_unknown);
-            Some(Row {
+            Some(AdviceRow {
                 facts,
                 whole: whole.figures(&self.slo)?,
                 degraded: degraded.figures(&self.slo),
@@ -267,7 +267,7 @@ impl Advice {
 
     /// Lists the choices whose latencies were measured, each with its read latency plus its write latency in
     /// milliseconds. [`Self::has_p99`] says which percentile is used.
-    pub fn slowness(&self) -> impl Iterator<Item = (&Row, f64)> {
+    pub fn slowness(&self) -> impl Iterator<Item = (&AdviceRow, f64)> {
         let has_p99 = self.has_p99();
         let both = self.rows.iter().map(move |row| (row, ranking::losses(row, has_p99)));
         both.map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))

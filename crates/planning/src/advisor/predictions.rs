@@ -2,7 +2,7 @@
 
 use ringside_staleness::pbs::{Quantile, QuorumGrid};
 
-use super::{AdvisorSlo, Band, Failure, Figures, FreshAfter, Part, Percentiles};
+use super::{AdvisorSlo, Band, Failure, Figures, FreshAfter, PercentileBands, Requirement};
 use crate::latencies::{Outcomes, Ranges, Shares, Span, Time};
 
 /// The results of one choice in a grid.
@@ -55,7 +55,7 @@ impl Predictions<'_> {
                 let Span { low, high } = self.time(time, quantile)?;
                 Some(Band { low, high: high? })
             };
-            Percentiles { p50: at(0.5), p99: at(0.99), p99_9: at(0.999) }
+            PercentileBands { p50: at(0.5), p99: at(0.99), p99_9: at(0.999) }
         };
         let fresh = |t_ms: f64| Some(FreshAfter { t_ms, share: self.p_fresh(t_ms)?.all.into() });
         Some(Figures {
@@ -72,7 +72,7 @@ impl Predictions<'_> {
         slo.parts().iter().filter_map(|part| self.failure(part, down)).collect()
     }
 
-    fn failure(&self, part: &Part, down: u16) -> Option<Failure> {
+    fn failure(&self, part: &Requirement, down: u16) -> Option<Failure> {
         let of_shares = |shares: Shares| (shares.measured.into(), shares.all.into());
         let of_time = |time: Time| {
             let Span { low, high } = self.time(time, part.share())?;
@@ -84,11 +84,11 @@ impl Predictions<'_> {
         let replicas = Band::from([self.choices.first()?.w.into(); 2]);
         // The range from measured times alone, and the full range, which includes the unmeasured tail.
         let (measured, value) = match part {
-            Part::Fresh { after, .. } => of_shares(self.p_fresh(after.as_ms())?),
-            Part::Stale { .. } => of_shares(self.p_stale()?),
-            Part::Read { .. } => of_time(Time::Read)?,
-            Part::Write { .. } => of_time(Time::Write)?,
-            Part::Replicas { .. } => (replicas, replicas),
+            Requirement::Fresh { after, .. } => of_shares(self.p_fresh(after.as_ms())?),
+            Requirement::Stale { .. } => of_shares(self.p_stale()?),
+            Requirement::Read { .. } => of_time(Time::Read)?,
+            Requirement::Write { .. } => of_time(Time::Write)?,
+            Requirement::Replicas { .. } => (replicas, replicas),
         };
         let part = part.clone();
         match (part.is_met(measured), part.is_met(value)) {

@@ -2,11 +2,11 @@
 
 use ringside_sorted::sort_by_key;
 
-use super::{Percentiles, Row};
+use super::{AdviceRow, PercentileBands};
 
 /// Sorts choices by the number of requirements that they miss, then by the number that are undecided, then by cost.
 /// Also marks the choices on the Pareto front.
-pub(super) fn rank(rows: &mut [Row]) {
+pub(super) fn rank(rows: &mut [AdviceRow]) {
     let has_p99 = has_p99(rows);
     let all: Vec<[f64; 3]> = rows.iter().map(|row| losses(row, has_p99)).collect();
     for (row, own) in rows.iter_mut().zip(&all) {
@@ -24,15 +24,15 @@ pub(super) fn rank(rows: &mut [Row]) {
 }
 
 /// Whether the 99th percentiles of any choice were measured. If not, choices are compared by their medians.
-pub(super) fn has_p99(rows: &[Row]) -> bool {
+pub(super) fn has_p99(rows: &[AdviceRow]) -> bool {
     rows.iter().any(|row| row.whole.read_ms.p99.and(row.whole.write_ms.p99).is_some())
 }
 
 /// Returns the criteria by which choices are compared: read latency, write latency and the share of stale reads. Lower
 /// is better. A latency that was not measured is infinite.
-pub(super) fn losses(row: &Row, has_p99: bool) -> [f64; 3] {
+pub(super) fn losses(row: &AdviceRow, has_p99: bool) -> [f64; 3] {
     let figures = &row.whole;
-    let ms = |of: Percentiles| {
+    let ms = |of: PercentileBands| {
         if has_p99 { of.p99 } else { of.p50 }.map_or(f64::INFINITY, |band| band.high)
     };
     [ms(figures.read_ms), ms(figures.write_ms), figures.p_stale.high]

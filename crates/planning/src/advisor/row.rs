@@ -2,12 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Part;
+use super::Requirement;
 use ringside_lab::guarantees::QuorumFacts;
 
 /// A choice of N, R and W.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Row {
+pub struct AdviceRow {
     /// N, R and W, and the facts that do not depend on delays: the overlap, and the failures that the choice survives.
     pub facts: QuorumFacts,
     /// The predicted figures with all replicas up.
@@ -34,11 +34,11 @@ pub struct Figures {
     /// The share of all reads that are stale.
     pub p_stale: Band,
     /// The time after a write by which each percentage of reads returns it (t-visibility).
-    pub t_visibility_ms: Percentiles,
+    pub t_visibility_ms: PercentileBands,
     /// The latency of reads.
-    pub read_ms: Percentiles,
+    pub read_ms: PercentileBands,
     /// The latency of writes.
-    pub write_ms: Percentiles,
+    pub write_ms: PercentileBands,
 }
 
 /// The chance that a read returns the last write.
@@ -52,7 +52,7 @@ pub struct FreshAfter {
 
 /// The percentiles of a time in milliseconds. Each is `None` if the latencies were not measured that far.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Percentiles {
+pub struct PercentileBands {
     /// The median.
     pub p50: Option<Band>,
     /// The 99th percentile.
@@ -86,7 +86,7 @@ pub enum Failure {
     /// A requirement is missed under at least one latency model.
     Missed {
         /// The requirement that is missed.
-        part: Part,
+        part: Requirement,
         /// The predicted value: a share from 0 to 1, a number of replicas, or milliseconds. A time's upper end is
         /// infinite if it lies beyond the measured percentiles.
         value: Band,
@@ -96,7 +96,7 @@ pub enum Failure {
     /// A requirement cannot be decided, because it depends on times above the highest measured percentile.
     Unknown {
         /// The requirement that cannot be decided.
-        part: Part,
+        part: Requirement,
         /// The range of the value.
         value: Band,
         /// The number of replicas that are down then.
@@ -120,14 +120,14 @@ impl From<[f64; 2]> for Band {
     }
 }
 
-impl Percentiles {
+impl PercentileBands {
     /// Returns the upper end of the highest known percentile, or zero if none is known.
     pub(super) fn greatest(self) -> f64 {
         self.p99_9.or(self.p99).or(self.p50).map_or(0.0, |band| band.high)
     }
 }
 
-impl Row {
+impl AdviceRow {
     /// Whether the choice meets the SLO under every latency model, also while replicas are down.
     pub const fn meets(&self) -> bool {
         self.failures.is_empty()
@@ -157,7 +157,7 @@ impl Failure {
     }
 
     /// Returns the requirement that is not met, or `None` if the failure is that operations fail.
-    pub const fn part(&self) -> Option<&Part> {
+    pub const fn part(&self) -> Option<&Requirement> {
         match self {
             Self::Missed { part, .. } | Self::Unknown { part, .. } => Some(part),
             Self::NoReads { .. } | Self::NoWrites { .. } => None,

@@ -2,7 +2,7 @@
 
 use ringside_language::{count, text};
 
-use super::{Advice, Band, Failure, Part, Percentiles, Row};
+use super::{Advice, AdviceRow, Band, Failure, PercentileBands, Requirement};
 use ringside_lab::format::{duration, length, percent, span};
 
 impl Advice {
@@ -12,7 +12,7 @@ impl Advice {
     }
 }
 
-impl Row {
+impl AdviceRow {
     /// Says whether the choice meets the SLO: `yes`, `no` or `not measured`.
     pub fn verdict(&self) -> &'static str {
         match (self.meets(), self.is_undecided()) {
@@ -38,7 +38,7 @@ impl Row {
         if self.facts.overlap > 0 {
             return text!("Reads always see the last acknowledged write.").to_owned();
         }
-        let Percentiles { p50, p99, p99_9 } = self.whole.t_visibility_ms;
+        let PercentileBands { p50, p99, p99_9 } = self.whole.t_visibility_ms;
         let known = [(p99_9, 0.999), (p99, 0.99), (p50, 0.5)];
         let known = known.into_iter().find_map(|(band, share)| Some((band?, share)));
         let stale = text!(
@@ -102,9 +102,9 @@ impl Failure {
         match self {
             Self::Missed { part, value, down } | Self::Unknown { part, value, down } => {
                 let value = match part {
-                    Part::Fresh { .. } | Part::Stale { .. } => share(*value),
-                    Part::Read { .. } | Part::Write { .. } => time(*value),
-                    Part::Replicas { .. } => value.low.to_string(),
+                    Requirement::Fresh { .. } | Requirement::Stale { .. } => share(*value),
+                    Requirement::Read { .. } | Requirement::Write { .. } => time(*value),
+                    Requirement::Replicas { .. } => value.low.to_string(),
                 };
                 let value = match self {
                     Self::Unknown { .. } => text!("not measured, {value}"),

@@ -10,7 +10,7 @@ use super::Band;
 use ringside_lab::format;
 
 /// Two replicas are the minimum for a write to survive the loss of a disk.
-const TWO_REPLICAS: Part = Part::Replicas { least: 2 };
+const TWO_REPLICAS: Requirement = Requirement::Replicas { least: 2 };
 
 /// An SLO for the advisor: one or more requirements, all of which a choice of N, R and W must meet.
 ///
@@ -23,11 +23,11 @@ const TWO_REPLICAS: Part = Part::Replicas { least: 2 };
 ///
 /// The alternate format, `{:#}`, writes the last requirement as `copies >= 2`, as the JSON of released versions does.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct AdvisorSlo(pub(super) Vec<Part>);
+pub struct AdvisorSlo(pub(super) Vec<Requirement>);
 
 /// One requirement of an SLO.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Part {
+pub enum Requirement {
     /// A minimum share of reads must return the last write.
     Fresh {
         /// The share, in percent.
@@ -82,11 +82,13 @@ impl AdvisorSlo {
         for slo_target in &slo.objectives {
             let target = slo_target.target;
             match slo_target.indicator {
-                Indicator::StalenessAge { quantile } => parts.push(Part::Fresh {
+                Indicator::StalenessAge { quantile } => parts.push(Requirement::Fresh {
                     percent: percent_of(quantile),
                     after: format::duration(target),
                 }),
-                Indicator::StaleReadRate => parts.push(Part::Stale { percent: percent_of(target) }),
+                Indicator::StaleReadRate => {
+                    parts.push(Requirement::Stale { percent: percent_of(target) })
+                }
                 Indicator::LostWrites => parts.push(TWO_REPLICAS),
                 Indicator::Convergence { .. } => left_out.push(slo_target.indicator),
             }
@@ -95,15 +97,15 @@ impl AdvisorSlo {
     }
 
     /// Returns the requirements, in the order in which they were written.
-    pub fn parts(&self) -> &[Part] {
+    pub fn parts(&self) -> &[Requirement] {
         &self.0
     }
 
     /// Returns the times after a write at which freshness must be predicted, in milliseconds and ascending: zero, and
     /// the time of each freshness requirement.
     pub(super) fn times_ms(&self) -> Vec<f64> {
-        let of_part = |part: &Part| match part {
-            Part::Fresh { after, .. } => Some(after.as_ms()),
+        let of_part = |part: &Requirement| match part {
+            Requirement::Fresh { after, .. } => Some(after.as_ms()),
             _ => None,
         };
         let mut times_ms: Vec<f64> = self.0.iter().filter_map(of_part).chain([0.0]).collect();
@@ -113,7 +115,7 @@ impl AdvisorSlo {
     }
 }
 
-impl Part {
+impl Requirement {
     /// Returns the requirement's percentage or percentile as a share from 0 to 1. A replica count applies to all
     /// writes, so its share is 1.
     pub fn share(&self) -> f64 {
@@ -163,7 +165,7 @@ impl fmt::Display for AdvisorSlo {
     }
 }
 
-impl fmt::Display for Part {
+impl fmt::Display for Requirement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Fresh { percent, after } => write!(f, "{percent}% fresh after {after}"),
@@ -192,18 +194,18 @@ mod tests {
         assert_eq!(AdvisorSlo::of_slo(&Slo { objectives: vec![], ..Slo::default() }).0, None);
     }
 
-    fn part() -> impl Strategy<Value = Part> {
+    fn part() -> impl Strategy<Value = Requirement> {
         let percent = || (1..=10_000_u32).prop_map(|it| f64::from(it) / 100.0);
         let percentile = || (1..=9_999_u32).prop_map(|it| f64::from(it) / 100.0);
         let time = || any::<u32>().prop_map(|us| Duration::from_us(us.into()));
         prop_oneof![
-            (percent(), time()).prop_map(|(percent, after)| Part::Fresh { percent, after }),
-            (1..9_u16).prop_map(|least| Part::Replicas { least }),
-            percent().prop_map(|percent| Part::Stale { percent }),
+            (percent(), time()).prop_map(|(percent, after)| Requirement::Fresh { percent, after }),
+            (1..9_u16).prop_map(|least| Requirement::Replicas { least }),
+            percent().prop_map(|percent| Requirement::Stale { percent }),
             (percentile(), time())
-                .prop_map(|(percentile, within)| Part::Read { percentile, within }),
+                .prop_map(|(percentile, within)| Requirement::Read { percentile, within }),
             (percentile(), time())
-                .prop_map(|(percentile, within)| Part::Write { percentile, within }),
+                .prop_map(|(percentile, within)| Requirement::Write { percentile, within }),
         ]
     }
 

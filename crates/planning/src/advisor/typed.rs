@@ -6,7 +6,7 @@ use ringside_lab::format::shortened;
 use ringside_language::text;
 use ringside_store::Duration;
 
-use super::slo::{AdvisorSlo, AdvisorSloError, Part, percent_of};
+use super::slo::{AdvisorSlo, AdvisorSloError, Requirement, percent_of};
 use crate::latencies::{Unit, percentile_share};
 
 /// The highest latency percentile that an SLO may name. A prediction has too few trials for higher percentiles.
@@ -114,7 +114,7 @@ fn words(text: &str) -> Vec<String> {
 
 /// Parses one requirement, or returns the reason why it is invalid. A latency limit that applies to both reads and
 /// writes gives two requirements.
-fn read(text: &str) -> Result<Vec<Part>, String> {
+fn read(text: &str) -> Result<Vec<Requirement>, String> {
     let mut words = words(text);
     let mut take = |wanted: &[&str]| {
         let before = words.len();
@@ -139,15 +139,15 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
             if percent <= 0.0 {
                 return Err(text!("the share of fresh reads must be above 0%").to_owned());
             }
-            vec![Part::Fresh { percent, after }]
+            vec![Requirement::Fresh { percent, after }]
         }
         ([false, true, false], [share]) if !is_least => {
-            vec![Part::Stale { percent: percent(share)? }]
+            vec![Requirement::Stale { percent: percent(share)? }]
         }
         ([false, false, true], [least])
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
-            vec![Part::Replicas {
+            vec![Requirement::Replicas {
                 least: least.parse().ok().filter(|it| *it > 0).ok_or_else(forms)?,
             }]
         }
@@ -156,8 +156,8 @@ fn read(text: &str) -> Result<Vec<Part>, String> {
         {
             let (percentile, within) = (percentile(name)?, duration(within)?);
             let both = [
-                (of_writes, Part::Read { percentile, within }),
-                (of_reads, Part::Write { percentile, within }),
+                (of_writes, Requirement::Read { percentile, within }),
+                (of_reads, Requirement::Write { percentile, within }),
             ];
             both.into_iter()
                 .filter(|(of_other, _)| !of_other || of_reads == of_writes)

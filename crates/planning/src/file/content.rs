@@ -13,7 +13,7 @@ const OF_LATENCIES: [&str; 6] = ["w", "legs", "status", "data", "result", "node_
 
 /// The kind of a file's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Content {
+pub enum FileKind {
     /// A scenario, or JSON that matches no other kind.
     Scenario,
     /// A lesson.
@@ -24,7 +24,7 @@ pub enum Content {
     Latencies,
 }
 
-impl Content {
+impl FileKind {
     /// Recognises the content of a decoded text.
     pub fn of(text: &str) -> Self {
         let text = text.trim_start();
@@ -55,28 +55,28 @@ mod tests {
     #[test]
     fn the_content_of_a_file_decides_what_it_is() {
         for (text, content) in [
-            (BUILT_IN[0].json(), Content::Scenario),
-            ("{\"format\": 2,\n oops", Content::Scenario),
-            ("", Content::Scenario),
-            ("{\"runs\": []}", Content::Lesson),
-            ("{\"status\": \"success\"}", Content::Latencies),
-            ("{\"legs\": {\"w\": {}}}", Content::Latencies),
-            ("{\"node_gets\": 5}", Content::Latencies),
-            ("$ cassandra-stress write\nLatency 99th percentile : 1 ms", Content::Latencies),
-            ("[{\"metric\": {}}]", Content::Latencies),
-            ("#[StartTime: 1.0 (seconds since epoch)]", Content::Latencies),
-            ("w,ars\n1,2", Content::Latencies),
+            (BUILT_IN[0].json(), FileKind::Scenario),
+            ("{\"format\": 2,\n oops", FileKind::Scenario),
+            ("", FileKind::Scenario),
+            ("{\"runs\": []}", FileKind::Lesson),
+            ("{\"status\": \"success\"}", FileKind::Latencies),
+            ("{\"legs\": {\"w\": {}}}", FileKind::Latencies),
+            ("{\"node_gets\": 5}", FileKind::Latencies),
+            ("$ cassandra-stress write\nLatency 99th percentile : 1 ms", FileKind::Latencies),
+            ("[{\"metric\": {}}]", FileKind::Latencies),
+            ("#[StartTime: 1.0 (seconds since epoch)]", FileKind::Latencies),
+            ("w,ars\n1,2", FileKind::Latencies),
             (
                 "-p readproportion=1\nREAD latency raw data: op, timestamp(ms), latency(us)",
-                Content::Latencies,
+                FileKind::Latencies,
             ),
-            ("# YCSB\nrecordcount=1000\nreadproportion=0.5\n", Content::Workload),
+            ("# YCSB\nrecordcount=1000\nreadproportion=0.5\n", FileKind::Workload),
             (
                 "# cassandra-stress user profile=a.yaml 'ops(insert=1)'\nkeyspace: a\n",
-                Content::Workload,
+                FileKind::Workload,
             ),
         ] {
-            assert_eq!(Content::of(text), content, "{text}");
+            assert_eq!(FileKind::of(text), content, "{text}");
         }
     }
 }

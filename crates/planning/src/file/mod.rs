@@ -14,7 +14,7 @@ mod surroundings;
 
 use std::borrow::Cow;
 
-pub use content::Content;
+pub use content::FileKind;
 pub use encoding::NotText;
 
 /// Decodes UTF-8 or UTF-16, and strips everything around the content: a byte order mark, terminal colours and prompts,

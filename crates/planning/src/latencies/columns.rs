@@ -4,7 +4,7 @@ use ringside_lab::format::list;
 use ringside_language::text;
 
 use super::series::{self, has_word};
-use super::sheet::{self, Row};
+use super::sheet::{self, SheetRow};
 use super::{Setting, Unread};
 
 /// Words in the header of the column that names the operations.
@@ -81,10 +81,10 @@ fn headers(names: &[String], columns: impl Iterator<Item = usize>) -> String {
 /// A column that contains names of reads and writes is preferred, whatever its header. Otherwise, the header decides.
 pub(super) fn of_operations(
     names: &[String],
-    rows: &[Row],
+    rows: &[SheetRow],
     is_free: impl Fn(usize) -> bool,
 ) -> Option<usize> {
-    let width = rows.iter().map(Row::width).max().unwrap_or(0);
+    let width = rows.iter().map(SheetRow::width).max().unwrap_or(0);
     let free = || (0..width).filter(|column| is_free(*column));
     let has_header =
         |column: &usize| names.get(*column).is_some_and(|name| has_word(name, &OPERATIONS));

@@ -6,7 +6,7 @@ use ringside_lab::scenario::{read_json, repeated_fields};
 use ringside_language::text;
 
 use super::delays::read_delays;
-use super::sheet::{Header, Sheet};
+use super::sheet::{Sheet, SheetHeader};
 use super::{
     Latencies, Options, Setting, Unread, delay_table, hdr_log, nodetool, operation_table,
     percentile_table, prometheus, summaries, ycsb,
@@ -130,7 +130,7 @@ impl Format {
         let delays = sheet.header(delay_table::is_header);
         let operations = sheet.header(operation_table::is_header);
         // A row with `ms` below a column's name gives its unit, and is not a header by itself.
-        let is_unit = |it: &Header| {
+        let is_unit = |it: &SheetHeader| {
             operations.as_ref().is_some_and(|above| above.line < it.line && above.rows == it.rows)
         };
         let names_operations = operation_table::names_operations(sheet);

@@ -47,7 +47,7 @@ pub use format::Format;
 pub use level::MeasuredLevel;
 pub use model::{MeasurementPoint, Model, Models, Setup};
 pub(crate) use percentiles::share as percentile_share;
-pub use prediction::{Predicted, Unmeasured, predict};
+pub use prediction::{ModelPrediction, Unmeasured, predict};
 pub(crate) use ranges::{Outcomes, Ranges, Shares, Span, Time};
 pub use remarks::{Note, Setting, Unread};
 pub use series::{Series, What};
@@ -65,7 +65,7 @@ pub struct Latencies {
     /// anything that was left out.
     pub found: String,
     /// The latencies.
-    pub content: Content,
+    pub content: LatencyData,
     /// Notes on assumptions, and warnings that the file may have been misread.
     pub notes: Vec<Note>,
     /// Whether the file comes from Cassandra or `ScyllaDB`, whose reads ask only as many replicas as their level needs.
@@ -74,7 +74,7 @@ pub struct Latencies {
 
 /// The two forms in which a file can give latencies.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Content {
+pub enum LatencyData {
     /// The delays of the four legs of WARS.
     Legs(pbs::Legs),
     /// Measured times of operations, or of the replicas' own work.
@@ -113,7 +113,7 @@ pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, Un
             .notes
             .push(text!("the whole file is read, because it has no intervals").to_owned().into());
     }
-    if options.tag.is_some() && matches!(latencies.content, Content::Legs(_)) {
+    if options.tag.is_some() && matches!(latencies.content, LatencyData::Legs(_)) {
         latencies
             .notes
             .push(text!("the whole file is read, because it has no tags").to_owned().into());
@@ -132,7 +132,7 @@ pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, Un
 
 impl Latencies {
     const fn of_legs(found: String, legs: pbs::Legs, notes: Vec<Note>) -> Self {
-        Self { found, content: Content::Legs(legs), notes, is_cassandra: false }
+        Self { found, content: LatencyData::Legs(legs), notes, is_cassandra: false }
     }
 
     /// Adds the latencies of another file, such as the writes to the reads: YCSB has one file for each operation.
@@ -141,7 +141,7 @@ impl Latencies {
     ///
     /// Fails if either file has one-way delays, which are complete and cannot be combined.
     pub fn join(mut self, other: Self) -> Result<Self, String> {
-        let (Content::Measured(series), Content::Measured(more)) =
+        let (LatencyData::Measured(series), LatencyData::Measured(more)) =
             (&mut self.content, other.content)
         else {
             return Err(text!("one-way delays cannot be combined with another file").to_owned());
@@ -164,8 +164,8 @@ impl Latencies {
     /// Lists the tags that can be used to select a series.
     pub fn tags(&self) -> Vec<String> {
         match &self.content {
-            Content::Measured(series) => selection::distinct(series.iter().map(|it| &*it.name)),
-            Content::Legs(_) => Vec::new(),
+            LatencyData::Measured(series) => selection::distinct(series.iter().map(|it| &*it.name)),
+            LatencyData::Legs(_) => Vec::new(),
         }
     }
 }

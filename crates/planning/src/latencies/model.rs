@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::level::{MeasuredLevel, Waiting};
 use super::{
-    Content, Distribution, Latencies, Note, Series, Setting, Unread, What, selection, splitting,
+    Distribution, Latencies, LatencyData, Note, Series, Setting, Unread, What, selection, splitting,
 };
 
 /// The highest quantile that predictions are made for.
@@ -104,8 +104,8 @@ impl Latencies {
         let usual = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
         let reads_to = setup.reads_to.unwrap_or(usual);
         let series = match &self.content {
-            Content::Legs(legs) => return Ok(Models { reads_to, ..legs.clone().into() }),
-            Content::Measured(series) => series,
+            LatencyData::Legs(legs) => return Ok(Models { reads_to, ..legs.clone().into() }),
+            LatencyData::Measured(series) => series,
         };
         let mut whole = RoundTrips::of(series, What::Read, What::Write)?;
         let mut local = RoundTrips::of(series, What::LocalRead, What::LocalWrite)?;

@@ -44,7 +44,7 @@ fn with_host(line: &str) -> (&str, &str) {
 
 /// One table of percentiles.
 #[derive(Default)]
-struct Table {
+struct NodetoolTable {
     /// The title: `proxy`, or the names of a keyspace and a table. Duplicate titles are numbered.
     title: String,
     /// Whether commas separate its cells, as a spreadsheet saves it.
@@ -62,7 +62,7 @@ struct Table {
 pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
     let tables = tables(text)?;
     let selection = Selection::new(options.tag.as_deref(), tables.iter().map(|it| &*it.title))?;
-    let tables: Vec<&Table> = tables.iter().filter(|it| selection.has(&it.title)).collect();
+    let tables: Vec<&NodetoolTable> = tables.iter().filter(|it| selection.has(&it.title)).collect();
     let mut series = Vec::new();
     let mut reading = Reading::default();
     for table in &tables {
@@ -100,8 +100,8 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
 }
 
 /// Parses all tables in a text, and skips any text between them.
-fn tables(text: &str) -> Result<Vec<Table>, Unread> {
-    let (mut tables, mut title) = (Vec::<Table>::new(), None);
+fn tables(text: &str) -> Result<Vec<NodetoolTable>, Unread> {
+    let (mut tables, mut title) = (Vec::<NodetoolTable>::new(), None);
     let mut last = 1;
     let has_hosts = text.lines().any(|line| is_header(line) && !with_host(line).0.is_empty());
     let split = |line| if has_hosts { with_host(line) } else { ("", line) };
@@ -117,7 +117,7 @@ fn tables(text: &str) -> Result<Vec<Table>, Unread> {
         if titled.is_some() || is_header(line) {
             tables
                 .last_mut()
-                .map_or(Ok(()), Table::end)
+                .map_or(Ok(()), NodetoolTable::end)
                 .map_err(|error| Unread::at(last, &error))?;
             if titled.is_some() {
                 title = titled;
@@ -125,7 +125,11 @@ fn tables(text: &str) -> Result<Vec<Table>, Unread> {
             }
             let title =
                 format!("{host} {}", title.take().unwrap_or("proxy")).trim_start().to_owned();
-            tables.push(Table { title, has_commas: line.contains(','), ..Table::default() });
+            tables.push(NodetoolTable {
+                title,
+                has_commas: line.contains(','),
+                ..NodetoolTable::default()
+            });
         }
         if let Some(table) = tables.last_mut().filter(|table| !table.is_whole) {
             last = if line.trim().is_empty() { last } else { number };
@@ -141,8 +145,8 @@ fn tables(text: &str) -> Result<Vec<Table>, Unread> {
 }
 
 /// Appends a number to titles that occur more than once, as in the output of several nodes.
-fn number_repeated(tables: &mut [Table]) {
-    let mut order: Vec<&mut Table> = tables.iter_mut().collect();
+fn number_repeated(tables: &mut [NodetoolTable]) {
+    let mut order: Vec<&mut NodetoolTable> = tables.iter_mut().collect();
     sort_by(&mut order, |one, other| one.title.cmp(&other.title));
     for equal in order.chunk_by_mut(|one, other| one.title == other.title).filter(|it| it.len() > 1)
     {
@@ -152,7 +156,7 @@ fn number_repeated(tables: &mut [Table]) {
     }
 }
 
-impl Table {
+impl NodetoolTable {
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let has_commas = self.has_commas;
         let mut is_quoted = false;
@@ -217,7 +221,7 @@ impl Table {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::latencies::Content;
+    use crate::latencies::LatencyData;
 
     const PROXY: &str = "\
 proxy histograms
@@ -246,8 +250,8 @@ Max             3.00         464228.84          74975.55               258      
 
     fn series(text: &str) -> Result<Vec<Series>, String> {
         match read("x", text, &Options::default()).map(|it| it.content) {
-            Ok(Content::Measured(series)) => Ok(series),
-            Ok(Content::Legs(_)) => Err("it has legs".to_owned()),
+            Ok(LatencyData::Measured(series)) => Ok(series),
+            Ok(LatencyData::Legs(_)) => Err("it has legs".to_owned()),
             Err(error) => Err(error.to_string()),
         }
     }

@@ -14,7 +14,7 @@ use super::distribution::{Bucket, Distribution};
 use super::reading::Reading;
 use super::selection::Selection;
 use super::series::{self, Series, What, has_word};
-use super::sheet::{self, Row, Sheet};
+use super::sheet::{self, Sheet, SheetRow};
 use super::{Format, Latencies, Options, Unit, Unread, columns, delay_table};
 
 /// Words in the name of a latency column.
@@ -48,7 +48,7 @@ pub(super) fn is_header(names: &[String]) -> bool {
 pub(super) fn names_operations(sheet: &Sheet) -> bool {
     let Some(header) = sheet.header(|_| true) else { return false };
     let is_other = |name: &String| delay_table::is_summary(name) || delay_table::is_leg(name);
-    let rows: Vec<Row> = sheet.rows().skip(header.rows).take(SAMPLE).collect();
+    let rows: Vec<SheetRow> = sheet.rows().skip(header.rows).take(SAMPLE).collect();
     let named = rows.iter().filter(|row| row.filled().any(|(_, cell)| series::is_plain(cell)));
     !header.names.iter().any(is_other) && 2 * named.count() > rows.len()
 }
@@ -69,11 +69,11 @@ fn has_times(name: &str) -> bool {
 /// user's tag, unless it was used here to select columns.
 fn time_columns<'a>(
     names: &[String],
-    rows: &[Row],
+    rows: &[SheetRow],
     options: &'a Options,
 ) -> Result<(Vec<usize>, Option<&'a str>), Unread> {
     let mut tag = options.tag.as_deref();
-    let width = rows.iter().map(Row::width).fold(names.len(), usize::max);
+    let width = rows.iter().map(SheetRow::width).fold(names.len(), usize::max);
     if let Some(wanted) = &options.column {
         return Ok((columns::chosen(names, width, wanted)?, tag));
     }
@@ -108,7 +108,7 @@ fn time_columns<'a>(
 /// Fails if the rows may be the buckets of a histogram, or if the latency column may contain timestamps.
 fn check_rows(
     names: &[String],
-    rows: &[Row],
+    rows: &[SheetRow],
     times: usize,
     numeric: &[usize],
 ) -> Result<(), Unread> {
@@ -142,7 +142,7 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
     let header = sheet.best_header(is_header);
     let (names, above) = header.map_or((Vec::new(), 0), |header| (header.names, header.rows));
     let body = || sheet.rows().skip(above);
-    let sample: Vec<Row> = body().take(SAMPLE).collect();
+    let sample: Vec<SheetRow> = body().take(SAMPLE).collect();
     let (times, tag) = time_columns(&names, &sample, options)?;
     let is_free = |column: usize| !times.contains(&column);
     let operations =

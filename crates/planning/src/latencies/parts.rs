@@ -17,7 +17,7 @@ const STEPS: u32 = 30;
 const SPAN: f64 = 1e6;
 
 /// Logarithmically spaced bins of times.
-struct Cells {
+struct LogBins {
     least_ms: f64,
     /// The logarithm of the ratio of a bin's bounds.
     width: f64,
@@ -25,7 +25,7 @@ struct Cells {
     to_sum: Vec<usize>,
 }
 
-impl Cells {
+impl LogBins {
     /// Creates bins for the parts of these ascending times. Returns `None` unless the last time is above zero.
     fn new(times_ms: &[f64]) -> Option<Self> {
         let (shortest_ms, longest_ms) = (*times_ms.first()?, *times_ms.last()?);
@@ -99,7 +99,7 @@ impl Cells {
 
 /// Splits ascending total times into two identically distributed parts, and returns samples of one part.
 pub(super) fn half(total_ms: &[f64]) -> Vec<f64> {
-    let Some(cells) = Cells::new(total_ms) else { return total_ms.to_vec() };
+    let Some(cells) = LogBins::new(total_ms) else { return total_ms.to_vec() };
     let total = cells.shares(total_ms.iter().copied());
     let guess = cells.shares(total_ms.iter().map(|ms| ms / 2.0));
     cells.table(cells.part(&total, guess, None))
@@ -107,7 +107,7 @@ pub(super) fn half(total_ms: &[f64]) -> Vec<f64> {
 
 /// Given ascending total times and samples of one part, returns samples of the other part.
 pub(super) fn rest(total_ms: &[f64], part_ms: &[f64]) -> Vec<f64> {
-    let Some(cells) = Cells::new(total_ms) else { return total_ms.to_vec() };
+    let Some(cells) = LogBins::new(total_ms) else { return total_ms.to_vec() };
     let total = cells.shares(total_ms.iter().copied());
     let mean_ms = mean(part_ms);
     let guess = cells.shares(total_ms.iter().map(|ms| ms - mean_ms));

@@ -16,7 +16,7 @@ use super::percentiles::{self, Percentiles};
 use super::reading::Reading;
 use super::selection::Selection;
 use super::series::{self, FILLERS, Series, What, has_word};
-use super::sheet::{self, Row, Sheet};
+use super::sheet::{self, Sheet, SheetRow};
 use super::{Format, Latencies, Options, Unit, Unread, columns};
 
 /// Words in the header of the column that lists the percentiles.
@@ -40,8 +40,8 @@ const OTHERS: [&str; 14] = [
 ];
 
 /// A cell that contains a latency.
-struct Cell<'a> {
-    row: &'a Row,
+struct LatencyCell<'a> {
+    row: &'a SheetRow,
     column: usize,
     /// The cell's percentile, from 0 to 1.
     share: f64,
@@ -57,7 +57,8 @@ pub(super) fn fits(sheet: &Sheet) -> bool {
 
 /// Whether the first column of a table without a header looks like common percentiles, such as 50, 95 and 99.
 pub(super) fn may_fit(sheet: &Sheet) -> bool {
-    let first = |row: Row| percentiles::number(row.cell(0)).filter(|_| row.filled().count() > 1);
+    let first =
+        |row: SheetRow| percentiles::number(row.cell(0)).filter(|_| row.filled().count() > 1);
     let numbers: Vec<f64> = sheet.rows().map(first).collect::<Option<_>>().unwrap_or_default();
     let has = |wanted: f64| numbers.iter().any(|it| (it - wanted).abs() < 1e-9);
     let are_of = |all: f64| {
@@ -108,7 +109,7 @@ fn in_name(name: &str) -> Option<(f64, String)> {
 pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
     let header = sheet.best_header(is_header);
     let (names, above) = header.map_or((Vec::new(), 0), |header| (header.names, header.rows));
-    let rows: Vec<Row> = sheet.rows().skip(above).collect();
+    let rows: Vec<SheetRow> = sheet.rows().skip(above).collect();
     let labels = (!is_wide(&names)).then(|| label_column(&names).unwrap_or(0));
     let mut cells = match labels {
         Some(labels) => long_cells(&names, &rows, labels)?,
@@ -126,7 +127,7 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
         return Err(columns::ask(&names, &times.into_iter().collect::<Vec<_>>()));
     }
     let mark = sheet::decimal_mark(sheet.rows().skip(above), |column| times.contains(&column))?;
-    let mut all: Vec<(String, What, Vec<&Cell<'_>>)> = Vec::new();
+    let mut all: Vec<(String, What, Vec<&LatencyCell<'_>>)> = Vec::new();
     let mut group_indices: BTreeMap<String, usize> = BTreeMap::new();
     for cell in &cells {
         let (name, what) = naming.series(cell, labels.is_none(), times.len() == 1);
@@ -141,7 +142,7 @@ pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Laten
     let mut series = Vec::new();
     for (name, what, cells) in all.iter().filter(|(name, ..)| selection.has(name)) {
         let mut percentiles = Percentiles::default();
-        for Cell { row, column, share, .. } in cells {
+        for LatencyCell { row, column, share, .. } in cells {
             let stated =
                 Unit::in_name(&columns::name(&names, *column)).or_else(|| naming.unit(row));
             percentiles.0.push((*share, reading.time_ms(row, *column, mark, stated, options)?));
@@ -178,11 +179,16 @@ struct Naming {
 }
 
 impl Naming {
-    fn new(names: &[String], rows: &[Row], numeric: &SortedSet<usize>, cells: &[Cell<'_>]) -> Self {
+    fn new(
+        names: &[String],
+        rows: &[SheetRow],
+        numeric: &SortedSet<usize>,
+        cells: &[LatencyCell<'_>],
+    ) -> Self {
         let units =
             names.iter().position(|name| ["unit", "units"].contains(&&*name.to_lowercase()));
         let is_text = |column: usize| {
-            let is_word = |row: &Row| {
+            let is_word = |row: &SheetRow| {
                 row.cell(column).trim_start_matches('/').starts_with(char::is_alphabetic)
             };
             !numeric.contains(&column)
@@ -192,7 +198,7 @@ impl Naming {
         let mut texts = (0..names.len()).filter(|column| is_text(*column));
         let operations = columns::of_operations(names, rows, is_text).or_else(|| texts.next());
         let mut seen = SortedSet::new();
-        let key = |cell: &Cell<'_>| {
+        let key = |cell: &LatencyCell<'_>| {
             (
                 operations.map(|column| cell.row.cell(column).to_owned()),
                 cell.column,
@@ -209,7 +215,12 @@ impl Naming {
     }
 
     /// Returns the name and the operation kind of the series that a cell belongs to.
-    fn series(&self, cell: &Cell<'_>, is_wide: bool, is_only_column: bool) -> (String, What) {
+    fn series(
+        &self,
+        cell: &LatencyCell<'_>,
+        is_wide: bool,
+        is_only_column: bool,
+    ) -> (String, What) {
         let operation = self.operations.map_or("", |column| cell.row.cell(column));
         let is_needed =
             operation.is_empty() || !is_only_column || What::of(&cell.heading) != What::Unknown;
@@ -227,7 +238,7 @@ impl Naming {
     }
 
     /// Returns a row's unit, from the unit column or else from the end of the operation's name.
-    fn unit(&self, row: &Row) -> Option<Unit> {
+    fn unit(&self, row: &SheetRow) -> Option<Unit> {
         let stated = self.units.and_then(|column| Unit::find(&row.cell(column).to_lowercase()));
         let operation = self.operations.map(|column| row.cell(column));
         stated.or_else(|| Unit::in_name(operation.filter(|name| series::is_plain(name))?))
@@ -237,9 +248,9 @@ impl Naming {
 /// Returns the latency cells of a long table. `labels` is the column that lists the percentiles.
 fn long_cells<'a>(
     names: &[String],
-    rows: &'a [Row],
+    rows: &'a [SheetRow],
     labels: usize,
-) -> Result<Vec<Cell<'a>>, Unread> {
+) -> Result<Vec<LatencyCell<'a>>, Unread> {
     let is_percent = rows
         .iter()
         .any(|row| percentiles::number(row.cell(labels)).is_some_and(|number| number > 1.0));
@@ -262,7 +273,7 @@ fn long_cells<'a>(
             if !names.is_empty() && column >= names.len() {
                 return Err(Unread::at(row.line, &sheet::unnamed(cell)));
             }
-            cells.push(Cell { row, column, share, heading: columns::name(names, column) });
+            cells.push(LatencyCell { row, column, share, heading: columns::name(names, column) });
         }
     }
     let with_times = cells.iter().filter(|cell| sheet::is_number(cell.row.cell(cell.column)));
@@ -272,12 +283,12 @@ fn long_cells<'a>(
 }
 
 /// Returns the latency cells of a wide table.
-fn wide_cells<'a>(names: &[String], rows: &'a [Row]) -> Vec<Cell<'a>> {
+fn wide_cells<'a>(names: &[String], rows: &'a [SheetRow]) -> Vec<LatencyCell<'a>> {
     let headings: Vec<Option<(f64, String)>> = names.iter().map(|name| in_name(name)).collect();
-    let cell = |row: &'a Row, column: usize| {
+    let cell = |row: &'a SheetRow, column: usize| {
         let (share, heading) =
             headings.get(column)?.clone().filter(|(_, heading)| is_of_times(heading))?;
-        Some(Cell { row, column, share, heading })
+        Some(LatencyCell { row, column, share, heading })
     };
     rows.iter()
         .flat_map(|row| row.filled().filter_map(move |(column, _)| cell(row, column)))

@@ -8,7 +8,7 @@ use super::ranges::{Outcomes, Ranges, Time, round_trips};
 
 /// The results under one assumption.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Predicted {
+pub struct ModelPrediction {
     /// The results that depend only on measured times.
     #[serde(flatten)]
     pub report: PredictionReport,
@@ -57,7 +57,7 @@ pub fn predict<E>(
     models: &[Model],
     times_ms: &[f64],
     mut run: impl FnMut(Legs, &[f64]) -> Result<Prediction, E>,
-) -> Result<Vec<Predicted>, E> {
+) -> Result<Vec<ModelPrediction>, E> {
     let mut ranges = Ranges::new(models);
     let likely = |model: &Model| {
         let whole =
@@ -73,7 +73,7 @@ pub fn predict<E>(
         report.p_consistent.retain(|it| times_ms.contains(&it.t_ms));
         let mut not_measured = Unmeasured::default();
         let Some(whole) = whole.map(|at| outcomes[at].report()) else {
-            return Predicted { report, not_measured };
+            return ModelPrediction { report, not_measured };
         };
         let point = |point: &Point| {
             let [low, high] = ranges.fresh(&outcomes, point.t_ms)?.all;
@@ -104,7 +104,7 @@ pub fn predict<E>(
             wide(Time::Visibility, &report.t_visibility_ms, &mut not_measured.t_visibility);
         report.read_ms = wide(Time::Read, &whole.read_ms, &mut not_measured.read);
         report.write_ms = wide(Time::Write, &whole.write_ms, &mut not_measured.write);
-        Predicted { report, not_measured }
+        ModelPrediction { report, not_measured }
     });
     Ok(predicted.collect())
 }

@@ -5,8 +5,8 @@ use ringside_language::{count, text};
 
 use super::selection::distinct;
 use super::series::{self, Series, What};
-use super::sheet::{self, DecimalMark, Row};
-use super::{Content, Latencies, Options, Unit, Unread};
+use super::sheet::{self, DecimalMark, SheetRow};
+use super::{Latencies, LatencyData, Options, Unit, Unread};
 
 /// The maximum number of names in each list of the summary.
 const LISTED: usize = 6;
@@ -49,7 +49,7 @@ impl Reading {
     /// Reads the time in a cell in milliseconds. `stated` is the unit that the header names.
     pub(super) fn time_ms(
         &mut self,
-        row: &Row,
+        row: &SheetRow,
         column: usize,
         mark: DecimalMark,
         stated: Option<Unit>,
@@ -104,7 +104,7 @@ impl Reading {
         let found = self.line(format, uses);
         Ok(Latencies {
             found,
-            content: Content::Measured(series),
+            content: LatencyData::Measured(series),
             notes: Vec::new(),
             is_cassandra: false,
         })

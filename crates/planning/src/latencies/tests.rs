@@ -79,7 +79,9 @@ fn options_without_an_effect_are_mentioned() {
 
 /// Returns each series of a text with its operations and the upper end of a quantile, in microseconds.
 fn quantiles(text: &str, quantile: f64) -> Vec<(What, u32)> {
-    let Content::Measured(series) = read_text(text).expect(text).content else { panic!("{text}") };
+    let LatencyData::Measured(series) = read_text(text).expect(text).content else {
+        panic!("{text}")
+    };
     let us = |it: &Series| {
         it.distribution.quantile(quantile).map_or(0, |ends| (ends.1 * 100.0).round() as u32 * 10)
     };

@@ -3,7 +3,7 @@
 use ringside_lab::format::{duration, length, rounded};
 use ringside_language::text;
 
-use super::{Content, Distribution, Note, Options, Setting, Unread, What, series};
+use super::{Distribution, LatencyData, Note, Options, Setting, Unread, What, series};
 
 /// A median below this many milliseconds is too short for an operation that crosses a network.
 const TOO_SHORT_MS: f64 = 0.02;
@@ -125,12 +125,12 @@ impl Options {
 }
 
 /// Returns a warning about the unit if the times are too long or too short for a store.
-pub(super) fn doubt(content: &Content) -> Option<Note> {
+pub(super) fn doubt(content: &LatencyData) -> Option<Note> {
     let usual_ms = match content {
-        Content::Legs(legs) => {
+        LatencyData::Legs(legs) => {
             Some(&legs.w).filter(|it| it.chance_above(TOO_LONG_MS) > 0.5)?.mean_ms()
         }
-        Content::Measured(all) => series::used(all).find_map(|it| {
+        LatencyData::Measured(all) => series::used(all).find_map(|it| {
             // A replica's own work may take microseconds.
             let is_local = matches!(it.what, What::LocalRead | What::LocalWrite);
             let least_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };

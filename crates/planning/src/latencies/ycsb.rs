@@ -113,7 +113,7 @@ fn whole(cell: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::latencies::Content;
+    use crate::latencies::LatencyData;
 
     fn raw() -> String {
         let row = |at: u64| {
@@ -137,7 +137,7 @@ mod tests {
             "raw YCSB data, 2\u{202f}000 measurements, microseconds (the default for this tool); \
              reads: READ; writes: UPDATE; nothing is left out"
         );
-        let Content::Measured(series) = latencies.content else { panic!("they were measured") };
+        let LatencyData::Measured(series) = latencies.content else { panic!("they were measured") };
         assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
         let (low_ms, high_ms) = series[1].distribution.quantile(0.99).expect("it is known");
         assert!((low_ms - 1.98).abs() < 1e-9 && (high_ms - 1.981).abs() < 1e-9, "{low_ms}");

@@ -20,7 +20,7 @@ pub(super) enum Block {
     Text(String),
     /// A list of sentences.
     List(Vec<String>),
-    Table(Table),
+    Table(ReportTable),
     Chart(Chart),
     /// A paragraph that consists of a link.
     Link {
@@ -33,7 +33,7 @@ pub(super) enum Block {
 
 /// A table. The first cell of each row names the row.
 #[derive(Debug)]
-pub(super) struct Table {
+pub(super) struct ReportTable {
     pub(super) heads: Vec<String>,
     pub(super) rows: Vec<Vec<String>>,
 }

@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use super::chart::{Chart, inline, styles};
-use super::document::{Block, Document, Table};
+use super::document::{Block, Document, ReportTable};
 use super::escape::markup;
 
 /// Stops the report from loading any resource, whatever it contains.
@@ -69,7 +69,7 @@ fn figure(chart: &Chart, number: usize) -> String {
     format!("<figure><figcaption>{title}</figcaption>{svg}</figure>")
 }
 
-fn table_of(section: &str, table: &Table) -> String {
+fn table_of(section: &str, table: &ReportTable) -> String {
     let heads = table.heads.iter().map(|head| match head.as_str() {
         "" => "<td></td>".to_owned(),
         head => format!("<th scope=\"col\">{}</th>", markup(head)),

@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
 use super::chart::{Chart, standalone};
-use super::document::{Block, Document, Table};
+use super::document::{Block, Document, ReportTable};
 use super::escape::markdown;
 
 /// Writes a document.
@@ -50,7 +50,7 @@ fn image(chart: &Chart) -> String {
     )
 }
 
-fn table_of(table: &Table) -> String {
+fn table_of(table: &ReportTable) -> String {
     let row = |cells: &[String]| {
         let cells: Vec<String> = cells.iter().map(|cell| markdown(cell)).collect();
         format!("| {} |", cells.join(" | "))

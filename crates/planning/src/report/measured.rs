@@ -8,9 +8,9 @@ use ringside_lab::format::{rounded, thousands};
 use ringside_lab::staleness::Operations;
 
 /// A row of the table: its name, and its value for a run.
-type Row = (&'static str, fn(&Side<'_>) -> String);
+type MeasurementRow = (&'static str, fn(&Side<'_>) -> String);
 
-const ROWS: [Row; 23] = [
+const ROWS: [MeasurementRow; 23] = [
     ("reads", |it| operations(&it.counts.reads)),
     ("writes", |it| operations(&it.counts.writes)),
     ("stale reads", stale),
@@ -44,7 +44,7 @@ const ROWS: [Row; 23] = [
 
 /// Returns the section with the measurements.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
-    let row = |(name, value): Row| (name, sides.iter().map(value).collect());
+    let row = |(name, value): MeasurementRow| (name, sides.iter().map(value).collect());
     vec![Block::Heading("Measurements"), Block::Table(columns(sides, ROWS.map(row)))]
 }
 

@@ -6,7 +6,7 @@
 use ringside_staleness::Window;
 
 use super::chart::{Chart, STROKES};
-use super::document::{Block, Table};
+use super::document::{Block, ReportTable};
 use super::side::{NOTHING, Side, time};
 use ringside_lab::axis::{Axis, step};
 use ringside_lab::format::{duration, percent, span, thousands};
@@ -144,7 +144,7 @@ fn chart(
     })
 }
 
-fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> Table {
+fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> ReportTable {
     let length_ms = step(end_ms / ROWS).max(WINDOW_MS);
     let of_side = |side: &Side<'_>| {
         QUANTITIES.map(|quantity| match sides {
@@ -166,7 +166,7 @@ fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> Table {
         };
         std::iter::once(span(duration(end))).chain(columns.iter().map(cell)).collect()
     };
-    Table { heads: heads.collect(), rows: (0..number).map(row).collect() }
+    ReportTable { heads: heads.collect(), rows: (0..number).map(row).collect() }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use ringside_sim::EntryKind;
 use ringside_store::Levels;
 use serde_json::Value;
 
-use super::document::{Block, Table};
+use super::document::{Block, ReportTable};
 use super::side::{NOTHING, Side, columns, listed};
 use ringside_lab::Lab;
 use ringside_lab::format::describe_intervention;
@@ -41,22 +41,22 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     blocks
 }
 
-fn in_force(sides: &[Side<'_>]) -> Table {
-    type Row = (&'static str, fn(&Lab) -> String);
-    const FIRST: [Row; 4] = [
+fn in_force(sides: &[Side<'_>]) -> ReportTable {
+    type SettingRow = (&'static str, fn(&Lab) -> String);
+    const FIRST: [SettingRow; 4] = [
         ("Scenario", |lab| lab.scenario().title.clone()),
         ("Seed", |lab| lab.scenario().seed.to_string()),
         ("Virtual time", |lab| moment(lab.now())),
         ("Nodes", |lab| thousands(lab.cluster().ring().nodes().len() as u64)),
     ];
-    const LAST: [Row; 5] = [
+    const LAST: [SettingRow; 5] = [
         ("Consistency levels", levels),
         ("Delay between nodes", |lab| mean(lab.latency().mean_ms())),
         ("Delays of reads and writes", |lab| lab.delays().map_or_else(nothing, legs)),
         ("Regions", regions),
         ("Load", describe_workload),
     ];
-    let of_lab = |(name, value): Row| {
+    let of_lab = |(name, value): SettingRow| {
         (name, sides.iter().map(|side| value(side.lab)).collect::<Vec<String>>())
     };
     let settings: Vec<Vec<TwinSetting>> =
@@ -143,7 +143,7 @@ fn differing(first: &Lab, second: &Lab) -> Vec<Block> {
     let mut blocks = vec![Block::Text(text)];
     if !rows.is_empty() {
         let heads = ["field", "Run 1", "Run 2"].map(str::to_owned).into();
-        blocks.push(Block::Table(Table { heads, rows }));
+        blocks.push(Block::Table(ReportTable { heads, rows }));
     }
     if left_out > 0 {
         blocks.push(Block::Text(format!("{} more are left out.", thousands(left_out))));

@@ -3,7 +3,7 @@
 use ringside_staleness::Measured;
 use ringside_staleness::pbs::{Quantile, Share};
 
-use super::document::Table;
+use super::document::ReportTable;
 use super::forecast::Forecast;
 use ringside_lab::Lab;
 use ringside_lab::format::{duration, length, percent, thousands};
@@ -48,10 +48,13 @@ impl<'a> Side<'a> {
 pub(super) fn columns<N: Into<String>>(
     sides: &[Side<'_>],
     rows: impl IntoIterator<Item = (N, Vec<String>)>,
-) -> Table {
+) -> ReportTable {
     let heads = std::iter::once("").chain(sides.iter().map(|side| side.name));
     let row = |(name, cells): (N, Vec<String>)| [vec![name.into()], cells].concat();
-    Table { heads: heads.map(str::to_owned).collect(), rows: rows.into_iter().map(row).collect() }
+    ReportTable {
+        heads: heads.map(str::to_owned).collect(),
+        rows: rows.into_iter().map(row).collect(),
+    }
 }
 
 /// Makes a table of items that each belong to one run, such as alerts, with at most `max_rows` rows per run. If there are
@@ -62,9 +65,9 @@ pub(super) fn listed(
     heads: &[&str],
     max_rows: usize,
     rows: impl Fn(&Side<'_>) -> Vec<Vec<String>>,
-) -> Option<(Table, Option<String>)> {
+) -> Option<(ReportTable, Option<String>)> {
     let names_runs = sides.len() > 1;
-    let mut table = Table { heads: Vec::new(), rows: Vec::new() };
+    let mut table = ReportTable { heads: Vec::new(), rows: Vec::new() };
     table.heads.extend(names_runs.then(|| "run".to_owned()));
     table.heads.extend(heads.iter().map(|&head| head.to_owned()));
     let mut left_out = 0;

@@ -3,7 +3,7 @@
 use ringside_staleness::pbs::{PredictionReport, Quantile, Share};
 
 use super::chart::{Chart, STROKES};
-use super::document::{Block, Table};
+use super::document::{Block, ReportTable};
 use super::forecast::Forecast;
 use super::side::{NOTHING, Side, quantile, share, time};
 use ringside_lab::axis::Axis;
@@ -41,7 +41,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
 }
 
 /// Returns the table of predictions and measurements: two columns per run.
-fn table(sides: &[Side<'_>]) -> Table {
+fn table(sides: &[Side<'_>]) -> ReportTable {
     let heads = sides.iter().flat_map(|side| match sides {
         [_] => ["predicted".to_owned(), "measured".to_owned()],
         _ => [format!("{}, predicted", side.name), format!("{}, measured", side.name)],
@@ -74,7 +74,7 @@ fn table(sides: &[Side<'_>]) -> Table {
     }
     rows.extend(latencies("reads", sides, |it| &it.read_ms, |side| &side.counts.reads));
     rows.extend(latencies("writes", sides, |it| &it.write_ms, |side| &side.counts.writes));
-    Table { heads, rows }
+    ReportTable { heads, rows }
 }
 
 /// Makes a row with two cells per run.

@@ -4,7 +4,7 @@ use ringside_staleness::slo::Severity;
 use serde_json::{Value, json};
 
 use super::names::{decimal, duration};
-use super::plan::{Condition, Goal, Plan, distinct};
+use super::plan::{Condition, Goal, RulesPlan, distinct};
 use super::sli::{Count, Sli};
 
 /// The maximum length of a dashboard's UID.
@@ -14,7 +14,7 @@ const WIDTH: u32 = 24;
 const HEIGHT: u32 = 8;
 
 /// Writes a dashboard that shows, for each SLO target, the share of bad events, the alert limits and the error budget.
-pub(super) fn write(plan: &Plan) -> String {
+pub(super) fn write(plan: &RulesPlan) -> String {
     let mut panels = Vec::new();
     let mut top = 0;
     let rows = [
@@ -58,7 +58,7 @@ pub(super) fn write(plan: &Plan) -> String {
 }
 
 /// Returns a chart of the share of bad events, with a line at the limit of each alert.
-fn share_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
+fn share_panel(plan: &RulesPlan, goal: &Goal, id: usize, top: u32) -> Value {
     let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
     let targets = slis.into_iter().zip('A'..='Z').map(|(sli, letter)| {
         json!({
@@ -98,7 +98,7 @@ fn share_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
 }
 
 /// Returns a panel with the share of the error budget that is left over the SLO window.
-fn budget_panel(plan: &Plan, goal: &Goal, id: usize, top: u32) -> Value {
+fn budget_panel(plan: &RulesPlan, goal: &Goal, id: usize, top: u32) -> Value {
     let window = plan.window();
     let expression = format!("1 - ({}) / {}", share(&goal.sli, &window), decimal(goal.allowed));
     json!({

@@ -20,7 +20,7 @@ pub use unit_test::RulesTest;
 
 use ringside_language::{in_english, text};
 
-use plan::Plan;
+use plan::RulesPlan;
 use ringside_lab::Scenario;
 use ringside_staleness::slo::Timescale;
 
@@ -92,7 +92,7 @@ pub fn rules(
     timescale: Timescale,
 ) -> String {
     in_english(|| {
-        let plan = Plan::new(scenario, store, timescale);
+        let plan = RulesPlan::new(scenario, store, timescale);
         match format {
             RulesFormat::Prometheus => prometheus::write(&plan),
             RulesFormat::OpenSlo => openslo::write(&plan),

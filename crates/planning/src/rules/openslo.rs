@@ -3,7 +3,7 @@
 use ringside_staleness::slo::Lasting;
 
 use super::names::{decimal, joined};
-use super::plan::{Condition, Goal, Plan, distinct};
+use super::plan::{Condition, Goal, RulesPlan, distinct};
 use super::prometheus::severity;
 use super::sli::{Count, Sli};
 use super::yaml::{Yaml, comment};
@@ -19,7 +19,7 @@ const LONGEST_TITLE: usize = 63;
 const MINUTE_MS: u64 = 60_000;
 
 /// Writes all objects, each as a separate YAML document.
-pub(super) fn write(plan: &Plan) -> String {
+pub(super) fn write(plan: &RulesPlan) -> String {
     let mut text = comment(
         0,
         &format!(
@@ -75,7 +75,7 @@ fn object(kind: &str, name: &str, title: &str, spec: Vec<(&'static str, Yaml)>) 
 }
 
 /// Returns an SLI object, defined as the ratio of bad events to all events.
-fn indicator(plan: &Plan, sli: &Sli) -> Yaml {
+fn indicator(plan: &RulesPlan, sli: &Sli) -> Yaml {
     let metric = |count: &Count| {
         let query = Yaml::Block(count.promql(|metric| format!("sum({metric})")));
         let source =
@@ -96,7 +96,7 @@ fn indicator(plan: &Plan, sli: &Sli) -> Yaml {
 }
 
 /// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.
-fn slo_objects(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
+fn slo_objects(plan: &RulesPlan, goal: &Goal) -> Vec<Yaml> {
     let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
     let slo_object = |sli: &Sli| {
         let of_sli: Vec<&Condition> = goal.conditions.iter().filter(|it| it.sli == *sli).collect();
@@ -134,12 +134,12 @@ fn slo_objects(plan: &Plan, goal: &Goal) -> Vec<Yaml> {
 }
 
 /// Returns the name of an alert's policy.
-fn policy_name(plan: &Plan, goal: &Goal, condition: &Condition) -> String {
+fn policy_name(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> String {
     joined(&plan.name, &format!("{}-{}", goal.id(plan), severity(condition.severity)))
 }
 
 /// Returns the policy of an alert, with its condition as a burn rate.
-fn policy(plan: &Plan, goal: &Goal, condition: &Condition) -> Yaml {
+fn policy(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Yaml {
     let severity = severity(condition.severity);
     let (lookback_ms, after_ms) = match condition.lasting {
         Lasting::AtOnce => (plan.window_ms(), None),

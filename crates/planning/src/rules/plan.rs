@@ -12,7 +12,7 @@ use ringside_staleness::slo::Timescale;
 
 /// A scenario's SLO targets in two forms: over Ringside's metrics, and over a production store's metrics.
 #[derive(Clone, Debug)]
-pub(super) struct Plan {
+pub(super) struct RulesPlan {
     /// The title of the scenario, on one line.
     pub(super) title: String,
     /// The name of the scenario's rules.
@@ -58,7 +58,7 @@ pub(super) struct Condition {
     pub(super) needed: u64,
 }
 
-impl Plan {
+impl RulesPlan {
     /// Plans the rules for a scenario. Call it inside `in_english`, because the names are derived from translatable
     /// texts.
     pub(super) fn new(scenario: &Scenario, store: Store, timescale: Timescale) -> Self {
@@ -129,7 +129,7 @@ impl Plan {
 
 impl Goal {
     /// Returns a name that is unique across both forms: `staleness-age-p95`, `riak-staleness-age-p95`.
-    pub(super) fn id(&self, plan: &Plan) -> String {
+    pub(super) fn id(&self, plan: &RulesPlan) -> String {
         match self.sli.misses {
             Some(_) => format!("{}-{}", plan.store.id(), self.name),
             None => self.name.clone(),

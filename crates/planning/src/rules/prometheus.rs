@@ -3,7 +3,7 @@
 use ringside_staleness::slo::{Lasting, Severity};
 
 use super::names::{alert_name, decimal, duration, joined};
-use super::plan::{Condition, Goal, Plan, distinct};
+use super::plan::{Condition, Goal, RulesPlan, distinct};
 use super::sli::{Count, Sli};
 use super::store::{SCYLLA_READS, SCYLLA_REPAIRS};
 use super::yaml::{Yaml, comment};
@@ -32,7 +32,7 @@ pub(super) struct Alert {
 }
 
 /// Writes the rules of both forms, each as a group.
-pub(super) fn write(plan: &Plan) -> String {
+pub(super) fn write(plan: &RulesPlan) -> String {
     let (window, part) = (plan.window(), plan.part());
     let mut text = comment(
         0,
@@ -63,7 +63,7 @@ pub(super) fn write(plan: &Plan) -> String {
 }
 
 /// Returns a group of rules: first the rules that record counts for each part of the window, then the alerts.
-fn group(plan: &Plan, name: &str, goals: &[Goal]) -> Yaml {
+fn group(plan: &RulesPlan, name: &str, goals: &[Goal]) -> Yaml {
     let slis = distinct(goals.iter().flat_map(|it| &it.conditions).map(|it| &it.sli));
     let mut rules: Vec<Yaml> = slis.into_iter().flat_map(|sli| recordings(plan, sli)).collect();
     for goal in goals {
@@ -85,15 +85,15 @@ fn group(plan: &Plan, name: &str, goals: &[Goal]) -> Yaml {
 
 /// The names of an indicator's recorded series: the bad events and all events in each part of the window, and the
 /// current values of their gauges, if they have any.
-struct Series {
+struct RecordedSeries {
     bad: String,
     events: String,
     bad_present: Option<String>,
     events_present: Option<String>,
 }
 
-impl Series {
-    fn new(plan: &Plan, sli: &Sli) -> Self {
+impl RecordedSeries {
+    fn new(plan: &RulesPlan, sli: &Sli) -> Self {
         let labels = format!("{{slo=\"{}\", sli=\"{}\"}}", plan.name, sli.name);
         let part = plan.part();
         let has_gauges = |count: &Count| !count.gauges.is_empty();
@@ -120,7 +120,7 @@ impl Series {
 }
 
 /// Returns the rules that record the events of an indicator in each part of the window.
-fn recordings(plan: &Plan, sli: &Sli) -> Vec<Yaml> {
+fn recordings(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
     let part = plan.part();
     // `increase` only estimates: it misses changes between two of its ranges, and extrapolates. Detecting one stale
     // read in a thousand needs exact counts.
@@ -159,8 +159,8 @@ fn recordings(plan: &Plan, sli: &Sli) -> Vec<Yaml> {
 }
 
 /// Returns the alert rule for a condition, preceded by any recording rule that it needs.
-fn alert_rules(plan: &Plan, goal: &Goal, condition: &Condition) -> Vec<Yaml> {
-    let series = Series::new(plan, &condition.sli);
+fn alert_rules(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Vec<Yaml> {
+    let series = RecordedSeries::new(plan, &condition.sli);
     let limit = decimal(condition.allowed);
     let Alert { name, labels, annotations } = alert(plan, goal, condition);
     // Prometheus 2 includes the start of a range, and Prometheus 3 does not. A range that is half a part shorter than
@@ -204,7 +204,7 @@ fn alert_rules(plan: &Plan, goal: &Goal, condition: &Condition) -> Vec<Yaml> {
 }
 
 /// Returns the alert of a condition as Prometheus raises it.
-pub(super) fn alert(plan: &Plan, goal: &Goal, condition: &Condition) -> Alert {
+pub(super) fn alert(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Alert {
     let severity = severity(condition.severity);
     let source = if condition.sli.misses.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];

@@ -1,12 +1,12 @@
 //! SLOs in the format of Sloth, which generates Prometheus rules from them.
 
 use super::names::{alert_name, decimal};
-use super::plan::{Goal, Plan};
+use super::plan::{Goal, RulesPlan};
 use super::sli::Count;
 use super::yaml::{Yaml, comment};
 
 /// Writes the SLO targets in both forms.
-pub(super) fn write(plan: &Plan) -> String {
+pub(super) fn write(plan: &RulesPlan) -> String {
     let mut text = comment(
         0,
         &format!(
@@ -33,7 +33,7 @@ pub(super) fn write(plan: &Plan) -> String {
     text
 }
 
-fn slo_entry(plan: &Plan, goal: &Goal) -> Yaml {
+fn slo_entry(plan: &RulesPlan, goal: &Goal) -> Yaml {
     let source = if goal.sli.misses.is_some() { plan.store.id() } else { "ringside" };
     let name = format!("{source}-{}", goal.name);
     let query = |count: &Count| {

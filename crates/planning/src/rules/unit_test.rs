@@ -5,7 +5,7 @@ use ringside_staleness::slo::{AlertRule, Lasting, Severity, Slo, WindowParts};
 use ringside_store::Instant;
 
 use super::names::{bucket_label, duration};
-use super::plan::{Condition, Goal, Plan, limits_ms};
+use super::plan::{Condition, Goal, RulesPlan, limits_ms};
 use super::prometheus::{Alert, alert};
 use super::store::Store;
 use super::yaml::{Yaml, comment};
@@ -40,7 +40,7 @@ const SHORTEST_RUN: usize = 4;
 #[derive(Clone, Debug)]
 pub struct RulesTest {
     lab: Lab,
-    plan: Plan,
+    plan: RulesPlan,
     /// The histogram bucket limits for staleness age, and for convergence time.
     limits_ms: [Vec<f64>; 2],
     /// The length of the run in whole seconds.
@@ -56,7 +56,7 @@ impl RulesTest {
     /// returns `true`.
     pub fn of(lab: &Lab, until: Instant, store: Store, timescale: Timescale) -> Self {
         let scenario = lab.scenario();
-        let plan = in_english(|| Plan::new(scenario, store, timescale));
+        let plan = in_english(|| RulesPlan::new(scenario, store, timescale));
         let limits_ms = limits_ms(scenario);
         let slo = in_seconds(&scenario.slo, plan.parts);
         // The SLO does not affect the run, and the rescaled SLO is as valid as the original.

@@ -5,7 +5,7 @@ use ringside_store::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::plan::Sweep;
-use super::predicted::Predicted;
+use super::predicted::SweepPrediction;
 use ringside_lab::Interest;
 use ringside_lab::Lab;
 use ringside_lab::ScenarioError;
@@ -32,7 +32,7 @@ pub struct Cell {
     pub refused: u32,
     /// The PBS prediction for the combination, in one cell of each row. `None` in the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub predicted: Option<Predicted>,
+    pub predicted: Option<SweepPrediction>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
@@ -60,7 +60,7 @@ impl Sweep {
         let until = Instant::ZERO + self.header.until.unwrap_or(scenario.duration);
         let mut lab = Lab::open(scenario)?.for_interest(Interest::Operations);
         let predicted = if self.predicts(cell) {
-            let Some(predicted) = Predicted::of(&lab, self.header.trials, stop) else {
+            let Some(predicted) = SweepPrediction::of(&lab, self.header.trials, stop) else {
                 return Ok(None);
             };
             Some(predicted)

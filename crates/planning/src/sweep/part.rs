@@ -7,7 +7,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::cell::Cell;
-use super::plan::{Header, Sweep};
+use super::plan::{Sweep, SweepHeader};
 
 /// One of several equal shares of a sweep's cells. For example, `2/4` is every fourth cell, starting with the second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -81,7 +81,7 @@ enum Line {
 
 /// The finished cells of one sweep, each stored as its line in a shard file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cells {
+pub struct FinishedCells {
     /// The lines by cell number, grouped by the header of the program version that ran them.
     lines: BTreeMap<String, BTreeMap<u64, String>>,
     shards: Vec<Shard>,
@@ -97,7 +97,7 @@ pub struct PartError {
     pub reason: String,
 }
 
-impl Cells {
+impl FinishedCells {
     /// Adds the cells in the text of a shard file, which must include its header.
     ///
     /// Several shard files may be concatenated, and empty lines are skipped. A last line without a line feed is
@@ -269,7 +269,7 @@ fn parse(line: &str) -> Option<Cell> {
 /// Returns the version of the program that a header names.
 fn program_of(header: &str) -> String {
     // Parsing succeeds, because every stored header was read or written as a header.
-    serde_json::from_str::<Header>(header).map(|header| header.program).unwrap_or_default()
+    serde_json::from_str::<SweepHeader>(header).map(|header| header.program).unwrap_or_default()
 }
 
 /// Checks that a line is the header of a sweep with the same runs, or returns the reason why not, as a clause.

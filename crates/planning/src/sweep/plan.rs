@@ -22,7 +22,7 @@ const MAX_CELLS: u64 = 1_000_000;
 
 /// The plan of a sweep.
 #[derive(Clone, Debug)]
-pub struct Plan {
+pub struct SweepPlan {
     /// The version of the program that runs the sweep. Shard files record it.
     pub program: String,
     /// The scenario in its JSON form. Its varied fields need not be valid.
@@ -44,18 +44,18 @@ pub struct Plan {
 /// A checked sweep, whose combinations are either possible or left out.
 #[derive(Clone, Debug)]
 pub struct Sweep {
-    pub(super) header: Header,
+    pub(super) header: SweepHeader,
     /// The header, serialised as one line.
     line: String,
     grid: Grid,
-    rows: Vec<Row>,
+    rows: Vec<SweepRow>,
     skipped: Vec<Impossible>,
 }
 
 /// The line of a shard file that precedes the cells of one program version. It has every input that the runs depend on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Header {
+pub(super) struct SweepHeader {
     pub(super) sweep_format: u32,
     /// The version of the program that made the cells, such as `0.1.0 (6b02414c3f 2026-12-23)`.
     pub(super) program: String,
@@ -70,7 +70,7 @@ pub(super) struct Header {
 
 /// A possible combination: a row of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
+pub struct SweepRow {
     /// The number of the combination in the grid.
     pub combination: u32,
     /// The title of the combination's scenario.
@@ -140,7 +140,7 @@ impl fmt::Display for PlanError {
 
 impl std::error::Error for PlanError {}
 
-impl Header {
+impl SweepHeader {
     fn check_seeds(&self) -> Result<(), PlanError> {
         let more = u64::from(self.seeds).checked_sub(1);
         let last = more.and_then(|more| self.first_seed.checked_add(more));
@@ -154,10 +154,18 @@ impl Sweep {
     /// # Errors
     ///
     /// Fails if a varied field or a combination is invalid, or if the number of seeds or cells is out of range.
-    pub fn new(plan: Plan) -> Result<Self, PlanError> {
-        let Plan { program, scenario, vary, seeds, first_seed, until, trials, skip_impossible } =
-            plan;
-        let header = Header {
+    pub fn new(plan: SweepPlan) -> Result<Self, PlanError> {
+        let SweepPlan {
+            program,
+            scenario,
+            vary,
+            seeds,
+            first_seed,
+            until,
+            trials,
+            skip_impossible,
+        } = plan;
+        let header = SweepHeader {
             sweep_format: FORMAT,
             program,
             scenario,
@@ -210,7 +218,7 @@ impl Sweep {
         Self::of_header(header, line.to_owned()).map_err(|error| error.to_string())
     }
 
-    fn of_header(header: Header, line: String) -> Result<Self, PlanError> {
+    fn of_header(header: SweepHeader, line: String) -> Result<Self, PlanError> {
         let grid = Grid::new(header.vary.clone()).map_err(PlanError::Grid)?;
         let all = grid.combinations();
         header.check_seeds()?;
@@ -221,7 +229,7 @@ impl Sweep {
                     let sizes = cluster.quorum_in_force();
                     let quorum = sizes
                         .map_or([cluster.n, cluster.r, cluster.w], |it| [it.n(), it.r(), it.w()]);
-                    sweep.rows.push(Row { combination, title, quorum });
+                    sweep.rows.push(SweepRow { combination, title, quorum });
                 }
                 Err(error) if sweep.header.vary.is_empty() => {
                     return Err(PlanError::Scenario(error));
@@ -308,7 +316,7 @@ impl Sweep {
     }
 
     /// Lists the possible combinations.
-    pub fn rows(&self) -> &[Row] {
+    pub fn rows(&self) -> &[SweepRow] {
         &self.rows
     }
 
@@ -333,7 +341,7 @@ impl Sweep {
     }
 
     /// Returns the row and the seed of a cell.
-    pub(super) fn row_and_seed(&self, cell: u64) -> (&Row, u64) {
+    pub(super) fn row_and_seed(&self, cell: u64) -> (&SweepRow, u64) {
         let seeds = u64::from(self.header.seeds);
         (&self.rows[(cell / seeds) as usize], self.header.first_seed + cell % seeds)
     }

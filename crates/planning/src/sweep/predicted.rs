@@ -11,9 +11,9 @@ const SLICE: u32 = 20_000;
 /// The PBS prediction for a combination, from its settings alone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Predicted {
+pub struct SweepPrediction {
     /// The predicted figures, or `None` if nothing can be predicted.
-    pub figures: Option<Figures>,
+    pub figures: Option<SweepFigures>,
     /// The properties of the run that the model lacks, or the reason why nothing can be predicted.
     pub caveats: Vec<String>,
 }
@@ -21,7 +21,7 @@ pub struct Predicted {
 /// Predicted figures. Times are in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Figures {
+pub struct SweepFigures {
     /// The number of trials.
     pub trials: u32,
     /// The number of trials in which a read that began right at the write's acknowledgement was fresh.
@@ -34,7 +34,7 @@ pub struct Figures {
     pub write_ns: u64,
 }
 
-impl Predicted {
+impl SweepPrediction {
     /// Makes the prediction for a run's current settings. Returns `None` if `stop` returns `true`.
     pub(super) fn of(lab: &Lab, trials: u32, stop: &dyn Fn() -> bool) -> Option<Self> {
         let model_parameters = match lab.model_parameters() {
@@ -58,11 +58,11 @@ impl Predicted {
             }
             prediction.run(start..start.saturating_add(SLICE).min(trials));
         }
-        Some(Self { figures: Figures::of(&prediction), caveats })
+        Some(Self { figures: SweepFigures::of(&prediction), caveats })
     }
 }
 
-impl Figures {
+impl SweepFigures {
     /// Returns the figures of a prediction, or `None` before its first trial.
     fn of(prediction: &Prediction) -> Option<Self> {
         let trials = prediction.trials();

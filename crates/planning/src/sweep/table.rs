@@ -8,13 +8,13 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 use super::cell::Cell;
-use super::part::Cells;
-use super::plan::{Row, Sweep};
-use super::predicted::{Figures, Predicted};
+use super::part::FinishedCells;
+use super::plan::{Sweep, SweepRow};
+use super::predicted::{SweepFigures, SweepPrediction};
 
 /// The names of the columns, and rows with one field per column.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Table {
+pub struct SweepTable {
     /// The number of columns of varied fields, which come first.
     pub varied: usize,
     /// The names of the columns.
@@ -94,14 +94,14 @@ impl Serialize for Object<'_> {
     }
 }
 
-impl Serialize for Table {
+impl Serialize for SweepTable {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let columns = &self.columns[..];
         serializer.collect_seq(self.rows.iter().map(|fields| Object { columns, fields }))
     }
 }
 
-impl Table {
+impl SweepTable {
     /// Returns the field of a row by the name of its column, or `None` if there is no such row or column.
     pub fn field(&self, row: usize, column: &str) -> Option<&Field> {
         let index = self.columns.iter().position(|name| name == column)?;
@@ -138,7 +138,7 @@ pub enum Rows {
 
 impl Sweep {
     /// Makes the table of the finished cells.
-    pub fn table(&self, cells: &Cells, of: Rows) -> Table {
+    pub fn table(&self, cells: &FinishedCells, of: Rows) -> SweepTable {
         let seeds = u64::from(self.seeds());
         let axes = self.grid().axes();
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
@@ -169,10 +169,10 @@ impl Sweep {
                 rows.push(fields);
             }
         }
-        let none = Row { combination: 0, title: String::new(), quorum: [0; 3] };
+        let none = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
         let names = figures(&none, &Runs::default(), None).into_iter().map(|(name, _)| name.into());
         columns.extend(names);
-        Table { varied, columns, rows }
+        SweepTable { varied, columns, rows }
     }
 }
 
@@ -186,7 +186,7 @@ fn of_cells<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> Runs {
 type Named = (&'static str, Field);
 
 /// Returns the fields of a row after its settings and its seed.
-fn figures(row: &Row, runs: &Runs, predicted: Option<&Predicted>) -> Vec<Named> {
+fn figures(row: &SweepRow, runs: &Runs, predicted: Option<&SweepPrediction>) -> Vec<Named> {
     let [n, r, w] = row.quorum;
     let overlap = i128::from(r) + i128::from(w) - i128::from(n);
     let mut named = vec![
@@ -261,10 +261,10 @@ fn background(tallies: &Tallies) -> Vec<Named> {
     ]
 }
 
-fn prediction(predicted: Option<&Predicted>) -> Vec<Named> {
+fn prediction(predicted: Option<&SweepPrediction>) -> Vec<Named> {
     let figures = predicted.and_then(|it| it.figures);
-    let share = |it: Figures| f64::from(it.fresh_at_once) / f64::from(it.trials);
-    let ms = |ns: fn(Figures) -> u64| figures.map(|it| ns(it) as f64 / 1e6).into();
+    let share = |it: SweepFigures| f64::from(it.fresh_at_once) / f64::from(it.trials);
+    let ms = |ns: fn(SweepFigures) -> u64| figures.map(|it| ns(it) as f64 / 1e6).into();
     let caveats = predicted.map(|it| it.caveats.join(" ")).filter(|it| !it.is_empty());
     vec![
         ("predicted_fresh_at_0_ms", figures.map(share).into()),

@@ -6,7 +6,7 @@ use ringside_random::Seed;
 use ringside_store::{Duration, NodeId};
 
 use super::links::Link;
-use super::{Cluster, Due, purpose};
+use super::{Cluster, QueuedEvent, purpose};
 use crate::ClusterError;
 use crate::chaos::{Fault, gap, mean_gap, plan_fault};
 use crate::journal::Intervention;
@@ -87,7 +87,7 @@ impl Cluster {
         // The fault has no effect if, for example, its node is already down.
         if let Ok(Some(undo)) = self.apply_fault(ordinal, planned.fault) {
             self.chaos.in_force.insert(ordinal, undo);
-            self.queue.push(self.now + planned.lasts, Due::FaultEnd(ordinal));
+            self.queue.push(self.now + planned.lasts, QueuedEvent::FaultEnd(ordinal));
         }
     }
 
@@ -104,7 +104,7 @@ impl Cluster {
 
     fn schedule_fault(&mut self) {
         let at = self.now + gap(self.chaos_seed(), self.chaos.ordinal, self.chaos.intensity);
-        self.queue.push(at, Due::FaultStart { epoch: self.chaos.epoch });
+        self.queue.push(at, QueuedEvent::FaultStart { epoch: self.chaos.epoch });
     }
 
     /// Applies a fault through the same methods as interventions. Returns the action that ends the fault, or `None`

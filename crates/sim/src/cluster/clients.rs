@@ -7,7 +7,7 @@ use ringside_store::{
     Duration, Key, NodeId, Operation, PreferenceList, Request, RequestId, Response, Value,
 };
 
-use super::{Cluster, Due, Handling, ObservationKind, purpose};
+use super::{Cluster, Handling, ObservationKind, QueuedEvent, purpose};
 use crate::clients::{Modification, add_shown};
 use crate::journal::{EntryKind, Outcome};
 use crate::message::Payload;
@@ -276,7 +276,7 @@ impl Cluster {
     fn schedule_arrival(&mut self) {
         if let Some(workload) = &self.workload {
             let at = self.now + workload.gap(self.arrived);
-            self.queue.push(at, Due::Arrival { epoch: self.workload_epoch });
+            self.queue.push(at, QueuedEvent::Arrival { epoch: self.workload_epoch });
         }
     }
 
@@ -477,7 +477,7 @@ impl Cluster {
         if self.client_wake.is_none() {
             self.client_wake = self.clients.next_deadline();
             if let Some(at) = self.client_wake {
-                self.queue.push(at, Due::ClientDeadline);
+                self.queue.push(at, QueuedEvent::ClientDeadline);
             }
         }
     }

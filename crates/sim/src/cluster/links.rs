@@ -5,7 +5,7 @@ use ringside_sorted::{SortedMap, SortedSet};
 use ringside_random::Latency;
 use ringside_store::{Duration, NodeId};
 
-use super::{Cluster, Due};
+use super::{Cluster, QueuedEvent};
 use crate::journal::{Intervention, Loss};
 use crate::{ClusterError, Endpoint, Legs, LinkImpairment, MessageId, Regions};
 
@@ -135,7 +135,7 @@ impl Cluster {
         self.record(Intervention::Clog { from, to });
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
         for due in self.queue.take_where(|due| due.link() == Some(ends)) {
-            if let Due::Message(mut packet) = due {
+            if let QueuedEvent::Message(mut packet) = due {
                 packet.hold(self.now, true);
                 self.held.insert(packet.envelope.id, packet);
             }
@@ -280,9 +280,10 @@ impl Cluster {
     /// Drops the messages in flight on cut links.
     fn lose_what_is_cut(&mut self) {
         let network = &self.network;
-        let is_cut = |due: &Due| due.link().is_some_and(|(from, to)| network.is_cut(from, to));
+        let is_cut =
+            |due: &QueuedEvent| due.link().is_some_and(|(from, to)| network.is_cut(from, to));
         for due in self.queue.take_where(is_cut) {
-            if let Due::Message(packet) = due {
+            if let QueuedEvent::Message(packet) = due {
                 self.lose(packet.envelope, Loss::Cut);
             }
         }

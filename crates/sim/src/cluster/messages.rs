@@ -3,7 +3,7 @@
 use ringside_store::{Duration, MessageKind};
 
 use super::transmit::Packet;
-use super::{Cluster, Due};
+use super::{Cluster, QueuedEvent};
 use crate::journal::{EntryKind, Intervention, Loss};
 use crate::{ClusterError, MessageId};
 
@@ -17,7 +17,7 @@ impl Cluster {
         if self.held.get(&id).is_some_and(|packet| packet.clogged) {
             return Err(ClusterError::AtClog(id));
         }
-        let Some(Due::Message(mut packet)) = self.take_message(id) else {
+        let Some(QueuedEvent::Message(mut packet)) = self.take_message(id) else {
             return Err(ClusterError::NotInFlight(id));
         };
         packet.hold(self.now, false);
@@ -56,7 +56,7 @@ impl Cluster {
     /// Refuses a message that is neither; nothing has changed then.
     pub fn drop_message(&mut self, id: MessageId) -> Result<(), ClusterError> {
         let envelope = match (self.held.remove(&id), self.take_message(id)) {
-            (Some(packet), _) | (None, Some(Due::Message(packet))) => packet.envelope,
+            (Some(packet), _) | (None, Some(QueuedEvent::Message(packet))) => packet.envelope,
             _ => return Err(ClusterError::NotInFlight(id)),
         };
         self.lose(envelope, Loss::Dropped);
@@ -99,12 +99,12 @@ impl Cluster {
             packet.delay(now, by);
             packet.arrives
         } else {
-            let Some(Due::Message(mut packet)) = self.take_message(id) else {
+            let Some(QueuedEvent::Message(mut packet)) = self.take_message(id) else {
                 return Err(ClusterError::NotInFlight(id));
             };
             packet.delay(now, by);
             let arrives = packet.arrives;
-            self.queue.push(packet.due(), Due::Message(packet));
+            self.queue.push(packet.due(), QueuedEvent::Message(packet));
             arrives
         };
         self.record(Intervention::Delay { message: id, by, arrives });
@@ -116,18 +116,18 @@ impl Cluster {
         if self.network.is_cut(packet.envelope.from, packet.envelope.to) {
             self.lose(packet.envelope, Loss::Cut);
         } else {
-            self.queue.push(packet.due(), Due::Message(packet));
+            self.queue.push(packet.due(), QueuedEvent::Message(packet));
         }
     }
 
-    fn take_message(&mut self, id: MessageId) -> Option<Due> {
-        let is_it = |due: &Due| matches!(due, Due::Message(packet) if packet.envelope.id == id);
+    fn take_message(&mut self, id: MessageId) -> Option<QueuedEvent> {
+        let is_it = |due: &QueuedEvent| matches!(due, QueuedEvent::Message(packet) if packet.envelope.id == id);
         self.queue.take_where(is_it).pop()
     }
 
     fn packet(&self, id: MessageId) -> Option<&Packet> {
         let queued = self.queue.iter().filter_map(|due| match due {
-            Due::Message(packet) => Some(packet),
+            QueuedEvent::Message(packet) => Some(packet),
             _ => None,
         });
         queued.chain(self.held.values()).find(|packet| packet.envelope.id == id)

@@ -60,7 +60,7 @@ mod purpose {
 
 /// An event of the simulation's queue.
 #[derive(Clone, Debug)]
-enum Due {
+enum QueuedEvent {
     /// A message arrives.
     Message(Packet),
     /// A node's timeout is due.
@@ -79,7 +79,7 @@ enum Due {
     FaultEnd(u64),
 }
 
-impl Due {
+impl QueuedEvent {
     /// Returns the sender and receiver of a message, or `None` for any other event.
     const fn link(&self) -> Option<(Endpoint, Endpoint)> {
         match self {
@@ -96,7 +96,7 @@ impl Due {
 #[derive(Clone, Debug)]
 pub struct Cluster {
     now: Instant,
-    queue: Queue<Due>,
+    queue: Queue<QueuedEvent>,
     hosts: Hosts,
     /// The keys that have a data type or an explicit position.
     declared_keys: Arc<[Key]>,
@@ -325,7 +325,7 @@ impl Cluster {
 
     fn packets(&self) -> impl Iterator<Item = &Packet> {
         let queued = self.queue.iter().filter_map(|due| match due {
-            Due::Message(packet) => Some(packet),
+            QueuedEvent::Message(packet) => Some(packet),
             _ => None,
         });
         queued.chain(self.held.values()).map(|packet| -> &Packet { packet })
@@ -344,7 +344,7 @@ impl Cluster {
     }
 
     /// Moves the virtual time to an event, and handles the event.
-    fn handle(&mut self, at: Instant, due: Due) {
+    fn handle(&mut self, at: Instant, due: QueuedEvent) {
         debug_assert!(
             at >= self.now,
             "time must never go back, but at {} an event is due at {at}: {due:?}",
@@ -353,8 +353,8 @@ impl Cluster {
         self.now = at;
         self.handled += 1;
         match due {
-            Due::Message(packet) => self.arrive(packet),
-            Due::Wake(node) => {
+            QueuedEvent::Message(packet) => self.arrive(packet),
+            QueuedEvent::Wake(node) => {
                 let host = &mut self.hosts[node];
                 host.wake = None;
                 // A paused node handles its timeouts when it resumes.
@@ -362,13 +362,15 @@ impl Cluster {
                     self.drive(node, Node::handle_timeout);
                 }
             }
-            Due::Arrival { epoch } if epoch == self.workload_epoch => self.start_next_operation(),
-            Due::Arrival { .. } => {}
-            Due::ClientDeadline => self.end_overdue_operations(),
-            Due::Served { node, turn } => self.finish_service(node, turn),
-            Due::Swizzle(id) => self.step_swizzle(id),
-            Due::FaultStart { epoch } => self.start_fault(epoch),
-            Due::FaultEnd(ordinal) => self.end_fault(ordinal),
+            QueuedEvent::Arrival { epoch } if epoch == self.workload_epoch => {
+                self.start_next_operation()
+            }
+            QueuedEvent::Arrival { .. } => {}
+            QueuedEvent::ClientDeadline => self.end_overdue_operations(),
+            QueuedEvent::Served { node, turn } => self.finish_service(node, turn),
+            QueuedEvent::Swizzle(id) => self.step_swizzle(id),
+            QueuedEvent::FaultStart { epoch } => self.start_fault(epoch),
+            QueuedEvent::FaultEnd(ordinal) => self.end_fault(ordinal),
         }
     }
 
@@ -411,7 +413,7 @@ impl Cluster {
         let Some(at) = node.poll_timeout().map(|at| at.max(self.now)) else { return };
         if host.wake.is_none_or(|queued| at < queued) {
             host.wake = Some(at);
-            self.queue.push(at, Due::Wake(id));
+            self.queue.push(at, QueuedEvent::Wake(id));
         }
     }
 

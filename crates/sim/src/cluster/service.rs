@@ -4,7 +4,7 @@ use ringside_store::{Duration, Node, NodeId};
 
 use super::mailbox::Admission;
 use super::transmit::Packet;
-use super::{Cluster, Due, purpose};
+use super::{Cluster, QueuedEvent, purpose};
 use crate::journal::{EntryKind, Intervention, Loss};
 use crate::{ClusterError, Service};
 
@@ -67,7 +67,7 @@ impl Cluster {
         let resumed = host.mailbox.resume(now).ok_or(ClusterError::NotPaused(id))?;
         let missed_settings = std::mem::take(&mut host.missed_settings);
         if let Some((turn, ends)) = resumed.service {
-            self.queue.push(ends, Due::Served { node: id, turn });
+            self.queue.push(ends, QueuedEvent::Served { node: id, turn });
         }
         self.record(Intervention::Resume(id));
         if missed_settings {
@@ -127,7 +127,7 @@ impl Cluster {
         }
         let ends = self.now + time;
         let turn = self.hosts[node].mailbox.begin(packet, ends);
-        self.queue.push(ends, Due::Served { node, turn });
+        self.queue.push(ends, QueuedEvent::Served { node, turn });
     }
 
     /// Draws a node's service time of a message. It depends on the message's identity alone.

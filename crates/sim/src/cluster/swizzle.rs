@@ -7,7 +7,7 @@ use ringside_random::Seed;
 use ringside_store::{Duration, NodeId};
 
 use super::links::Link;
-use super::{Cluster, Due, purpose};
+use super::{Cluster, QueuedEvent, purpose};
 use crate::ClusterError;
 use crate::journal::Intervention;
 use crate::swizzle::{Step, plan};
@@ -100,7 +100,7 @@ impl Cluster {
             }
             None => {}
         }
-        self.queue.push(self.now + every, Due::Swizzle(id));
+        self.queue.push(self.now + every, QueuedEvent::Swizzle(id));
     }
 
     /// Ends a swizzle early, and heals all links that it cut.

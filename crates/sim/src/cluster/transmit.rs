@@ -2,7 +2,7 @@
 
 use ringside_store::{Duration, Instant, Message, Node, NodeId, Request, RequestId, Response};
 
-use super::{Cluster, Due};
+use super::{Cluster, QueuedEvent};
 use crate::journal::{EntryKind, Envelope, Intervention, Loss, Outcome};
 use crate::message::Payload;
 use crate::network::Identity;
@@ -183,7 +183,7 @@ impl Cluster {
             packet.hold(self.now, true);
             self.held.insert(id, packet);
         } else {
-            self.queue.push(packet.due(), Due::Message(packet));
+            self.queue.push(packet.due(), QueuedEvent::Message(packet));
         }
     }
 

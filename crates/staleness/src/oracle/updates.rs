@@ -34,7 +34,7 @@ struct Known {
 
 /// The latest updates of one origin that a client has made and read.
 #[derive(Clone, Copy, Debug, Default)]
-struct Session {
+struct OriginSession {
     made: Known,
     read: Known,
 }
@@ -53,7 +53,7 @@ pub(super) struct Updates {
     /// The updates of each origin, by number. Their moments ascend too.
     origins: SortedMap<u64, VecDeque<Known>>,
     /// The sessions, by client and origin.
-    sessions: SortedMap<(u64, u64), Session>,
+    sessions: SortedMap<(u64, u64), OriginSession>,
 }
 
 impl Updates {

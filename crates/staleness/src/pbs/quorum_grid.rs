@@ -8,7 +8,7 @@ use super::trial::{Column, Trials, threshold_ms};
 use super::trial_set::TrialSet;
 use super::wars::Wars;
 
-type Histogram = DelayHistogram<COARSE>;
+type CoarseHistogram = DelayHistogram<COARSE>;
 
 /// The predictions of [`Prediction`](super::Prediction) for all R and W of one N at once, from the same trials.
 ///
@@ -33,9 +33,9 @@ pub struct QuorumGrid {
     trials: Trials,
     done: TrialSet,
     /// The read latencies for each R from 1 to `up`.
-    reads: Vec<Histogram>,
+    reads: Vec<CoarseHistogram>,
     /// The write latencies for each W from 1 to `up`.
-    writes: Vec<Histogram>,
+    writes: Vec<CoarseHistogram>,
     /// The pairs of R and W whose quorums need not overlap. With any other pair, reads are always fresh.
     pairs: Vec<Pair>,
 }
@@ -46,7 +46,7 @@ struct Pair {
     r: u16,
     w: u16,
     /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
-    thresholds: Histogram,
+    thresholds: CoarseHistogram,
     /// The number of fresh reads at each of the times.
     fresh: Vec<u32>,
 }
@@ -77,9 +77,9 @@ impl QuorumGrid {
         let n = wars.n();
         check_times(times_ms)?;
         let up = n.saturating_sub(down);
-        let histograms = || (0..up).map(|_| Histogram::new()).collect();
+        let histograms = || (0..up).map(|_| CoarseHistogram::new()).collect();
         let pair = |r, w| {
-            let (thresholds, fresh) = (Histogram::new(), vec![0; times_ms.len()]);
+            let (thresholds, fresh) = (CoarseHistogram::new(), vec![0; times_ms.len()]);
             Pair { r, w, thresholds, fresh }
         };
         Ok(Self {
@@ -201,7 +201,7 @@ impl QuorumGrid {
     }
 }
 
-fn quantile_ms(histogram: &Histogram, trials: f64, quantile: f64) -> f64 {
+fn quantile_ms(histogram: &CoarseHistogram, trials: f64, quantile: f64) -> f64 {
     let rank = (trials * quantile.clamp(0.0, 1.0)).ceil() as u32;
     histogram.ranked(rank.max(1)).value_ms
 }

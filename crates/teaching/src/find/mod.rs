@@ -17,7 +17,7 @@ use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::format::capital;
 use ringside_lab::frame::LogLine;
-use ringside_lab::story::{Look, Moment, Search, Step, Story, TimedStep};
+use ringside_lab::story::{Look, Moment, Step, StepSearch, Story, TimedStep};
 
 /// The default number of seeds to try.
 pub const SEEDS: u32 = 1_000;
@@ -36,7 +36,7 @@ pub struct Query {
 #[derive(Debug)]
 pub struct SeedSearch {
     seed: u64,
-    search: Search,
+    search: StepSearch,
 }
 
 /// The result of a slice of a search.
@@ -115,7 +115,7 @@ impl Query {
     pub fn begin(&self, seed: u64) -> Result<SeedSearch, ScenarioError> {
         let scenario = Scenario { seed, ..self.search_scenario.clone() };
         let nothing = || ScenarioError::new("story", "there is no condition");
-        let search = Search::begin(&scenario)?.ok_or_else(nothing)?;
+        let search = StepSearch::begin(&scenario)?.ok_or_else(nothing)?;
         Ok(SeedSearch { seed, search })
     }
 

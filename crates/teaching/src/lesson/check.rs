@@ -228,7 +228,7 @@ impl Text {
     }
 }
 
-impl super::Run {
+impl super::LessonRun {
     fn check(&self) -> Result<(), ScenarioError> {
         if self.questions.len() > MAX_LIST_LENGTH {
             let number = self.questions.len();

@@ -55,7 +55,7 @@ pub enum Condition {
         are: Relation,
     },
     /// A choice of N, R and W has the given properties.
-    Quorum(Choice),
+    Quorum(QuorumClaim),
     /// All of these conditions hold.
     All(Vec<Self>),
     /// At least one of these conditions holds.
@@ -107,7 +107,7 @@ pub struct Bounds {
 /// A choice of N, R and W, with the properties that it is expected to have. Properties that are `None` are not checked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Choice {
+pub struct QuorumClaim {
     /// The number of replicas of a key.
     pub n: u16,
     /// The number of answers that a read needs.
@@ -137,7 +137,7 @@ impl Bounds {
     }
 }
 
-impl Choice {
+impl QuorumClaim {
     /// Whether N, R and W have all the expected properties.
     pub(super) fn holds(&self) -> Result<bool, ScenarioError> {
         let facts = QuorumFacts::new(self.n, self.r, self.w)?;
@@ -211,7 +211,7 @@ impl Condition {
                 Relation::Equal => text!("{first} is equal to {second}"),
                 Relation::Concurrent => text!("{first} is concurrent with {second}"),
             },
-            Self::Quorum(Choice { n, r, w, .. }) => {
+            Self::Quorum(QuorumClaim { n, r, w, .. }) => {
                 text!("N = {n}, R = {r} and W = {w} match the choice")
             }
             Self::All(all) => {

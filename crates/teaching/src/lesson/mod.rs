@@ -63,7 +63,7 @@ pub struct Lesson {
     #[serde(default)]
     pub after: Vec<String>,
     /// The runs, in order.
-    pub runs: Vec<Run>,
+    pub runs: Vec<LessonRun>,
     /// A scenario to try freely after the lesson.
     pub free: Source,
     /// The challenge at the end, if any.
@@ -77,7 +77,7 @@ pub struct Lesson {
 /// One run of a lesson: a scenario with a story and questions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Run {
+pub struct LessonRun {
     /// The name of a built-in scenario, or a whole scenario.
     pub scenario: Value,
     /// Overrides for the scenario's fields, by path, such as `cluster.r`.
@@ -143,7 +143,7 @@ pub struct Goal {
     pub when: Condition,
 }
 
-impl Run {
+impl LessonRun {
     /// Returns the scenario with the story that the lesson tells, which stops at each question.
     ///
     /// # Errors

@@ -14,7 +14,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::story::{Moment, Seen, Watched};
+use ringside_lab::story::{Moment, Watched, WatchedOperation};
 
 /// The number of journal entries that are examined at once.
 const SLICE: u64 = 2_000;
@@ -223,7 +223,12 @@ impl Leaf {
         }
     }
 
-    fn examine(&mut self, entry: &Entry, request: Option<RequestId>, seen: Option<&Seen>) {
+    fn examine(
+        &mut self,
+        entry: &Entry,
+        request: Option<RequestId>,
+        seen: Option<&WatchedOperation>,
+    ) {
         if self.decided.is_none() && self.moment().is_some_and(|moment| moment.is(entry, seen)) {
             self.decided = Some(entry.at);
         }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::scenario::repeated_fields;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
-use ringside_planning::file::{Content, decode};
+use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
 use ringside_teaching::example::is_typed;
 
@@ -59,14 +59,14 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
         Ok(text) => text,
         Err(error) => return session.refuse_file(&name, &error.to_string()),
     };
-    match Content::of(&text) {
-        Content::Scenario => open_scenario(session, &name, &text),
-        Content::Workload | Content::Latencies if is_typed(&text) => {
+    match FileKind::of(&text) {
+        FileKind::Scenario => open_scenario(session, &name, &text),
+        FileKind::Workload | FileKind::Latencies if is_typed(&text) => {
             session.post(ExampleMessage::OpenFile(name, text));
         }
-        Content::Lesson => session.post(LessonMessage::OpenFile(name, text)),
-        Content::Workload => open_workload(session, &name, &text),
-        Content::Latencies => session.post(AdvisorMessage::ReadFile(name, bytes)),
+        FileKind::Lesson => session.post(LessonMessage::OpenFile(name, text)),
+        FileKind::Workload => open_workload(session, &name, &text),
+        FileKind::Latencies => session.post(AdvisorMessage::ReadFile(name, bytes)),
     }
 }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::format::list;
 use ringside_lab::gossip::{PeerView, PeerViews, PhiTrace};
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
 
@@ -265,10 +265,10 @@ fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
     }
 }
 
-fn caption(frame: &GossipFrame) -> Sentence {
+fn caption(frame: &GossipFrame) -> Caption {
     let subject = frame.subject;
     if !frame.peer_views.on {
-        return Sentence::new(
+        return Caption::new(
             text!("Gossip is off, so no node notices a failure."),
             text!("No node suspects any other node."),
         );
@@ -282,11 +282,11 @@ fn caption(frame: &GossipFrame) -> Sentence {
         "{nodes} suspect {subject}."
     );
     match (frame.answers(), suspicious.len()) {
-        (true, 0) => Sentence::new(
+        (true, 0) => Caption::new(
             text!("No node suspects {subject}."),
             text!("Suspicion grows until its next heartbeat arrives."),
         ),
-        (true, number) => Sentence::new(
+        (true, number) => Caption::new(
             if number < frame.opinions.len() {
                 suspect
             } else {
@@ -294,14 +294,14 @@ fn caption(frame: &GossipFrame) -> Sentence {
             },
             text!("{subject} is running, but its heartbeats have not arrived."),
         ),
-        (false, 0) => Sentence::new(
+        (false, 0) => Caption::new(
             text!("{subject} is silent, and no node suspects it yet."),
             text!("Its heartbeat has stopped, and suspicion grows."),
         ),
         (false, number) if number < frame.opinions.len() => {
-            Sentence::new(suspect, text!("For now, the nodes disagree."))
+            Caption::new(suspect, text!("For now, the nodes disagree."))
         }
-        (false, _) => Sentence::new(
+        (false, _) => Caption::new(
             text!("All running nodes suspect {subject}."),
             text!("Each node decided on its own, because the heartbeats stopped."),
         ),

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_lab::format::list;
 use ringside_lab::frame::{Frame, KeyFrame};
 use ringside_lab::hash_ring::{Handover, HashRingData, MemberChange};
-use ringside_lab::ring::{Join, Sentence};
+use ringside_lab::ring::{Caption, Join};
 use ringside_lab::scenario::Tokens;
 use ringside_lab::{NodeId, Token};
 use ringside_language::{count, text};
@@ -187,10 +187,10 @@ fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
     walk
 }
 
-fn walk_caption(key: &KeyFrame) -> Sentence {
+fn walk_caption(key: &KeyFrame) -> Caption {
     let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
     let nodes = if replicas.len() > 4 { format::first_few(&replicas, 4) } else { list(&replicas) };
-    Sentence::new(
+    Caption::new(
         text!(
             "The key \u{201c}{key}\u{201d} hashes to a point on the ring.",
             key = format::short_key(&key.key)
@@ -203,7 +203,7 @@ fn walk_caption(key: &KeyFrame) -> Sentence {
     )
 }
 
-fn handover_caption(handover: &Handover) -> Sentence {
+fn handover_caption(handover: &Handover) -> Caption {
     let node = handover.change.node;
     let share = format::whole_percent(handover.share());
     let own =
@@ -222,7 +222,7 @@ fn handover_caption(handover: &Handover) -> Sentence {
             "{node} leaves and gives up # ranges: {share} of the ring gets a new owner."
         )
     };
-    Sentence::new(
+    Caption::new(
         point,
         text!(
             "With hash mod N, {share} would move.",

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use ringside_lab::answers::Holdings;
+use ringside_lab::answers::KeyHoldings;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::messages::MessagesData;
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
 
@@ -28,13 +28,13 @@ pub struct MessagesFrame {
     /// The replicas of the selected key. They get lanes in a typed example, and while no node has a message.
     pub replicas: Vec<NodeId>,
     /// In a typed example: the versions of the key that the nodes hold now, and the sides of any partition.
-    pub state: Option<(Holdings, Vec<Vec<NodeId>>)>,
+    pub state: Option<(KeyHoldings, Vec<Vec<NodeId>>)>,
 }
 
 /// The inputs of a cached sequence. The sequence already includes future messages, so it is rebuilt only when one of
 /// these inputs changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Source {
+struct CacheKey {
     request: RequestId,
     commands: usize,
     has_ended: bool,
@@ -46,14 +46,14 @@ struct Source {
 /// The feature that builds the Messages view.
 #[derive(Debug, Default)]
 pub struct Messages {
-    built: Option<(Source, Rc<MessagesData>)>,
+    built: Option<(CacheKey, Rc<MessagesData>)>,
     /// The cached sequence of a typed example, with the position that it was built for.
     of_example: Option<(ExamplePosition, Rc<MessagesData>)>,
 }
 
 impl Messages {
     fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<MessagesData> {
-        let source = Source {
+        let source = CacheKey {
             request: operation.request,
             commands: session.lab().commands().len(),
             has_ended: operation.outcome.is_some(),
@@ -162,10 +162,10 @@ fn values(sequence: &MessagesData) -> Vec<&str> {
     values
 }
 
-fn caption(operation: Option<&OperationFrame>) -> Sentence {
+fn caption(operation: Option<&OperationFrame>) -> Caption {
     let detail = text!("Time runs to the right, and each arrow is one message.");
     let Some(operation) = operation else {
-        return Sentence::new(text!("No request has been made yet."), detail);
+        return Caption::new(text!("No request has been made yet."), detail);
     };
     let key = format::short_key(&operation.key);
     let at = format::moment(operation.invoked);
@@ -174,5 +174,5 @@ fn caption(operation: Option<&OperationFrame>) -> Sentence {
     } else {
         text!("The write of \u{201c}{key}\u{201d} at {at}.")
     };
-    Sentence::new(point, detail)
+    Caption::new(point, detail)
 }

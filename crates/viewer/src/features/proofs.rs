@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::model_checking::{Answer, Question, Setting};
+use ringside_lab::model_checking::{ModelCheckResult, Question, Setting};
 
 use crate::state::compare;
 use crate::state::layout::{Presentation, SidePanel};
@@ -21,11 +21,11 @@ const REMEMBERED: usize = 100;
 
 /// The answers that have arrived for the settings in force.
 #[derive(Debug, Default, PartialEq)]
-pub struct ProofAnswers(Vec<(Quorum, Question, Rc<Answer>)>);
+pub struct ProofAnswers(Vec<(Quorum, Question, Rc<ModelCheckResult>)>);
 
 impl ProofAnswers {
     /// Returns the answer for an N, R and W, or `None` if it has not arrived or these settings can't be checked.
-    pub fn get(&self, quorum: Quorum, question: Question) -> Option<&Rc<Answer>> {
+    pub fn get(&self, quorum: Quorum, question: Question) -> Option<&Rc<ModelCheckResult>> {
         let mut answers = self.0.iter();
         answers.find(|known| (known.0, known.1) == (quorum, question)).map(|(.., answer)| answer)
     }
@@ -46,7 +46,7 @@ struct Asked {
     number: u32,
     setting: Setting,
     question: Question,
-    answer: Option<Rc<Answer>>,
+    answer: Option<Rc<ModelCheckResult>>,
 }
 
 impl Proofs {
@@ -72,7 +72,7 @@ impl Feature for Proofs {
         let Message::WorkerAnswer(_, answer) = message else {
             unreachable!("the viewer routes each message to its feature");
         };
-        let (number, answer): (u32, Answer) = decode(&answer);
+        let (number, answer): (u32, ModelCheckResult) = decode(&answer);
         self.ordered.retain(|ordered| *ordered != number);
         if let Some(asked) = self.asked.iter_mut().find(|asked| asked.number == number) {
             asked.answer = Some(Rc::new(answer));

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::{Narration, RingFrame, Sentence};
+use ringside_lab::ring::{Caption, Narration, RingFrame};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Answered, Companion, Difference, TwinSetting, Twins as Pair, Unpaired};
@@ -337,9 +337,9 @@ impl Feature for Twins {
     }
 }
 
-fn caption(frame: &TwinsFrame) -> Sentence {
+fn caption(frame: &TwinsFrame) -> Caption {
     if let Some(problem) = &frame.problem {
-        return Sentence::new(text!("There is nothing to compare with: {problem}."), "");
+        return Caption::new(text!("There is nothing to compare with: {problem}."), "");
     }
     let (compared, different) = frame.compared;
     let so_far = match frame.part {
@@ -351,7 +351,7 @@ fn caption(frame: &TwinsFrame) -> Sentence {
         ),
     };
     let Some(CompareWith::Setting(twin_setting)) = frame.versus else {
-        return Sentence::new(text!("Two runs at the same time."), so_far);
+        return Caption::new(text!("Two runs at the same time."), so_far);
     };
     let setting = twin_setting.title();
     let same = text!("Both runs get the same requests and the same delays.");
@@ -360,12 +360,12 @@ fn caption(frame: &TwinsFrame) -> Sentence {
         answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();
     match answers[..] {
         _ if frame.here == Some(twin_setting) => {
-            Sentence::new(text!("Both runs now have the same {setting}."), so_far)
+            Caption::new(text!("Both runs now have the same {setting}."), so_far)
         }
         [one, other] if one != other => {
-            Sentence::new(text!("Only {setting} differs, and so does this answer."), same)
+            Caption::new(text!("Only {setting} differs, and so does this answer."), same)
         }
-        _ => Sentence::new(text!("Two runs that differ only in {setting}."), so_far),
+        _ => Caption::new(text!("Two runs that differ only in {setting}."), so_far),
     }
 }
 

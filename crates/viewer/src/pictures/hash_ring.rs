@@ -26,7 +26,7 @@ const LEAST_NAMED: f64 = 13.0;
 /// The circular band that shows the ranges. Angles on it are in turns: fractions of the full circle, clockwise from the
 /// top.
 #[derive(Clone, Copy)]
-struct Band {
+struct RangeBand {
     centre: Point,
     radius: f64,
 }
@@ -36,7 +36,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     // A narrow picture needs room for the percentages below the ring.
     let height = size.height - if size.is_narrow() { 44.0 } else { 0.0 };
     let centre = Point::new(size.width / 2.0, height / 2.0);
-    let band = Band { centre, radius: size.width.min(height) / 2.0 - 42.0 };
+    let band = RangeBand { centre, radius: size.width.min(height) / 2.0 - 42.0 };
     scene.path(Paint::Band, band.arc(0.0, 1.0, 0.0));
     let nodes = count!(snapshot.grouped_nodes.len() as u64, "# node", "# nodes");
     let ranges = count!(frame.ranges.len() as u64, "# range", "# ranges");
@@ -73,7 +73,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     scene
 }
 
-impl Band {
+impl RangeBand {
     /// Returns the point at the angle `turn`, `outwards` from the middle of the band.
     fn point(self, turn: f64, outwards: f64) -> Point {
         let offset = Point::polar(turn, self.radius + outwards);
@@ -139,7 +139,7 @@ impl Band {
 fn inner_ring(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
-    band: Band,
+    band: RangeBand,
     large: &[NodeId],
 ) -> InnerRing {
     let plan = Plan {
@@ -249,7 +249,7 @@ fn note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<
 }
 
 /// Draws the key's position, and the walk from there to its last replica.
-fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Band) {
+fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: RangeBand) {
     const OUTWARDS: f64 = BAND_WIDTH / 2.0 + 10.0;
     let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
     let mut name = Letters::Word.fit(&key.key, 130.0);
@@ -298,7 +298,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ban
 }
 
 /// Draws the share of the ring that moves, the number of keys that have arrived, and each range's previous owner.
-fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, band: Band) {
+fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, band: RangeBand) {
     let Size { width, height } = scene.size;
     let figures = [
         (handover.share(), text!("move on this ring"), 0.0),

@@ -19,7 +19,7 @@ pub struct Strips {
     /// The strips, from the top.
     pub strips: Vec<Strip>,
     /// The partitions, which shade all strips.
-    pub partitions: Vec<Band>,
+    pub partitions: Vec<TimeSpan>,
     /// The changes of the cluster, oldest first.
     pub marks: Vec<Mark>,
 }
@@ -42,12 +42,12 @@ pub struct Strip {
     /// The standing against that SLO, in a chart of SLOs.
     pub standing: Option<Standing>,
     /// The alerts on that SLO.
-    pub alerts: Vec<Band>,
+    pub alerts: Vec<TimeSpan>,
 }
 
 /// A span of the time axis, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Band {
+pub struct TimeSpan {
     /// Its beginning.
     pub from_ms: f64,
     /// Its end.

@@ -1,7 +1,7 @@
 //! The picture of Twins: the ring of each run with the selected operation, and its count of stale reads.
 
 use ringside_lab::NodeId;
-use ringside_lab::ring::{Answer, HolderFrame};
+use ringside_lab::ring::{AnswerFrame, HolderFrame};
 use ringside_language::text;
 
 use super::Point;
@@ -129,7 +129,7 @@ fn draw_replica(
 
 fn draw_answer(
     scene: &mut Scene,
-    answer: Option<&Answer>,
+    answer: Option<&AnswerFrame>,
     marks: &ValueMarks,
     centre: Point,
     radius: f64,
@@ -138,17 +138,17 @@ fn draw_answer(
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
     let word = |text: &str| Letters::StrongNote.fit(text, 1.75 * radius);
     match answer {
-        Some(Answer { values: Some(values), verb: Some(verb), .. }) => {
+        Some(AnswerFrame { values: Some(values), verb: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
             scene.values(marks, &values, centre.moved(0.0, -12.0), 25.0);
             scene.text(Text::note(centre.moved(0.0, 13.0), word(&names(&values))).strong());
             scene.describe(&format!("{}: {}.", format::capital(verb), names(&values)));
         }
-        Some(Answer { verb: Some(verb), .. }) => {
+        Some(AnswerFrame { verb: Some(verb), .. }) => {
             scene.text(Text::note(centre, word(verb)).strong().bad_if(is_warning));
             scene.describe(&format!("{}.", format::capital(verb)));
         }
-        Some(Answer { votes: Some(votes), .. }) => {
+        Some(AnswerFrame { votes: Some(votes), .. }) => {
             let count =
                 text!("{counted} of {needed}", counted = votes.counted, needed = votes.needed);
             scene.text(Text::word(centre, count));

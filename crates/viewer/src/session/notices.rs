@@ -5,7 +5,7 @@ use ringside_lab::{ClientId, Instant, Refusal};
 use ringside_language::text;
 
 use super::Session;
-use crate::state::notice::{Notice, Tone};
+use crate::state::notice::{Notice, NoticeTone};
 use crate::state::view_params::{Position, ViewParams};
 use crate::{Change, Effect, Part, Timer};
 
@@ -61,7 +61,7 @@ impl Session {
     }
 
     pub(crate) fn notify_while(&mut self, notice: Notice, cause: Cause) {
-        if notice.tone == Tone::Done {
+        if notice.tone == NoticeTone::Done {
             let least_ms = if notice.can_undo { UNDO_STAYS_MS } else { STAYS_MS };
             let reading_ms = notice.text.chars().count() as u32 * MS_PER_LETTER;
             self.emit(Effect::SetTimer(Timer::Notice, least_ms.max(reading_ms)));
@@ -71,7 +71,7 @@ impl Session {
     }
 
     pub(super) fn expire_notice(&mut self) {
-        self.notice.take_if(|(notice, _)| notice.tone == Tone::Done);
+        self.notice.take_if(|(notice, _)| notice.tone == NoticeTone::Done);
     }
 
     pub(super) fn drop_refusal(&mut self) {

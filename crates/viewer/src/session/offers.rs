@@ -1,7 +1,7 @@
 //! The actions that the caption offers, which depend on the state of the run or on the tour.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::ring::{Answer, RingFrame, Topic};
+use ringside_lab::ring::{AnswerFrame, RingFrame, Topic};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, Operation, Person};
 
@@ -232,6 +232,6 @@ pub(crate) fn merged<'value>(values: impl Iterator<Item = &'value str>) -> Strin
     parts.join(MERGED)
 }
 
-fn has_siblings(answer: &Answer) -> bool {
+fn has_siblings(answer: &AnswerFrame) -> bool {
     answer.values.as_ref().is_some_and(|values| values.len() > 1)
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ringside_lab::scenario::Workload;
-use ringside_lab::story::{Search, Story};
+use ringside_lab::story::{StepSearch, Story};
 use ringside_lab::{Command, Instant};
 
 use super::Session;
@@ -22,7 +22,7 @@ pub(crate) enum Playback {
     /// The run of a link is on its way to the link's moment.
     Replaying(Replay),
     /// A copy of the run is searched for the moments of a story.
-    PreparingStory(Arc<Story>, Box<Search>),
+    PreparingStory(Arc<Story>, Box<StepSearch>),
 }
 
 /// A run at full speed, for a number of reads or to the end of a challenge.

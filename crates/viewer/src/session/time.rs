@@ -1,6 +1,6 @@
 //! The time controls: steps, jumps to marks, and the choice of a branch.
 
-use ringside_lab::guarantees::{Evidence, Invariant};
+use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;
@@ -134,7 +134,7 @@ impl Session {
 
     /// Seeks to the event that broke an invariant, and explains it. If the invariant is about the key's versions, it
     /// also opens the Versions view.
-    fn seek_evidence(&mut self, invariant: Invariant, evidence: &Evidence) {
+    fn seek_evidence(&mut self, invariant: Invariant, evidence: &Violation) {
         let kind = match invariant {
             Invariant::Durable => MarkKind::LostUpdate,
             Invariant::Overlap | Invariant::Agreement => MarkKind::StaleRead,

@@ -8,12 +8,12 @@ pub enum Disclosure {
     /// The less common faults.
     MoreFaults,
     /// A group of the mechanisms.
-    Group(Group),
+    Group(MechanismGroup),
 }
 
 /// A group of mechanisms, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Group {
+pub enum MechanismGroup {
     /// Version tracking.
     Versions,
     /// Quorum rules, digests and speculation.
@@ -82,7 +82,10 @@ mod tests {
     #[test]
     fn each_disclosure_opens_by_itself() {
         let all = [Disclosure::Mechanisms, Disclosure::MoreFaults];
-        let groups = [Disclosure::Group(Group::Versions), Disclosure::Group(Group::Network)];
+        let groups = [
+            Disclosure::Group(MechanismGroup::Versions),
+            Disclosure::Group(MechanismGroup::Network),
+        ];
         let all = all.into_iter().chain(groups);
         let mut open = Disclosures::default();
         for disclosure in all {

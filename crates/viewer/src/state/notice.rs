@@ -2,7 +2,7 @@
 
 /// The tone of a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tone {
+pub enum NoticeTone {
     /// Something was done; the notice disappears by itself.
     Done,
     /// Something was refused; it stays until it is dismissed.
@@ -15,7 +15,7 @@ pub enum Tone {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     /// The kind of notice.
-    pub tone: Tone,
+    pub tone: NoticeTone,
     /// One or two sentences.
     pub text: String,
     /// Whether the run that was left can be brought back.
@@ -25,7 +25,7 @@ pub struct Notice {
 impl Notice {
     /// Creates a notice that something was done.
     pub fn done(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Done, text: text.into(), can_undo: false }
+        Self { tone: NoticeTone::Done, text: text.into(), can_undo: false }
     }
 
     /// Creates a notice that another run was opened, with a button that brings back the one that was left.
@@ -36,7 +36,7 @@ impl Notice {
     /// Creates a notice that something was refused.
     pub fn refused(text: impl Into<String>) -> Self {
         Self {
-            tone: Tone::Refused,
+            tone: NoticeTone::Refused,
             text: ringside_lab::format::brief(&text.into()),
             can_undo: false,
         }
@@ -44,6 +44,6 @@ impl Notice {
 
     /// Creates a notice that the app could not open the run in its URL.
     pub fn damaged(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Damaged, text: text.into(), can_undo: false }
+        Self { tone: NoticeTone::Damaged, text: text.into(), can_undo: false }
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Deployment};
 use ringside_planning::latencies;
 use ringside_planning::latencies::{
-    Content, Format, Models, Note, Options, Setting, Setup, Unit, Unread,
+    Format, LatencyData, Models, Note, Options, Setting, Setup, Unit, Unread,
 };
 use serde::{Deserialize, Serialize};
 
@@ -124,7 +124,7 @@ impl FileJob {
         match latencies::read(&self.name, &self.bytes, &options) {
             Ok(latencies) => Ok(FileContent {
                 tags: latencies.tags(),
-                has_round_trips: matches!(latencies.content, Content::Measured(_)),
+                has_round_trips: matches!(latencies.content, LatencyData::Measured(_)),
                 models: latencies.models(&self.setup),
                 found: latencies.found,
                 notes: latencies.notes,

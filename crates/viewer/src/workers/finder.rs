@@ -1,7 +1,7 @@
 //! The worker that searches for a run that meets a condition: first by model checking, then seed by seed.
 
 use ringside_lab::Lab;
-use ringside_lab::model_checking::{Answer, Inquiry, Question, Setting, Shortest};
+use ringside_lab::model_checking::{Inquiry, ModelCheckResult, Question, Setting, Shortest};
 use ringside_teaching::find::{Found, Progress, Query, Scan, parse, scenario_of};
 use serde::{Deserialize, Serialize};
 
@@ -102,7 +102,7 @@ impl FindWork {
         if let Some((question, inquiry)) = &mut self.model_check {
             match (0..ORDER_STEPS).find_map(|_| inquiry.advance(STEP)) {
                 None => return Ok(None),
-                Some(Answer::Possible { run, .. }) => {
+                Some(ModelCheckResult::Possible { run, .. }) => {
                     return Ok(Some(FindAnswer::Shortest(*question, run)));
                 }
                 // Continue with the seeds: a run with faults and timers may do what no checked interleaving does.

@@ -8,7 +8,7 @@ use ringside_lab::pbs::Preset;
 use ringside_lab::settings::{Ask, Order, ReadRepair};
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{CoordinatorChoice, Instant, Lab, RequestId, clean_link};
-use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::{HistoryEntry, Origin};
 use ringside_viewer::state::key_settings::KeySettings;
@@ -120,17 +120,17 @@ const SPEEDS: [(&str, bool, f64); 30] = [
 const DISCLOSURES: [(&str, Disclosure); 13] = [
     ("1", Disclosure::Mechanisms),
     ("2", Disclosure::MoreFaults),
-    ("4", Disclosure::Group(Group::Versions)),
-    ("8", Disclosure::Group(Group::Quorums)),
-    ("16", Disclosure::Group(Group::Coordinator)),
-    ("32", Disclosure::Group(Group::ReadRepair)),
-    ("64", Disclosure::Group(Group::Hints)),
-    ("128", Disclosure::Group(Group::AntiEntropy)),
-    ("256", Disclosure::Group(Group::Gossip)),
-    ("512", Disclosure::Group(Group::Streaming)),
-    ("1024", Disclosure::Group(Group::Deletes)),
-    ("2048", Disclosure::Group(Group::Service)),
-    ("4096", Disclosure::Group(Group::Network)),
+    ("4", Disclosure::Group(MechanismGroup::Versions)),
+    ("8", Disclosure::Group(MechanismGroup::Quorums)),
+    ("16", Disclosure::Group(MechanismGroup::Coordinator)),
+    ("32", Disclosure::Group(MechanismGroup::ReadRepair)),
+    ("64", Disclosure::Group(MechanismGroup::Hints)),
+    ("128", Disclosure::Group(MechanismGroup::AntiEntropy)),
+    ("256", Disclosure::Group(MechanismGroup::Gossip)),
+    ("512", Disclosure::Group(MechanismGroup::Streaming)),
+    ("1024", Disclosure::Group(MechanismGroup::Deletes)),
+    ("2048", Disclosure::Group(MechanismGroup::Service)),
+    ("4096", Disclosure::Group(MechanismGroup::Network)),
 ];
 
 /// Returns the view of a URL.

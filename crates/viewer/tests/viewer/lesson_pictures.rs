@@ -2,7 +2,7 @@
 
 use ringside_lab::story::View as StoryView;
 use ringside_teaching::lesson::{Condition, LESSONS, Question};
-use ringside_viewer::features::lessons::Stage;
+use ringside_viewer::features::lessons::QuestionStage;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewFrame, ViewModel};
@@ -126,15 +126,15 @@ fn go_through(name: &str, waits: bool) {
     let mut counts = [0, 0];
     while section(&tab) != Section::Challenge {
         match stage(&tab.model()) {
-            Some(Stage::Think) => {
+            Some(QuestionStage::Think) => {
                 check_question(&tab.model(), &open_question(&tab));
                 counts[0] += 1;
             }
-            Some(Stage::Await) if waits => {
-                tab.wait_until(|model| stage(model) == Some(Stage::Explain));
+            Some(QuestionStage::Await) if waits => {
+                tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
                 continue;
             }
-            Some(Stage::Explain) => {
+            Some(QuestionStage::Explain) => {
                 check_answer(&tab.model(), &open_question(&tab));
                 counts[1] += 1;
             }

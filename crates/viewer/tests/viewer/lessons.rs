@@ -2,7 +2,7 @@
 
 use ringside_lab::Command;
 use ringside_teaching::lesson::Grading;
-use ringside_viewer::features::lessons::{LessonMessage, Stage};
+use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::{Message, Part, Shortcut, TimeMessage, ViewModel};
@@ -13,7 +13,7 @@ pub(crate) fn section(tab: &Tab) -> Section {
     tab.model().lesson.clone().expect("a lesson is open").section
 }
 
-pub(crate) fn stage(model: &ViewModel) -> Option<Stage> {
+pub(crate) fn stage(model: &ViewModel) -> Option<QuestionStage> {
     model.snapshot.lesson.as_ref()?.progress.as_ref()?.stage
 }
 
@@ -24,7 +24,7 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
         if section(tab) == Section::Challenge {
             return questions;
         }
-        questions += usize::from(stage(&tab.model()) == Some(Stage::Think));
+        questions += usize::from(stage(&tab.model()) == Some(QuestionStage::Think));
         tab.send(Shortcut::Stride { forward: true });
         tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
     }
@@ -41,7 +41,7 @@ fn challenge(name: &str) -> Tab {
 fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.send(LessonMessage::Next);
-    tab.wait_until(|model| stage(model) == Some(Stage::Think));
+    tab.wait_until(|model| stage(model) == Some(QuestionStage::Think));
     let asked_at = tab.now();
     tab.wait_ms(2_000);
     assert_eq!((tab.now(), tab.model().playing), (asked_at, false));
@@ -52,7 +52,7 @@ fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     assert_eq!(tab.model().slide.as_ref().map(|slide| slide.choices[0].1), Some(12));
     tab.send(LessonMessage::Next);
     assert!(tab.model().playing && tab.model().slide.is_none());
-    tab.wait_until(|model| stage(model) == Some(Stage::Explain));
+    tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
     let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
     let solved = frame.solved.clone().expect("the answer is known");
     assert!(

@@ -1,7 +1,7 @@
 //! Writes and reads, and the form that makes them.
 
 use ringside_lab::{Command, Duration, NodeId};
-use ringside_viewer::state::notice::Tone;
+use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::time::Stride;
 use ringside_viewer::{Effect, FormMessage, Message, SelectionMessage, Shortcut, TimeMessage};
@@ -106,7 +106,7 @@ fn n_r_and_w_act_at_once_and_impossible_ones_are_refused() {
     tab.set_quorum(3, 3, 3);
     assert_says(tab.log(), "N, R, W are now 3, 3, 3");
     tab.set_quorum(2, 3, 1);
-    assert_eq!(tab.model().notice.as_ref().map(|notice| notice.tone), Some(Tone::Refused));
+    assert_eq!(tab.model().notice.as_ref().map(|notice| notice.tone), Some(NoticeTone::Refused));
     tab.wait_ms(20_000);
     assert_ne!(tab.notice(), "", "a refusal does not disappear by itself");
     tab.set_quorum(5, 1, 1);

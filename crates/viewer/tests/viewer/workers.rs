@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::model_checking::{Answer, Question};
+use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_lab::pbs::Preset;
 use ringside_lab::{Instant, Quorum};
-use ringside_viewer::features::advisor::{AdvisorMessage, Field, Source};
+use ringside_viewer::features::advisor::{AdvisorMessage, Field, LatencySource};
 use ringside_viewer::features::find::{FindMessage, FindPhase};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::CompareWith;
@@ -17,11 +17,11 @@ use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
 
 use crate::harness::{Tab, assert_says};
 
-fn proof(model: &ViewModel, question: Question) -> Option<Rc<Answer>> {
+fn proof(model: &ViewModel, question: Question) -> Option<Rc<ModelCheckResult>> {
     model.snapshot.proofs.get(model.snapshot.frame.quorum, question).cloned()
 }
 
-fn wait_for_proof(tab: &mut Tab, question: Question) -> Rc<Answer> {
+fn wait_for_proof(tab: &mut Tab, question: Question) -> Rc<ModelCheckResult> {
     tab.run_worker_until(WorkerKind::Prover, |model| proof(model, question).is_some());
     proof(&tab.model(), question).expect("it has arrived")
 }
@@ -38,7 +38,10 @@ fn find(tab: &mut Tab, condition: &str) {
 #[test]
 fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_watched() {
     let mut tab = Tab::quiet();
-    assert!(matches!(*wait_for_proof(&mut tab, Question::StaleRead), Answer::Never { .. }));
+    assert!(matches!(
+        *wait_for_proof(&mut tab, Question::StaleRead),
+        ModelCheckResult::Never { .. }
+    ));
     tab.set_quorum(3, 1, 2);
     assert_eq!(
         proof(&tab.model(), Question::StaleRead),
@@ -46,7 +49,7 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
         "the answer for R 2 says nothing about R 1"
     );
     let answer = wait_for_proof(&mut tab, Question::StaleRead);
-    let Answer::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
+    let ModelCheckResult::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
     tab.send(RunMessage::OpenShortest(Question::StaleRead, Rc::new((**run).clone())));
     tab.wait_until(|model| model.playing);
     tab.wait_until(|model| !model.playing);
@@ -126,7 +129,7 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
     tab.look(ViewKind::Compare);
     tab.send(LayoutMessage::ShowAdvisor(true));
     tab.send(AdvisorMessage::Set(Field::Greatest, "2".to_owned()));
-    tab.send(AdvisorMessage::Use(Source::Preset(Preset::LnkdSsd)));
+    tab.send(AdvisorMessage::Use(LatencySource::Preset(Preset::LnkdSsd)));
     tab.run_worker_until(WorkerKind::Advisor, |model| {
         model.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())
     });

@@ -3,31 +3,31 @@
 use std::rc::Rc;
 
 use ringside_language::{count, text};
-use ringside_planning::advisor::{Advice, Band, Figures, Percentiles, Row};
+use ringside_planning::advisor::{Advice, AdviceRow, Band, Figures, PercentileBands};
 use ringside_viewer::features::advisor::AdvisorMessage;
 use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::table::span;
-use super::view::Shared;
+use super::view::SharedAdvisorState;
 use crate::components::compare::Cell;
 use crate::runtime::use_runtime;
 
 /// The props of `Details`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct DetailsProps {
     /// The advisor's state.
-    pub(super) state: Shared,
+    pub(super) state: SharedAdvisorState,
     pub(super) advice: Rc<Advice>,
     /// The selected choice.
-    pub(super) row: Row,
+    pub(super) row: AdviceRow,
 }
 
 /// The choice in sentences, with its percentiles, and the ways to see it run.
 #[component]
-pub(super) fn Details(props: &Props) -> Html {
+pub(super) fn Details(props: &DetailsProps) -> Html {
     let runtime = use_runtime();
-    let Props { state: Shared(state), advice, row } = props;
+    let DetailsProps { state: SharedAdvisorState(state), advice, row } = props;
     let nodes = state.nodes().ok().flatten();
     let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
     let on_run = runtime.sends(AdvisorMessage::RunSelected);
@@ -64,8 +64,8 @@ pub(super) fn Details(props: &Props) -> Html {
 }
 
 /// Renders the percentiles with all replicas, and while some are down.
-fn percentiles(advice: &Advice, row: &Row) -> Html {
-    let line = |name: String, of: Percentiles| {
+fn percentiles(advice: &Advice, row: &AdviceRow) -> Html {
+    let line = |name: String, of: PercentileBands| {
         let cell = |band: Option<Band>| {
             let known = band.map(|it| Cell::figure(Some(span(it)), format::length_ms).text);
             html! { <td>{ known.unwrap_or_else(|| text!("not measured").to_owned()) }</td> }

@@ -7,9 +7,9 @@ use yew::prelude::*;
 
 use crate::runtime::use_runtime;
 
-/// The props of `TextField`.
+/// The props of `AdvisorTextField`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct AdvisorTextFieldProps {
     pub(super) field: Field,
     pub(super) label: AttrValue,
     pub(super) text: AttrValue,
@@ -21,9 +21,9 @@ pub(super) struct Props {
 
 /// A text field with a hint, or with the reason why its text can't be used.
 #[component]
-pub(super) fn TextField(props: &Props) -> Html {
+pub(super) fn AdvisorTextField(props: &AdvisorTextFieldProps) -> Html {
     let runtime = use_runtime();
-    let Props { field, label, text, hint, problem } = props;
+    let AdvisorTextFieldProps { field, label, text, hint, problem } = props;
     let field = *field;
     let is_wide = field == Field::Slo;
     let id = format!("advisor-hint-{field:?}");

@@ -4,8 +4,8 @@ use ringside_language::text;
 use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, Field};
 use yew::prelude::*;
 
-use super::field::TextField;
-use super::view::Shared;
+use super::field::AdvisorTextField;
+use super::view::SharedAdvisorState;
 use crate::components::widgets::{Choice, Select};
 use crate::runtime::{Runtime, use_runtime};
 
@@ -16,9 +16,9 @@ const MAX_DOWN: u16 = 3;
 
 /// The props of `Form`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct FormProps {
     /// The advisor's state.
-    pub(super) state: Shared,
+    pub(super) state: SharedAdvisorState,
 }
 
 /// Renders a text field.
@@ -29,7 +29,7 @@ pub(super) fn text_field(
     hint: &'static str,
 ) -> Html {
     html! {
-        <TextField {field} {label} text={state.text(field).to_owned()} {hint} problem={state.problem(field)} />
+        <AdvisorTextField {field} {label} text={state.text(field).to_owned()} {hint} problem={state.problem(field)} />
     }
 }
 
@@ -49,7 +49,7 @@ pub(super) fn select_field(
 
 /// The form with the SLO, the range of N, and the facts about the cluster that a prediction needs.
 #[component]
-pub(super) fn Form(props: &Props) -> Html {
+pub(super) fn Form(props: &FormProps) -> Html {
     let runtime = use_runtime();
     let state = &props.state.0;
     let number = |field: Field, label: &'static str, from: u16, to: u16| {

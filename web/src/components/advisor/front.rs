@@ -6,7 +6,7 @@ use ringside_lab::Quorum;
 use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Plot, Point, Points, Stroke};
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, Row};
+use ringside_planning::advisor::{Advice, AdviceRow};
 use ringside_viewer::features::advisor::quorum;
 use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
@@ -35,7 +35,7 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
 }
 
 fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
-    let point = |(row, ms): (&Row, f64)| {
+    let point = |(row, ms): (&AdviceRow, f64)| {
         let value = row.whole.p_stale.high;
         let label = quorum(row).filter(|it| row.is_on_front || Some(*it) == selected).map(sizes);
         let at = ms.max(LEAST_MS);

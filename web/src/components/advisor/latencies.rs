@@ -7,7 +7,7 @@ use ringside_lab::pbs::Preset;
 use ringside_language::text;
 use ringside_planning::latencies::{Format, Note, Setting, Unit};
 use ringside_viewer::features::advisor::{
-    AdvisorMessage, AdvisorState, Field, LatencyFile, Source,
+    AdvisorMessage, AdvisorState, Field, LatencyFile, LatencySource,
 };
 use ringside_viewer::features::files::FileMessage;
 use wasm_bindgen::JsCast;
@@ -16,7 +16,7 @@ use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
 use super::form::{select_field, text_field};
-use super::view::Shared;
+use super::view::SharedAdvisorState;
 use crate::browser::files;
 use crate::components::widgets::{Choice, Select};
 use crate::runtime::{Runtime, use_runtime};
@@ -27,14 +27,14 @@ const FILE: &str = "file";
 
 /// The props of `LatencyChoice`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct LatencyChoiceProps {
     /// The advisor's state.
-    pub(super) state: Shared,
+    pub(super) state: SharedAdvisorState,
 }
 
 /// The selector for latencies, with a summary of the chosen file.
 #[component]
-pub(super) fn LatencyChoice(props: &Props) -> Html {
+pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let runtime = use_runtime();
     let input = use_node_ref();
     let state = &props.state.0;
@@ -44,9 +44,9 @@ pub(super) fn LatencyChoice(props: &Props) -> Html {
     choices.extend(state.file.iter().map(|it| Choice::new(FILE, it.job.name.clone())));
     let value = match &state.latencies {
         None => "",
-        Some((Source::Preset(preset), _)) => preset.name(),
-        Some((Source::Network, _)) => NETWORK,
-        Some((Source::File, _)) => FILE,
+        Some((LatencySource::Preset(preset), _)) => preset.name(),
+        Some((LatencySource::Network, _)) => NETWORK,
+        Some((LatencySource::File, _)) => FILE,
     };
     let on_choose = {
         let runtime = runtime.clone();
@@ -106,15 +106,15 @@ fn open(runtime: Runtime, file: File) {
 
 /// Returns the file if it is in use, or if it cannot be used until the user supplies more information.
 fn shown_file(state: &AdvisorState) -> Option<&LatencyFile> {
-    let is_used = matches!(state.latencies, Some((Source::File, _)));
+    let is_used = matches!(state.latencies, Some((LatencySource::File, _)));
     state.file.as_ref().filter(|file| is_used || file.content.models.is_err())
 }
 
 fn choose(runtime: &Runtime, value: &str) {
     let source = match value {
-        FILE => Some(Source::File),
-        NETWORK => Some(Source::Network),
-        _ => value.parse().ok().map(Source::Preset),
+        FILE => Some(LatencySource::File),
+        NETWORK => Some(LatencySource::Network),
+        _ => value.parse().ok().map(LatencySource::Preset),
     };
     if let Some(source) = source {
         runtime.send(AdvisorMessage::Use(source));

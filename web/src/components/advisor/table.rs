@@ -3,7 +3,7 @@
 use ringside_lab::Quorum;
 use ringside_lab::staleness::QuorumFigures;
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, Band, FreshAfter, Row};
+use ringside_planning::advisor::{Advice, AdviceRow, Band, FreshAfter};
 use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, quorum};
 use ringside_viewer::format;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(super) fn choices(
     advice: &Advice,
     in_force: Quorum,
 ) -> Html {
-    let row = |row: &Row| {
+    let row = |row: &AdviceRow| {
         let quorum = quorum(row)?;
         Some(ChoiceRow {
             quorum,
@@ -49,7 +49,7 @@ fn unmeasured(cell: &mut Cell) {
 }
 
 /// Lists the shares of fresh reads at the times after a write that the SLO names.
-fn later(row: &Row) -> impl Iterator<Item = &FreshAfter> {
+fn later(row: &AdviceRow) -> impl Iterator<Item = &FreshAfter> {
     row.whole.p_fresh.iter().filter(|it| it.t_ms > 0.0)
 }
 
@@ -69,7 +69,7 @@ fn heads(advice: &Advice) -> Vec<Head> {
     heads
 }
 
-fn cells(row: &Row, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cell> {
+fn cells(row: &AdviceRow, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cell> {
     let whole = &row.whole;
     let at_once = whole.p_fresh.iter().find(|it| it.t_ms <= 0.0);
     let old = at_once.map(|it| (1.0 - it.share.high, 1.0 - it.share.low));

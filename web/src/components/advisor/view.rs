@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_language::{count, text};
-use ringside_planning::advisor::{Advice, Row};
+use ringside_planning::advisor::{Advice, AdviceRow};
 use ringside_viewer::Snapshot;
 use ringside_viewer::features::advisor::{AdvisorState, Field, quorum};
 use ringside_viewer::format::thousands;
@@ -25,7 +25,7 @@ const STYLES: &str = include_str!("../../../../static/styles/advisor.css");
 
 /// The props of `AdvisorView`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct AdvisorViewProps {
     /// A snapshot that has the state of the advisor.
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) theme: Theme,
@@ -33,7 +33,7 @@ pub(crate) struct Props {
 
 /// The advisor: the latencies, the SLO, the table of choices, and the details of the selected choice.
 #[component]
-pub(crate) fn AdvisorView(props: &Props) -> Html {
+pub(crate) fn AdvisorView(props: &AdvisorViewProps) -> Html {
     styles::add(STYLES);
     let runtime = use_runtime();
     let Some(state) = &props.snapshot.advisor else { return Html::default() };
@@ -56,10 +56,10 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
                     { text!("Which N, R and W meet your SLO, with the latencies that you measured?") }
                 </p>
             }
-            <LatencyChoice state={Shared(state.clone())} />
+            <LatencyChoice state={SharedAdvisorState(state.clone())} />
             <details class="advisor-cluster">
                 <summary>{ text!("My cluster and SLO: {objective}", objective = state.text(Field::Slo)) }</summary>
-                <Form state={Shared(state.clone())} />
+                <Form state={SharedAdvisorState(state.clone())} />
             </details>
             { advice }
         </div>
@@ -68,9 +68,9 @@ pub(crate) fn AdvisorView(props: &Props) -> Html {
 
 /// The advisor's state as a prop, equal only to itself.
 #[derive(Clone, Debug)]
-pub(super) struct Shared(pub(super) Rc<AdvisorState>);
+pub(super) struct SharedAdvisorState(pub(super) Rc<AdvisorState>);
 
-impl PartialEq for Shared {
+impl PartialEq for SharedAdvisorState {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
@@ -108,7 +108,7 @@ fn found(
             </div>
             <p class="advisor-hint">{ Advice::left_out() }</p>
             if let Some(row) = selected {
-                <Details state={Shared(state.clone())} advice={advice.clone()} row={row.clone()} />
+                <Details state={SharedAdvisorState(state.clone())} advice={advice.clone()} row={row.clone()} />
             }
             { front(advice, selected.and_then(quorum), theme) }
         </>
@@ -117,7 +117,7 @@ fn found(
 
 /// Says how many choices meet the SLO, and names the cheapest.
 fn summary(advice: &Advice) -> String {
-    if advice.rows.first().is_some_and(Row::is_undecided) {
+    if advice.rows.first().is_some_and(AdviceRow::is_undecided) {
         return text!(
             "No choice is sure to meet the SLO, because the deciding latencies were not measured."
         )

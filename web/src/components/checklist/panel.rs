@@ -13,7 +13,7 @@ use crate::components::widgets::Panel;
 
 /// The checklist, and the run in which its tasks are done.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ChecklistPanelProps {
     /// The tasks that are done.
     pub(crate) checklist: Checklist,
     /// The latest snapshot.
@@ -22,8 +22,8 @@ pub(crate) struct Props {
 
 /// The tasks, each with a tick once the run has shown it, under a heading that opens and closes the list.
 #[component]
-pub(crate) fn ChecklistPanel(props: &Props) -> Html {
-    let Props { checklist, snapshot } = props;
+pub(crate) fn ChecklistPanel(props: &ChecklistPanelProps) -> Html {
+    let ChecklistPanelProps { checklist, snapshot } = props;
     let opened = use_state(|| None::<Task>);
     let entry = |task: Task| {
         let is_opened = *opened == Some(task);

@@ -12,7 +12,7 @@ use crate::runtime::use_runtime;
 
 /// The task, and the run in which it is done.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct TaskEntryProps {
     pub(super) task: Task,
     pub(super) is_done: bool,
     /// Whether its acts are shown.
@@ -25,8 +25,8 @@ pub(super) struct Props {
 
 /// The task as a button that opens its acts.
 #[component]
-pub(super) fn TaskEntry(props: &Props) -> Html {
-    let Props { task, is_done, is_opened, on_open, snapshot } = props;
+pub(super) fn TaskEntry(props: &TaskEntryProps) -> Html {
+    let TaskEntryProps { task, is_done, is_opened, on_open, snapshot } = props;
     let id = format!("task-{}", task.name());
     html! {
         <li class={classes!("task", is_done.then_some("is-done"))}>

@@ -1,7 +1,7 @@
 //! The Compare table for the current run, with one row for each choice of N, R and W.
 
 use ringside_lab::guarantees::{Exception, QuorumFacts, ReadGuarantee, Strength};
-use ringside_lab::model_checking::{Answer, Question};
+use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_lab::pbs::Quantile;
 use ringside_lab::{Command, Instant, Quorum};
 use ringside_language::text;
@@ -116,10 +116,10 @@ fn meets(strength: Option<Strength>) -> Cell {
 
 /// Returns the cell for a model checking answer: the length of the shortest run with the anomaly, "never" or "not
 /// decided".
-fn proved(answer: Option<&Answer>) -> Cell {
+fn proved(answer: Option<&ModelCheckResult>) -> Cell {
     match answer {
-        Some(Answer::Possible { moves, .. }) => Cell::count((*moves).into()),
-        Some(Answer::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
+        Some(ModelCheckResult::Possible { moves, .. }) => Cell::count((*moves).into()),
+        Some(ModelCheckResult::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
         Some(_) => Cell::word(text!("not decided"), usize::from(u8::MAX)),
         None => Cell::figure(None, format::percent),
     }

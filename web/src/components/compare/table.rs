@@ -19,7 +19,7 @@ pub(crate) struct ChoiceRow {
 
 /// The contents of the table.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ChoiceTableProps {
     pub(crate) heads: Vec<Head>,
     pub(crate) rows: Vec<ChoiceRow>,
     /// The number of rows that are shown at first, beside the one in force and the selected one.
@@ -38,7 +38,7 @@ type Sorting = Option<(Head, bool)>;
 
 /// A table whose row in force is marked. A press on a head sorts it.
 #[component]
-pub(crate) fn ChoiceTable(props: &Props) -> Html {
+pub(crate) fn ChoiceTable(props: &ChoiceTableProps) -> Html {
     let sorting = use_state(Sorting::default);
     let shows_all = use_state(|| false);
     let mut rows: Vec<&ChoiceRow> = props.rows.iter().collect();
@@ -99,7 +99,7 @@ fn head(head: &Head, sorting: &UseStateHandle<Sorting>) -> Html {
     }
 }
 
-fn row(props: &Props, row: &ChoiceRow) -> Html {
+fn row(props: &ChoiceTableProps, row: &ChoiceRow) -> Html {
     let quorum = row.quorum;
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let cell = |cell: &Cell| {

@@ -1,6 +1,6 @@
 //! The form for client requests: put, get and delete.
 
-use ringside_lab::frame::Reader;
+use ringside_lab::frame::ClientReads;
 use ringside_lab::{Duration, NodeId, Person};
 use ringside_language::text;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
@@ -15,7 +15,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `KeyForm`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct KeyFormProps {
     /// The number of nodes that can coordinate.
     pub(crate) nodes: usize,
     /// The key, the value, the coordinator and the expiry time.
@@ -24,7 +24,7 @@ pub(crate) struct Props {
     pub(crate) key_before: Option<String>,
     /// The client that sends writes, with the versions of the key that it has read.
     #[prop_or_default]
-    pub(crate) reader: Option<Reader>,
+    pub(crate) reader: Option<ClientReads>,
     /// The store's default expiry time, or `None` if values never expire by default.
     pub(crate) default_ttl: Option<Duration>,
 }
@@ -48,7 +48,7 @@ const LONGEST_VALUE: usize = 200;
 
 /// A form with a key, a value, an expiry time, a coordinator and a delete button. Pressing Enter writes the value.
 #[component]
-pub(crate) fn KeyForm(props: &Props) -> Html {
+pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
     let runtime = use_runtime();
     let RequestForm { key, value, .. } = &props.form;
     let send = |verb: Verb| {
@@ -116,7 +116,7 @@ fn back_to(runtime: &Runtime, key: &str) -> Html {
 }
 
 /// Renders the selector for the person who sends the request.
-fn person(runtime: &Runtime, props: &Props) -> Html {
+fn person(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         let person = if text == OTHER { Person::SECOND } else { Person::FIRST };
@@ -130,7 +130,7 @@ fn person(runtime: &Runtime, props: &Props) -> Html {
 }
 
 /// Renders the selector for the coordinator.
-fn coordinator(runtime: &Runtime, props: &Props) -> Html {
+fn coordinator(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         runtime.send(FormMessage::SetThrough(text.parse().ok()));
@@ -147,7 +147,7 @@ fn coordinator(runtime: &Runtime, props: &Props) -> Html {
 }
 
 /// Renders the selector for the expiry time.
-fn expiry(runtime: &Runtime, props: &Props) -> Html {
+fn expiry(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         let seconds = text.parse().ok().filter(|seconds| *seconds > 0);

@@ -8,7 +8,7 @@ use crate::runtime::use_runtime;
 
 /// The setting, and those in force.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct NeedNoteProps {
     /// The setting.
     pub(super) of: Dependent,
     /// The settings in force.
@@ -22,9 +22,9 @@ pub(super) struct Props {
 /// The reason why a setting lacks the effect that it is chosen for, with a button that makes the missing change.
 /// Nothing if the setting lacks nothing.
 #[component]
-pub(super) fn NeedNote(props: &Props) -> Html {
+pub(super) fn NeedNote(props: &NeedNoteProps) -> Html {
     let runtime = use_runtime();
-    let Props { of, settings, quorum, centres } = props;
+    let NeedNoteProps { of, settings, quorum, centres } = props;
     let Some(need) = needs(settings, *quorum, *centres).into_iter().find(|it| it.of == *of) else {
         return Html::default();
     };

@@ -13,7 +13,7 @@ use crate::runtime::use_runtime;
 
 /// The settings that the panel shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct NetworkPanelProps {
     /// The latency model in force.
     pub(crate) latency: LatencyModel,
     /// The latencies of the four legs of writes and reads, if they differ from the rest.
@@ -29,9 +29,9 @@ const OWN_LEGS: &str = "legs";
 /// that PBS was fitted to for a production system, which applies to writes and reads only: the mean is then that of
 /// all other messages.
 #[component]
-pub(crate) fn NetworkPanel(props: &Props) -> Html {
+pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
     let runtime = use_runtime();
-    let Props { latency, legs, loss } = props;
+    let NetworkPanelProps { latency, legs, loss } = props;
     let form = LatencyForm::of(latency);
     let mean = mean_ms(latency);
     let choice = |form: LatencyForm| Choice::new(form.name().english(), form.name().text());

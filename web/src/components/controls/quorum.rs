@@ -17,7 +17,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The sizes that the panel shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct QuorumPanelProps {
     /// The sizes in force.
     pub(crate) quorum: Quorum,
     /// The guarantee that reads currently have.
@@ -37,9 +37,9 @@ pub(crate) struct Props {
 /// Steppers that change N, R and W on the running cluster, with the current read guarantee. With data centres, N is
 /// fixed, and reads and writes each have a consistency level.
 #[component]
-pub(crate) fn QuorumPanel(props: &Props) -> Html {
+pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
     let runtime = use_runtime();
-    let Props { quorum, guarantee, centres, .. } = props;
+    let QuorumPanelProps { quorum, guarantee, centres, .. } = props;
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let set = |sizes: fn(Quorum, u16) -> (u16, u16, u16)| {
         let (runtime, quorum) = (runtime.clone(), *quorum);

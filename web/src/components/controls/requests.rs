@@ -2,7 +2,7 @@
 
 use ringside_lab::Person;
 use ringside_lab::crdt::DataType;
-use ringside_lab::ring::Answer;
+use ringside_lab::ring::AnswerFrame;
 use ringside_lab::story::opening::VALUES;
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
@@ -95,7 +95,7 @@ fn across(runtime: &Runtime, form: &RequestForm) -> Html {
     }
 }
 
-fn answered(runtime: &Runtime, answer: &Answer) -> Html {
+fn answered(runtime: &Runtime, answer: &AnswerFrame) -> Html {
     let request = answer.request;
     let value = |value: &Option<String>| {
         html! {

@@ -13,7 +13,7 @@ use crate::runtime::use_runtime;
 
 /// The text of the field, and its limit.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct TextFieldProps {
     /// The name of the field.
     pub(super) label: AttrValue,
     /// The term of the glossary that explains it.
@@ -33,9 +33,9 @@ pub(super) struct Props {
 
 /// A field that takes text up to a limit, and says how much it has left out.
 #[component]
-pub(super) fn TextField(props: &Props) -> Html {
+pub(super) fn TextField(props: &TextFieldProps) -> Html {
     let runtime = use_runtime();
-    let Props { label, term, mark, text, max_length, placeholder, on_text } = props;
+    let TextFieldProps { label, term, mark, text, max_length, placeholder, on_text } = props;
     let on_input = {
         let (label, before, max_length, on_text) =
             (label.clone(), text.clone(), *max_length, on_text.clone());

@@ -15,7 +15,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The load that the panel shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct WorkloadPanelProps {
     /// The load in force.
     pub(crate) workload: Workload,
 }
@@ -34,7 +34,7 @@ const DEFAULT_EXPONENT: f64 = 0.99;
 
 /// The workload's controls: its switch, its rate, its mix of operations and its keys.
 #[component]
-pub(crate) fn WorkloadPanel(props: &Props) -> Html {
+pub(crate) fn WorkloadPanel(props: &WorkloadPanelProps) -> Html {
     let (runtime, workload) = (use_runtime(), &props.workload);
     let distribution = match workload.distribution {
         Distribution::Uniform => UNIFORM,

@@ -1,7 +1,7 @@
 //! The effect of the next put on the versions of the selected key.
 
 use ringside_lab::format::list;
-use ringside_lab::frame::{Reader, VersionFrame};
+use ringside_lab::frame::{ClientReads, VersionFrame};
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -11,14 +11,14 @@ use ringside_viewer::format;
 
 /// The person who asks.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct WriterProps {
     /// The client that writes, with what it knows, or `None` if no key is selected.
-    pub(super) reader: Option<Reader>,
+    pub(super) reader: Option<ClientReads>,
 }
 
 /// A sentence that says what the next put replaces, and what it becomes a sibling of.
 #[component]
-pub(super) fn Writer(props: &Props) -> Html {
+pub(super) fn Writer(props: &WriterProps) -> Html {
     let sentence = props.reader.as_ref().map(describe_write).unwrap_or_default();
     html! {
         <p class="writer"><Explained of={Term::Through}>{ sentence }</Explained></p>
@@ -28,7 +28,7 @@ pub(super) fn Writer(props: &Props) -> Html {
 /// The number of versions that are named one by one.
 const NAMED: usize = 2;
 
-fn describe_write(reader: &Reader) -> String {
+fn describe_write(reader: &ClientReads) -> String {
     let effect = match (reader.read.as_slice(), reader.unread.as_slice()) {
         ([], []) => text!("A write creates the first version.").to_owned(),
         (read, []) => text!("A write replaces {read}.", read = names(read)),
@@ -81,7 +81,7 @@ mod tests {
     fn the_sentence_says_what_a_put_replaces() {
         let said = |read: &[&str], unread: &[&str], is_writing| {
             let (read, unread) = (versions(read), versions(unread));
-            describe_write(&Reader { client: ClientId::USER, read, unread, is_writing })
+            describe_write(&ClientReads { client: ClientId::USER, read, unread, is_writing })
         };
         assert_eq!(said(&[], &[], false), "A write creates the first version.");
         assert_eq!(said(&["blue"], &[], false), "A write replaces blue (A1).");

@@ -86,7 +86,7 @@ fn matrix(peer_views: &PeerViews) -> Html {
 }
 
 #[derive(PartialEq, Properties)]
-struct Props {
+struct PhiChartProps {
     trace: PhiTrace,
     theme: Theme,
     playing: bool,
@@ -94,7 +94,7 @@ struct Props {
 
 /// The chart of a failure detector's value, with its table.
 #[component]
-fn PhiChart(Props { trace, theme, playing }: &Props) -> Html {
+fn PhiChart(PhiChartProps { trace, theme, playing }: &PhiChartProps) -> Html {
     let is_table = use_state(|| false);
     let contents = if *is_table { phi_table(trace, max_rows(*playing)) } else { Table::default() };
     let PhiTrace { observer, subject, .. } = trace;

@@ -3,7 +3,7 @@
 use ringside_lab::MessageKind;
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{
-    DifferingFrame, Ending, ExchangeFrame, ExchangeLine, ExchangeMessage, Fate, RangeLine,
+    DifferingFrame, ExchangeEnding, ExchangeFrame, ExchangeLine, ExchangeMessage, Fate, RangeLine,
 };
 use ringside_language::{count, text};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
@@ -161,9 +161,9 @@ fn result(line: &ExchangeLine) -> String {
         keys => count!(keys, "{keys} key differs", "{keys} keys differ"),
     };
     match line.ended {
-        Some((_, Ending::Complete)) => found,
-        Some((_, Ending::GivenUp)) => text!("timed out").to_owned(),
-        Some((_, Ending::BrokenOff)) => text!("interrupted").to_owned(),
+        Some((_, ExchangeEnding::Complete)) => found,
+        Some((_, ExchangeEnding::GivenUp)) => text!("timed out").to_owned(),
+        Some((_, ExchangeEnding::BrokenOff)) => text!("interrupted").to_owned(),
         None if line.differing > 0 => text!("in progress, {found}"),
         None => text!("in progress").to_owned(),
     }

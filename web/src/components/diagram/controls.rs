@@ -19,7 +19,7 @@ const FILE_NAME: &str = "ringside-diagram.svg";
 
 /// The props of `Controls`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ControlsProps {
     /// The state of the diagram.
     pub(super) state: DiagramState,
     /// Whether the window follows the current time.
@@ -30,8 +30,8 @@ pub(super) struct Props {
 
 /// A row of buttons that move and resize the window, switch to the table, and save the picture.
 #[component]
-pub(super) fn Controls(props: &Props) -> Html {
-    let Props { state, follows, window: (from, to) } = props;
+pub(super) fn Controls(props: &ControlsProps) -> Html {
+    let ControlsProps { state, follows, window: (from, to) } = props;
     let runtime = use_runtime();
     let width = format::span(state.width.duration());
     let (narrower, wider) = (state.width.beside(false), state.width.beside(true));

@@ -13,7 +13,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `EventCard`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct EventCardProps {
     /// The selected event.
     pub(super) event: Option<Rc<Description>>,
     /// The number of its causes, and of its consequences.
@@ -28,8 +28,8 @@ pub(super) struct Props {
 
 /// The selected event with its message, and buttons that lead to other events and to its operation.
 #[component]
-pub(super) fn EventCard(props: &Props) -> Html {
-    let Props { event, parts, clocks, gone, explains } = props;
+pub(super) fn EventCard(props: &EventCardProps) -> Html {
+    let EventCardProps { event, parts, clocks, gone, explains } = props;
     let runtime = use_runtime();
     html! {
         <div class="diagram-card">

@@ -11,7 +11,7 @@ use crate::runtime::use_runtime;
 
 /// The props of `EventTable`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct EventTableProps {
     /// The events, oldest first, and the number of earlier ones that are left out.
     pub(super) rows: Option<(Rc<Vec<Row>>, usize)>,
     /// The selected event.
@@ -20,8 +20,8 @@ pub(super) struct Props {
 
 /// A table with one row per event, whose button selects the event as a click in the picture does.
 #[component]
-pub(super) fn EventTable(props: &Props) -> Html {
-    let Props { rows, chosen } = props;
+pub(super) fn EventTable(props: &EventTableProps) -> Html {
+    let EventTableProps { rows, chosen } = props;
     let runtime = use_runtime();
     let Some((rows, left_out)) = rows else { return Html::default() };
     let row = |row: &Row| {

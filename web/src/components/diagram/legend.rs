@@ -10,7 +10,7 @@ use ringside_viewer::pictures::kinds::{Family, FamilySet, MessageStyle};
 
 /// The families that are hidden.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct LegendProps {
     /// The families whose messages are hidden.
     pub(super) hidden: FamilySet,
     /// Shows or hides the messages of a family.
@@ -19,7 +19,7 @@ pub(super) struct Props {
 
 /// One button per family of messages, pressed while its messages are shown.
 #[component]
-pub(super) fn Legend(props: &Props) -> Html {
+pub(super) fn Legend(props: &LegendProps) -> Html {
     let entry = |family: Family| {
         let shown = !props.hidden.contains(family);
         // A hollow mark is the answer to the filled one of its shape: the note at the end explains that

@@ -19,7 +19,7 @@ use crate::runtime::{Painter, Runtime, use_runtime};
 
 /// The props of `Plot`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct PlotProps {
     /// The description of the picture for screen readers.
     pub(super) title: String,
     /// The height that the lanes need, or `None` where they fit.
@@ -45,8 +45,8 @@ const KEYS: Label = label!(
 
 /// The picture in its room, which scrolls where the lanes do not fit.
 #[component]
-pub(super) fn Plot(props: &Props) -> Html {
-    let Props { title, full_height, ample_height } = props;
+pub(super) fn Plot(props: &PlotProps) -> Html {
+    let PlotProps { title, full_height, ample_height } = props;
     let runtime = use_runtime();
     let (room, canvas) = (use_node_ref(), use_node_ref());
     let painted = use_canvas_room::<DiagramCanvas>(&room, &canvas);

@@ -16,7 +16,7 @@ use crate::runtime::use_runtime;
 
 /// The props of `ScenarioEditor`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ScenarioEditorProps {
     /// The scenario of the shown run.
     pub(crate) scenario: Rc<Scenario>,
 }
@@ -24,7 +24,7 @@ pub(crate) struct Props {
 /// A button, and the dialog that it opens: the run's scenario as text, checked as a scenario file is. The
 /// changes stay until they are opened or discarded, also while the dialog is closed.
 #[component]
-pub(crate) fn ScenarioEditor(props: &Props) -> Html {
+pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
     let runtime = use_runtime();
     let dialog = use_node_ref();
     let draft = use_state(|| None::<Rc<str>>);

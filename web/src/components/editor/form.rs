@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 /// The props of `ShortForm`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ShortFormProps {
     /// The text of the scenario.
     pub(super) text: Rc<str>,
     /// Called with the text after a field was changed.
@@ -34,7 +34,7 @@ const FIELDS: [(Label, &str, bool); 10] = [
 /// A few fields of the scenario. Each changes its own value in the text and nothing else; the reader checks
 /// the values when the text is opened.
 #[component]
-pub(super) fn ShortForm(props: &Props) -> Html {
+pub(super) fn ShortForm(props: &ShortFormProps) -> Html {
     html! {
         <div class="editor-form" role="group" aria-label={text!("Main settings")}>
             { for FIELDS.into_iter().map(|it| field(props, it)) }
@@ -42,7 +42,7 @@ pub(super) fn ShortForm(props: &Props) -> Html {
     }
 }
 
-fn field(props: &Props, (label, path, is_text): (Label, &'static str, bool)) -> Html {
+fn field(props: &ShortFormProps, (label, path, is_text): (Label, &'static str, bool)) -> Html {
     let value = scenario::field(&props.text, path);
     let missing = value.is_none();
     let text = props.text.clone();

@@ -9,7 +9,7 @@ use crate::components::widgets::{Picture, icon};
 
 /// The props of `SeedField`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct SeedFieldProps {
     /// The seed in force.
     pub(crate) seed: u64,
     /// Called with another seed.
@@ -24,7 +24,7 @@ const DRAWN_BELOW: u32 = 1_000_000;
 /// The seed as a whole number, and a button that draws another one. A text that is no seed stays in the
 /// field, which is marked as invalid.
 #[component]
-pub(crate) fn SeedField(props: &Props) -> Html {
+pub(crate) fn SeedField(props: &SeedFieldProps) -> Html {
     let wrong = use_state(|| None::<String>);
     let seed = props.seed;
     {

@@ -12,7 +12,7 @@ use super::located_error::LocatedError;
 
 /// The props of `ScenarioText`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ScenarioTextProps {
     /// The text of the scenario.
     pub(super) text: Rc<str>,
     /// The error that stopped the last attempt to open the text.
@@ -23,7 +23,7 @@ pub(super) struct Props {
 
 /// A field with the whole text, in which the line of an error is selected.
 #[component]
-pub(super) fn ScenarioText(props: &Props) -> Html {
+pub(super) fn ScenarioText(props: &ScenarioTextProps) -> Html {
     let field = use_node_ref();
     use_effect_with((field.clone(), props.error.clone()), |(field, error)| {
         let line = error.as_ref().and_then(|error| error.line);

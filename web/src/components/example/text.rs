@@ -19,13 +19,13 @@ const MAX_ROWS: usize = MAX_LINES + 1;
 
 /// The props of `ExampleText`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ExampleTextProps {
     pub(super) frame: Rc<ExampleFrame>,
 }
 
 /// The text and its answers.
 #[component]
-pub(super) fn ExampleText(Props { frame }: &Props) -> Html {
+pub(super) fn ExampleText(ExampleTextProps { frame }: &ExampleTextProps) -> Html {
     let runtime = use_runtime();
     let area = use_node_ref();
     let list = use_node_ref();

@@ -15,14 +15,14 @@ use crate::runtime::use_runtime;
 
 /// The props of `AlertRules`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct AlertRulesProps {
     /// The scenario of the shown run.
     pub(super) scenario: Rc<Scenario>,
 }
 
 /// The choices of the format and of the store, and the button that saves the file.
 #[component]
-pub(super) fn AlertRules(props: &Props) -> Html {
+pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
     let runtime = use_runtime();
     let (format, store) = (use_state(|| RulesFormat::Prometheus), use_state(Store::default));
     let on_format = {

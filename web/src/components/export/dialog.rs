@@ -15,7 +15,7 @@ use yew::prelude::*;
 use super::alert_rules::AlertRules;
 use super::documents::reports;
 use super::embed::embed;
-use super::pictures::Pictures;
+use super::pictures::PictureExport;
 use super::record::Records;
 use super::{drop, report};
 use crate::browser::files;
@@ -24,7 +24,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `ExportDialog`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ExportDialogProps {
     /// The scenario of the shown run.
     pub(crate) scenario: Rc<Scenario>,
     /// The open view.
@@ -33,7 +33,7 @@ pub(crate) struct Props {
 
 /// The Export button and its dialog. The dialog's content is rendered only while the dialog is open.
 #[component]
-pub(crate) fn ExportDialog(props: &Props) -> Html {
+pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
     let runtime = use_runtime();
     let open = use_state(|| false);
     let dialog = use_node_ref();
@@ -84,8 +84,8 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
     }
 }
 
-fn body(runtime: &Runtime, props: &Props, close: &Callback<()>) -> Html {
-    let Props { scenario, view } = props;
+fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> Html {
+    let ExportDialogProps { scenario, view } = props;
     let on_link = {
         let runtime = runtime.clone();
         close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
@@ -104,7 +104,7 @@ fn body(runtime: &Runtime, props: &Props, close: &Callback<()>) -> Html {
             { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
                  you can also drag it onto the app."), scenarios(runtime, scenario, close)) }
             { part(label!("Picture"), text!("The current view, or one of its charts."),
-                html! { <Pictures scenario={scenario.clone()} view={*view} /> }) }
+                html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
             { part(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
              English. If the Twins view is open, the report compares both runs."), reports(runtime, scenario)) }
             { part(label!("Series"), text!("The measurements over virtual time, one line per window."),

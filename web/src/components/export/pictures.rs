@@ -17,9 +17,9 @@ use crate::components::widgets::{Choice, Select};
 use crate::graphics::svg;
 use crate::runtime::{Runtime, use_runtime};
 
-/// The props of `Pictures`.
+/// The props of `PictureExport`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct PictureExportProps {
     /// The scenario of the shown run.
     pub(super) scenario: Rc<Scenario>,
     /// The open view.
@@ -28,8 +28,8 @@ pub(super) struct Props {
 
 /// A selector for the view or one of its charts, and one export button per format.
 #[component]
-pub(super) fn Pictures(props: &Props) -> Html {
-    let Props { scenario, view } = props;
+pub(super) fn PictureExport(props: &PictureExportProps) -> Html {
+    let PictureExportProps { scenario, view } = props;
     let runtime = use_runtime();
     let chosen = use_state(String::new);
     let shown = shown(*view);

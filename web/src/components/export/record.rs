@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use ringside_lab::Scenario;
-use ringside_lab::export::{Record, RecordFormat, Transcript};
+use ringside_lab::export::{RecordFormat, RunExport, Transcript};
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -21,14 +21,14 @@ const SLICE: u64 = 1_000;
 
 /// The props of `Records`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct RecordsProps {
     /// The scenario of the shown run.
     pub(super) scenario: Rc<Scenario>,
 }
 
 /// A file that is being written.
 struct Job {
-    record: Record,
+    record: RunExport,
     name: String,
     kind: &'static str,
 }
@@ -38,7 +38,7 @@ type CurrentJob = Rc<RefCell<Option<Job>>>;
 
 /// One button per format, and the progress of the writing.
 #[component]
-pub(super) fn Records(props: &Props) -> Html {
+pub(super) fn Records(props: &RecordsProps) -> Html {
     let runtime = use_runtime();
     let job: CurrentJob = use_mut_ref(|| None);
     let part = use_state(|| None::<f64>);
@@ -56,7 +56,7 @@ pub(super) fn Records(props: &Props) -> Html {
                 RecordFormat::Shiviz => ("-shiviz.log", "text/plain"),
             };
             let (record, name) = (
-                runtime.export(|viewer| Record::of(viewer.lab(), format)),
+                runtime.export(|viewer| RunExport::of(viewer.lab(), format)),
                 files::name(&scenario, ending),
             );
             job.replace(Some(Job { record, name, kind }));

@@ -11,7 +11,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `FindDialog`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct FindDialogProps {
     /// The state of the search, or `None` while the dialog is closed.
     pub(crate) state: Option<FindState>,
     /// The selected key.
@@ -21,7 +21,7 @@ pub(crate) struct Props {
 /// A dialog to choose a condition and search for it, with progress and a way to cancel. The dialog is always in the
 /// document, and is closed while there is nothing to choose.
 #[component]
-pub(crate) fn FindDialog(props: &Props) -> Html {
+pub(crate) fn FindDialog(props: &FindDialogProps) -> Html {
     let runtime = use_runtime();
     let dialog = use_modal(props.state.is_some());
     let on_close = runtime.sends::<()>(LayoutMessage::ShowDialog(None));

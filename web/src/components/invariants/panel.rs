@@ -18,7 +18,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `InvariantsPanel`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct InvariantsPanelProps {
     /// The invariants at the moment shown, or `None` before the first list.
     pub(crate) list: Option<Rc<Vec<InvariantStatus>>>,
     /// The selected key.
@@ -32,7 +32,7 @@ pub(crate) struct Props {
 /// The guarantees of this configuration, and whether they have held up to the shown time, both for all keys and for the
 /// selected key.
 #[component]
-pub(crate) fn InvariantsPanel(props: &Props) -> Html {
+pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
     let runtime = use_runtime();
     let list = props.list.as_deref().map_or(&[][..], Vec::as_slice);
     let (of_key, of_all): (Vec<_>, Vec<_>) = list.iter().partition(|it| it.invariant.is_of_key());
@@ -85,7 +85,7 @@ fn no_key(selected: &str) -> &'static str {
     text!("The selected key\u{2019}s history is checked once a client has used the key.")
 }
 
-fn row(runtime: &Runtime, status: &InvariantStatus, props: &Props) -> Html {
+fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps) -> Html {
     let invariant = status.invariant;
     let (class, picture, sign) = match status.outcome() {
         Outcome::Kept => ("is-fine", Picture::Fine, text!("guaranteed, and held")),

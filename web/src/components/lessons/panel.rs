@@ -2,7 +2,7 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, Stage};
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::story::StoryState;
 use ringside_viewer::{Message, ViewModel};
@@ -109,7 +109,7 @@ fn run(
         all = lesson.questions()
     );
     let asked = &lesson.runs[index].questions[open];
-    if stage != Stage::Explain {
+    if stage != QuestionStage::Explain {
         return question(runtime, &lesson.text, asked, number, stage, progress);
     }
     let operation = model.snapshot.frame.operation.as_ref();

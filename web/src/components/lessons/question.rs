@@ -2,7 +2,7 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Question, Text};
-use ringside_viewer::features::lessons::{LessonMessage, Progress, Stage};
+use ringside_viewer::features::lessons::{LessonMessage, Progress, QuestionStage};
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
@@ -19,7 +19,7 @@ pub(super) fn question(
     text: &Text,
     question: &Question,
     number: String,
-    stage: Stage,
+    stage: QuestionStage,
     progress: &Progress,
 ) -> Html {
     let on_submit =
@@ -29,9 +29,9 @@ pub(super) fn question(
         Callback::from(move |message: LessonMessage| runtime.send(message))
     };
     let word = match stage {
-        Stage::Think => text!("Show the choices"),
-        Stage::Choose => text!("See what happens"),
-        Stage::Await | Stage::Explain => text!("Skip to the outcome"),
+        QuestionStage::Think => text!("Show the choices"),
+        QuestionStage::Choose => text!("See what happens"),
+        QuestionStage::Await | QuestionStage::Explain => text!("Skip to the outcome"),
     };
     let choices = html! {
         <div class="lesson-choices" role="radiogroup" aria-labelledby="lesson-question">
@@ -42,8 +42,8 @@ pub(super) fn question(
         <form id={FORM} class="lesson-body" onsubmit={on_submit}>
             <p class="lesson-number">{ number }</p>
             // Until the run goes on, it stands above the picture.
-            <h3 id="lesson-question" class={(stage != Stage::Await).then_some("visually-hidden")}>{ translated(text.get(&question.id)) }</h3>
-            if stage == Stage::Think {
+            <h3 id="lesson-question" class={(stage != QuestionStage::Await).then_some("visually-hidden")}>{ translated(text.get(&question.id)) }</h3>
+            if stage == QuestionStage::Think {
                 <p class="lesson-hint">
                     { text!("Think first. Say what you expect, or write it down, before you see the choices.") }
                 </p>
@@ -64,7 +64,7 @@ fn choice(
     text: &Text,
     question: &Question,
     index: usize,
-    stage: Stage,
+    stage: QuestionStage,
     progress: &Progress,
     act: &Callback<LessonMessage>,
 ) -> Html {
@@ -72,7 +72,7 @@ fn choice(
     let is_picked = progress.picked == Some(index);
     html! {
         <label class={classes!("lesson-choice", is_picked.then_some("is-picked"))}>
-            <input type="radio" form={FORM} name="lesson-choice" checked={is_picked} disabled={stage != Stage::Choose}
+            <input type="radio" form={FORM} name="lesson-choice" checked={is_picked} disabled={stage != QuestionStage::Choose}
                 onchange={on_pick} />
             <span>{ translated(text.get(&question.choices[index].id)) }</span>
         </label>
@@ -83,7 +83,7 @@ fn choice(
 fn hands(
     text: &Text,
     question: &Question,
-    stage: Stage,
+    stage: QuestionStage,
     progress: &Progress,
     act: &Callback<LessonMessage>,
 ) -> Html {
@@ -101,7 +101,7 @@ fn hands(
                 <label>
                     <span>{ said }</span>
                     <input type="number" min="0" max="9999" value={counted.to_string()} oninput={on_count}
-                        disabled={stage != Stage::Choose} />
+                        disabled={stage != QuestionStage::Choose} />
                 </label>
                 <meter min="0" max={most.to_string()} value={counted.to_string()} aria-hidden="true"></meter>
             </li>

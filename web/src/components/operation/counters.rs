@@ -1,6 +1,6 @@
 //! The counters of the run, and its digest.
 
-use ringside_lab::frame::{Outcomes, Totals};
+use ringside_lab::frame::{OutcomeCounts, Totals};
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use ringside_viewer::format;
 
 /// The values to show.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct CountersProps {
     /// The counters.
     pub(crate) totals: Totals,
     /// The digest of the journal.
@@ -19,12 +19,12 @@ pub(crate) struct Props {
 
 /// The counters since the start of the run, and the digest, which is equal for equal runs.
 #[component]
-pub(crate) fn Counters(props: &Props) -> Html {
-    let Props { totals, digest } = props;
+pub(crate) fn Counters(props: &CountersProps) -> Html {
+    let CountersProps { totals, digest } = props;
     let counter = |name: &'static str, value: u64| {
         html! { <div key={name}><dt>{ name }</dt><dd>{ format::thousands(value) }</dd></div> }
     };
-    let outcomes = |name: &'static str, outcomes: Outcomes| {
+    let outcomes = |name: &'static str, outcomes: OutcomeCounts| {
         html! {
             <div key={name}>
                 <dt>{ name }</dt>

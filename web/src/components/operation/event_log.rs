@@ -15,7 +15,7 @@ use crate::keys::{KeyScope, Navigation};
 
 /// The props of `EventLog`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct EventLogProps {
     /// The most recent lines, oldest first.
     pub(crate) lines: Rc<Vec<LogLine>>,
     /// The selected operation.
@@ -34,7 +34,7 @@ const NEAR_END_PX: i32 = 24;
 /// The event log. It follows the run until the user scrolls up; then it freezes and counts the new events. Another
 /// component announces steps to screen readers, whether or not the log is shown.
 #[component]
-pub(crate) fn EventLog(props: &Props) -> Html {
+pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let held = use_state(|| None::<Rc<Vec<LogLine>>>);
     let lines = (*held).clone().unwrap_or_else(|| props.lines.clone());
     let on_scroll = {

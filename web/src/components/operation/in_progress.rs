@@ -9,7 +9,7 @@ use ringside_viewer::format;
 
 /// The time limit of the operation.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct InProgressProps {
     /// The next time limit, or `None` once the client has its answer.
     pub(super) time_limit: Option<TimeLimit>,
     /// The virtual time.
@@ -20,8 +20,8 @@ pub(super) struct Props {
 
 /// The time that is left before the coordinator or the client gives up, and what to press while time is paused.
 #[component]
-pub(super) fn InProgress(props: &Props) -> Html {
-    let Props { time_limit, now, playing } = props;
+pub(super) fn InProgress(props: &InProgressProps) -> Html {
+    let InProgressProps { time_limit, now, playing } = props;
     let part = time_limit.map_or(0.0, |limit| {
         limit.at.since(*now).as_us() as f64 / limit.span.as_us().max(1) as f64
     });

@@ -10,14 +10,14 @@ use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot};
 use yew::prelude::*;
 
 use super::event_log::EventLog;
-use super::messages::Messages;
+use super::messages::MessageList;
 use crate::keys;
 use crate::keys::{KeyScope, Navigation};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The lists, and which of them is shown.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ListsProps {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
     /// The list that is shown.
@@ -30,9 +30,9 @@ pub(crate) struct Props {
 
 /// Tabs for the event log and the messages in flight.
 #[component]
-pub(crate) fn Lists(props: &Props) -> Html {
+pub(crate) fn Lists(props: &ListsProps) -> Html {
     let runtime = use_runtime();
-    let Props { snapshot, tab, picked, playing } = props;
+    let ListsProps { snapshot, tab, picked, playing } = props;
     let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
         runtime.send(SelectionMessage::SelectOperation(request));
     });
@@ -50,7 +50,7 @@ pub(crate) fn Lists(props: &Props) -> Html {
             }
         }
         Tab::Flights => html! {
-            <Messages flights={snapshot.flights.clone()} flying={snapshot.flying} picked={*picked}
+            <MessageList flights={snapshot.flights.clone()} flying={snapshot.flying} picked={*picked}
                 clogs={snapshot.frame.clogs.clone()} now={snapshot.frame.now} playing={*playing} />
         },
     };

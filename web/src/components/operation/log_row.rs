@@ -10,7 +10,7 @@ use ringside_viewer::format;
 
 /// The line, and what can be done with it.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct LogRowProps {
     pub(crate) line: LogLine,
     /// Whether it belongs to the selected operation.
     pub(crate) selected: bool,
@@ -27,8 +27,8 @@ const MARKED: usize = 4;
 
 /// A line of the event log: its time, kind and text. The time is a button if the line belongs to an operation.
 #[component]
-pub(crate) fn LogRow(props: &Props) -> Html {
-    let Props { line, selected, stop, on_why, on_select } = props;
+pub(crate) fn LogRow(props: &LogRowProps) -> Html {
+    let LogRowProps { line, selected, stop, on_why, on_select } = props;
     let (tone, mark) = match line.tone {
         // A message of background work: no client waits for it, and it is sent again later.
         Tone::Failure if line.request.is_none() => ("is-background", "✕"),

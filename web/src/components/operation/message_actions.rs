@@ -13,7 +13,7 @@ pub(super) const DEFAULT_DELAY_MS: f64 = 50.0;
 
 /// A message, and the delay that is set for all messages.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct MessageActionsProps {
     /// The message.
     pub(super) flight: InFlight,
     /// The message's kind and direction, for the names of the buttons.
@@ -30,9 +30,9 @@ pub(super) struct Props {
 
 /// The button that shows or hides the less common actions on a message, and these actions.
 #[component]
-pub(super) fn MessageActions(props: &Props) -> Html {
+pub(super) fn MessageActions(props: &MessageActionsProps) -> Html {
     let runtime = use_runtime();
-    let Props { flight, name, open, .. } = props;
+    let MessageActionsProps { flight, name, open, .. } = props;
     let id = flight.id;
     let between_nodes = matches!((flight.from, flight.to), (Endpoint::Node(_), Endpoint::Node(_)));
     let duplicates = if between_nodes {

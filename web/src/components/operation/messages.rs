@@ -11,7 +11,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The messages to list.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct MessageListProps {
     /// The messages; while time runs, only the held ones.
     pub(crate) flights: Vec<InFlight>,
     /// The number of all messages in flight.
@@ -29,9 +29,9 @@ pub(crate) struct Props {
 /// The messages that arrive next, each with buttons to hold or release and to drop it, and further ones to
 /// duplicate and delay it.
 #[component]
-pub(crate) fn Messages(props: &Props) -> Html {
+pub(crate) fn MessageList(props: &MessageListProps) -> Html {
     let runtime = use_runtime();
-    let Props { flights, flying, playing, .. } = props;
+    let MessageListProps { flights, flying, playing, .. } = props;
     // The message selected on the ring is open, until another one is opened or it is closed.
     let opened = use_state(|| None::<MessageId>);
     {
@@ -73,7 +73,7 @@ pub(crate) fn Messages(props: &Props) -> Html {
 
 fn row(
     runtime: &Runtime,
-    props: &Props,
+    props: &MessageListProps,
     flight: &InFlight,
     actions: &impl Fn(&InFlight, String) -> Html,
 ) -> Html {

@@ -19,7 +19,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `OperationPanel`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct OperationPanelProps {
     /// The operation, if there is one.
     pub(crate) operation: Option<OperationFrame>,
     /// The current virtual time.
@@ -34,7 +34,7 @@ pub(crate) struct Props {
 
 /// The selected operation: its request, the votes for its quorum, each replica's answer, and the outcome.
 #[component]
-pub(crate) fn OperationPanel(props: &Props) -> Html {
+pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
     let runtime = use_runtime();
     let on_follow_own = runtime.sends(SelectionMessage::SelectOwnOperation);
     let aside = html! {

@@ -14,7 +14,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The key that the panel shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ReplicasPanelProps {
     /// The selected key, if there is one.
     pub(crate) key_frame: Option<KeyFrame>,
     /// The contents of the request form.
@@ -27,7 +27,7 @@ const ASKED_HERE: usize = 5;
 /// One row per replica of the selected key, in ring order, each with buttons that write and read through it, and whether
 /// they all agree.
 #[component]
-pub(crate) fn ReplicasPanel(props: &Props) -> Html {
+pub(crate) fn ReplicasPanel(props: &ReplicasPanelProps) -> Html {
     let runtime = use_runtime();
     let Some(frame) = &props.key_frame else {
         return html! {

@@ -11,13 +11,13 @@ use ringside_viewer::format;
 
 /// The operation whose side effects are listed.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct SideEffectsProps {
     pub(crate) operation: OperationFrame,
 }
 
 /// The hints that a write caused and the repairs that a read caused, each with its nodes.
 #[component]
-pub(crate) fn SideEffects(props: &Props) -> Html {
+pub(crate) fn SideEffects(props: &SideEffectsProps) -> Html {
     let OperationFrame { hints, repairs, invoked, .. } = &props.operation;
     if hints.is_empty() && repairs.is_empty() {
         return html! { <p class="caused is-none">{ text!("It caused no hints and no repairs.") }</p> };

@@ -9,7 +9,7 @@ use crate::components::widgets::{Picture, client_text, icon, value_mark};
 
 /// The versions to list.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct VersionListProps {
     pub(crate) versions: Vec<VersionFrame>,
     /// Whether the versions that the writers had seen are shown in full, not only as a tooltip.
     #[prop_or_default]
@@ -18,7 +18,7 @@ pub(crate) struct Props {
 
 /// Versions by value and dot, each explained. Several are siblings; none means that the key is unknown.
 #[component]
-pub(crate) fn VersionList(props: &Props) -> Html {
+pub(crate) fn VersionList(props: &VersionListProps) -> Html {
     if props.versions.is_empty() {
         return html! { <span class="no-version">{ text!("nothing") }</span> };
     }

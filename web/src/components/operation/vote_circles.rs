@@ -11,7 +11,7 @@ use ringside_viewer::format;
 
 /// The quorum, and the answers that count towards it.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct VoteCirclesProps {
     /// `R` or `W`.
     pub(crate) letter: AttrValue,
     /// The number of answers that the quorum needs.
@@ -24,8 +24,8 @@ pub(crate) struct Props {
 
 /// One circle for each answer that the quorum needs. A filled circle names the node that answered, and the time.
 #[component]
-pub(crate) fn VoteCircles(props: &Props) -> Html {
-    let Props { letter, needed, lit, invoked } = props;
+pub(crate) fn VoteCircles(props: &VoteCirclesProps) -> Html {
+    let VoteCirclesProps { letter, needed, lit, invoked } = props;
     let circle = |number: u16| {
         let vote = lit.get(usize::from(number));
         let rank = number + 1;

@@ -11,7 +11,7 @@ use ringside_viewer::format;
 
 /// The operation that the table shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct VotesProps {
     pub(crate) operation: OperationFrame,
     /// The virtual time.
     pub(crate) now: Instant,
@@ -19,8 +19,8 @@ pub(crate) struct Props {
 
 /// One row per replica that was asked: its answer, the time of the answer, and the versions in it.
 #[component]
-pub(crate) fn Votes(props: &Props) -> Html {
-    let Props { operation, now } = props;
+pub(crate) fn Votes(props: &VotesProps) -> Html {
+    let VotesProps { operation, now } = props;
     let scale_us = span(operation, *now).as_us().max(1) as f64;
     let is_get = operation.operation == Operation::Get;
     let row = |replica: &ReplicaProgress| {

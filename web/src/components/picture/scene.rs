@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use super::shapes::group;
 use crate::browser::resize_observer::Resizing;
-use crate::components::ring::Messages;
+use crate::components::ring::FlyingMessages;
 use crate::graphics::css_number;
 use crate::runtime::{Painter, Runtime, use_runtime};
 
@@ -23,14 +23,14 @@ const LEAST: Size = Size { width: 440.0, height: 360.0 };
 
 /// The props of `ScenePicture`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ScenePictureProps {
     /// Whether time runs.
     pub(super) playing: bool,
 }
 
 /// The picture of the open view. It is laid out again with each snapshot, and in each frame while something moves.
 #[component]
-pub(super) fn ScenePicture(Props { playing }: &Props) -> Html {
+pub(super) fn ScenePicture(ScenePictureProps { playing }: &ScenePictureProps) -> Html {
     let runtime = use_runtime();
     let room = use_node_ref();
     let drawn = use_state(|| None::<(Rc<Scene>, f64)>);
@@ -74,7 +74,7 @@ fn messages(ring: &InnerRing, unit_px: f64, playing: bool) -> Html {
     );
     html! {
         <div class="ring scene-messages" {style}>
-            <div class="ring-box"><Messages ring={ring.arrangement.clone()} {playing} /></div>
+            <div class="ring-box"><FlyingMessages ring={ring.arrangement.clone()} {playing} /></div>
         </div>
     }
 }

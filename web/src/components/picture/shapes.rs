@@ -1,12 +1,12 @@
 //! The shapes of a scene as SVG.
 
 use ringside_viewer::pictures::ring::pair;
-use ringside_viewer::pictures::scene::{Align, Group, Letters, Shape, Text, Tone};
+use ringside_viewer::pictures::scene::{Align, Letters, Shape, ShapeGroup, Text, TextColour};
 use yew::prelude::*;
 
 use crate::components::widgets::Picture;
 
-pub(super) fn group(group: &Group) -> Html {
+pub(super) fn group(group: &ShapeGroup) -> Html {
     let class =
         classes!((!group.key.is_empty()).then_some("slides"), group.is_faded.then_some("is-faded"));
     let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
@@ -52,9 +52,9 @@ fn text(key: usize, text: &Text) -> Html {
         Letters::StrongNote | Letters::Word | Letters::Big | Letters::Huge => "is-strong",
     };
     let tone = match text.tone {
-        Tone::Plain => None,
-        Tone::Inverse => Some("is-inverse"),
-        Tone::Bad => Some("is-bad"),
+        TextColour::Plain => None,
+        TextColour::Inverse => Some("is-inverse"),
+        TextColour::Bad => Some("is-bad"),
     };
     let anchor = match text.align {
         Align::Start => "start",

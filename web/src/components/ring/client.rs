@@ -2,7 +2,7 @@
 
 use ringside_lab::Person;
 use ringside_lab::format::shortened;
-use ringside_lab::ring::{Answer, Votes};
+use ringside_lab::ring::{AnswerFrame, Votes};
 use ringside_language::text;
 use ringside_viewer::format;
 use yew::prelude::*;
@@ -20,7 +20,7 @@ const ANSWER_LETTERS_MAX: usize = 12;
 const LEAST_SCALE: f64 = 0.7;
 
 /// Returns the index of the seat that gets an answer.
-pub(super) fn seat_of(ring: &Arrangement, answer: &Answer) -> usize {
+pub(super) fn seat_of(ring: &Arrangement, answer: &AnswerFrame) -> usize {
     let own = usize::from(answer.person == Some(Person::SECOND)).min(ring.seats.len() - 1);
     answer.near.map_or(own, |node| ring.seat_of(node))
 }
@@ -29,7 +29,7 @@ pub(super) fn seat_of(ring: &Arrangement, answer: &Answer) -> usize {
 pub(super) fn client(
     ring: &Arrangement,
     seat: usize,
-    answer: Option<&Answer>,
+    answer: Option<&AnswerFrame>,
     next: Person,
 ) -> Html {
     let answer = answer.filter(|answer| seat_of(ring, answer) == seat);
@@ -43,11 +43,11 @@ pub(super) fn client(
         None => Person::PLAYED[seat].name(),
     };
     let face = match answer {
-        Some(Answer { votes: Some(counted), .. }) => votes(&who, *counted),
-        Some(Answer { verb: Some(verb), values: Some(found), .. }) => html! {
+        Some(AnswerFrame { votes: Some(counted), .. }) => votes(&who, *counted),
+        Some(AnswerFrame { verb: Some(verb), values: Some(found), .. }) => html! {
             <>{ label("soft", 0.0, -27.0, verb.clone()) }{ values(found, 0.0, letters) }</>
         },
-        Some(Answer { verb: Some(verb), .. }) => html! {
+        Some(AnswerFrame { verb: Some(verb), .. }) => html! {
             <>{ label("soft", 0.0, -20.0, who) }{ label("name", 0.0, 8.0, verb.clone()) }</>
         },
         _ => label("word", 0.0, 0.0, who),
@@ -95,7 +95,7 @@ fn votes(who: &str, Votes { counted, needed, asked }: Votes) -> Html {
 }
 
 /// Renders the write that a read has missed, or else the common parent of its siblings.
-fn other_value(answer: &Answer) -> Html {
+fn other_value(answer: &AnswerFrame) -> Html {
     let (role, value) = match (answer.missed.first(), &answer.parent) {
         (Some(missed), _) => (text!("missed" in "value"), missed.as_deref()),
         (None, Some(parent)) => (text!("parent" in "version"), Some(parent.as_str())),

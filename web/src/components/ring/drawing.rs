@@ -22,9 +22,9 @@ const WORDED_MAX: usize = 5;
 /// Nodes that do not hold the key get a name only if the ring has at most this many nodes.
 const NAMED_MAX: usize = 30;
 
-/// The props of `Drawing`.
+/// The props of `RingDrawing`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct RingDrawingProps {
     /// The positions of the nodes and the clients.
     pub(super) arrangement: Rc<Arrangement>,
     /// The selected key's replicas and fallbacks, and the answer that the client shows.
@@ -48,8 +48,9 @@ pub(super) fn view_box() -> String {
 
 /// The ring with its nodes, and the client.
 #[component]
-pub(super) fn Drawing(props: &Props) -> Html {
-    let Props { arrangement, ring, nodes, cut, links, link_labels, key_name, .. } = props;
+pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
+    let RingDrawingProps { arrangement, ring, nodes, cut, links, link_labels, key_name, .. } =
+        props;
     let asked = ring.answer.as_ref().and_then(|answer| answer.coordinator);
     let way = |(from, to): &(NodeId, NodeId)| {
         Some(arrangement.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
@@ -100,7 +101,7 @@ pub(super) fn label(class: &'static str, x: f64, y: f64, text: String) -> Html {
     html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ text }</text> }
 }
 
-fn node(props: &Props, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
+fn node(props: &RingDrawingProps, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
     let holder = props.ring.holders.iter().find(|it| it.node == look.id).filter(|_| spot.is_large);
     let class = classes!(
         "spot",
@@ -155,7 +156,7 @@ fn long_value(holder: &HolderFrame) -> Option<&str> {
 
 /// Lists the notes to show below a node's name.
 fn notes(
-    props: &Props,
+    props: &RingDrawingProps,
     look: &NodeLook,
     holder: Option<&HolderFrame>,
     is_asked: bool,

@@ -15,7 +15,7 @@ use ringside_viewer::pictures::ring::over;
 
 /// The node, and its place.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct NodeMenuProps {
     pub(super) node: NodeFrame,
     /// A description of the node's full state.
     pub(super) name: String,
@@ -26,7 +26,7 @@ pub(super) struct Props {
 
 /// The menu of actions on a node. It opens with the crash action under the pointer.
 #[component]
-pub(super) fn NodeMenu(Props { node, name, position, form }: &Props) -> Html {
+pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuProps) -> Html {
     let (runtime, id) = (use_runtime(), node.id);
     let (menu, onkeydown) =
         use_focus_inside(id.0.into(), runtime.sends(SelectionMessage::ClearNodes));

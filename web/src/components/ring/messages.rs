@@ -16,7 +16,7 @@ use ringside_viewer::pictures::ring::{Arrangement, over};
 
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct FlyingMessagesProps {
     pub(crate) ring: Rc<Arrangement>,
     /// Whether time runs. Only in a pause does Tab lead from message to message.
     pub(crate) playing: bool,
@@ -24,7 +24,7 @@ pub(crate) struct Props {
 
 /// Each message on its way, with what it carries. A press holds it, and another one lets it go.
 #[component]
-pub(crate) fn Messages(Props { ring, playing }: &Props) -> Html {
+pub(crate) fn FlyingMessages(FlyingMessagesProps { ring, playing }: &FlyingMessagesProps) -> Html {
     let runtime = use_runtime();
     let messages = use_state(Vec::<ShownMessage>::new);
     use_effect_with((runtime.clone(), messages.setter()), |(runtime, setter)| {

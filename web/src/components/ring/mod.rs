@@ -8,6 +8,6 @@ mod node_look;
 mod node_name;
 mod picture;
 
-pub(crate) use messages::Messages;
+pub(crate) use messages::FlyingMessages;
 pub(crate) use node_name::node_state;
 pub(crate) use picture::ring;

@@ -15,9 +15,9 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::client::seat_of;
-use super::drawing::{Drawing, path, view_box};
+use super::drawing::{RingDrawing, path, view_box};
 use super::menu::NodeMenu;
-use super::messages::Messages;
+use super::messages::FlyingMessages;
 use super::node_look::{look, name};
 use crate::runtime::{Runtime, use_runtime};
 use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
@@ -75,7 +75,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
             <div class="ring-box">
-                <Drawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_labels}
+                <RingDrawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_labels}
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, model, &ring, node, is_watched)) }</div>
                 if let Some((request, seat)) = asked {
@@ -83,7 +83,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.sends(Message::Explain(request))} />
                 }
-                <Messages ring={ring.clone()} playing={model.playing} />
+                <FlyingMessages ring={ring.clone()} playing={model.playing} />
             </div>
             if let Some((node, position)) = menu {
                 <NodeMenu node={node.clone()} name={name(snapshot, node)} {position} form={model.form.clone()} />
@@ -135,13 +135,13 @@ fn handle(
 }
 
 #[derive(PartialEq, Properties)]
-struct Props {
+struct BackgroundProps {
     ring: Rc<Arrangement>,
 }
 
 /// The background of the picture. Dragging a line across it partitions the network, and clicking it closes a node's menu.
 #[component]
-fn Ground(Props { ring }: &Props) -> Html {
+fn Ground(BackgroundProps { ring }: &BackgroundProps) -> Html {
     let runtime = use_runtime();
     let line = use_state(|| None::<(Point, Point)>);
     let on_pointer = {

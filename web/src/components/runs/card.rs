@@ -10,7 +10,7 @@ use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;
 
-use super::pictures::Pictures;
+use super::pictures::Thumbnails;
 use crate::browser::url::with_fragment;
 use crate::runtime::Runtime;
 
@@ -111,7 +111,7 @@ impl Card {
     }
 
     /// Renders the card as a link, which another tab can open as well.
-    pub(super) fn render(&self, runtime: &Runtime, pictures: &Pictures) -> Html {
+    pub(super) fn render(&self, runtime: &Runtime, pictures: &Thumbnails) -> Html {
         let &Self { name, opens, .. } = self;
         let runtime = runtime.clone();
         let onclick = move |event: MouseEvent| {

@@ -52,9 +52,9 @@ const FILES: Files = files![
 
 /// The URL of each loaded thumbnail, with the name of its scenario.
 #[derive(Default)]
-pub(super) struct Pictures(Vec<(&'static str, AttrValue)>);
+pub(super) struct Thumbnails(Vec<(&'static str, AttrValue)>);
 
-impl Pictures {
+impl Thumbnails {
     pub(super) fn url(&self, scenario: &str) -> Option<AttrValue> {
         self.0.iter().find(|(name, _)| *name == scenario).map(|(_, url)| url.clone())
     }
@@ -62,14 +62,14 @@ impl Pictures {
 
 /// Loads the pictures. If they do not arrive, the cards stay without them.
 #[hook]
-pub(super) fn use_pictures() -> UseStateHandle<Pictures> {
-    let pictures = use_state(Pictures::default);
+pub(super) fn use_pictures() -> UseStateHandle<Thumbnails> {
+    let pictures = use_state(Thumbnails::default);
     let setter = pictures.setter();
     use_effect_with((), move |()| {
         wasm_bindgen_futures::spawn_local(async move {
             if let Ok(files) = lazy!(gallery: Files = FILES).await {
                 let url = |svg| format!("data:image/svg+xml,{}", js_sys::encode_uri_component(svg));
-                setter.set(Pictures(
+                setter.set(Thumbnails(
                     files.iter().map(|(name, svg)| (*name, url(svg).into())).collect(),
                 ));
             }

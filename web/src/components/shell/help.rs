@@ -17,7 +17,7 @@ use crate::runtime::use_runtime;
 
 /// The shortcut preferences.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct HelpProps {
     /// The shortcuts in force.
     pub(crate) keys: KeySettings,
     pub(crate) is_open: bool,
@@ -28,7 +28,7 @@ const LICENCES: &str = "licences.txt";
 
 /// The dialog: the keys in groups, and the switch that WCAG 2.1.4 requires to turn single keys off.
 #[component]
-pub(crate) fn Help(props: &Props) -> Html {
+pub(crate) fn Help(props: &HelpProps) -> Html {
     let runtime = use_runtime();
     let dialog = use_modal(props.is_open);
     let on_close = runtime.sends::<()>(LayoutMessage::ShowDialog(None));

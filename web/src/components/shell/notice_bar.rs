@@ -1,7 +1,7 @@
 //! Notices to the user.
 
 use ringside_language::text;
-use ringside_viewer::state::notice::{Notice, Tone};
+use ringside_viewer::state::notice::{Notice, NoticeTone};
 use ringside_viewer::{Message, ViewModel};
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::runtime::Runtime;
 /// Renders the notice. A screen reader announces it politely, unless a link could not be opened.
 pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
     let (alarm, polite) = match &model.notice {
-        Some(notice) if notice.tone == Tone::Damaged => (Some(notice), None),
+        Some(notice) if notice.tone == NoticeTone::Damaged => (Some(notice), None),
         notice => (None, notice.as_ref()),
     };
     html! {
@@ -37,9 +37,9 @@ pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
 
 fn shown(runtime: &Runtime, notice: &Notice) -> Html {
     let class = match notice.tone {
-        Tone::Done => "notice is-done",
-        Tone::Refused => "notice is-refused",
-        Tone::Damaged => "notice is-damaged",
+        NoticeTone::Done => "notice is-done",
+        NoticeTone::Refused => "notice is-refused",
+        NoticeTone::Damaged => "notice is-damaged",
     };
     html! {
         <p {class}>

@@ -17,7 +17,7 @@ use crate::runtime::use_runtime;
 
 /// The run, and the view of it.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct RunPanelProps {
     pub(crate) scenario: Rc<Scenario>,
     /// The open view.
     pub(crate) view: ViewKind,
@@ -25,9 +25,9 @@ pub(crate) struct Props {
 
 /// The description of the scenario, and the ways to tell, change and save it.
 #[component]
-pub(crate) fn RunPanel(props: &Props) -> Html {
+pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
     let runtime = use_runtime();
-    let &Props { ref scenario, view } = props;
+    let &RunPanelProps { ref scenario, view } = props;
     let on_set = {
         let runtime = runtime.clone();
         Callback::from(move |seed: u64| {

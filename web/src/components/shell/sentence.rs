@@ -1,6 +1,6 @@
 //! The sentence above the picture: a question, a caption, or what the picture shows.
 
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_language::{text, translated};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
@@ -46,7 +46,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
     }
 }
 
-fn caption_content(model: &ViewModel, shown: &Sentence) -> Html {
+fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
     if let Some(slide) = &model.slide {
         return question(slide, model.embedding == Some(Embedding::Screen));
     }

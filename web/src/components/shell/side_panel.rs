@@ -10,14 +10,14 @@ use crate::runtime::use_runtime;
 
 /// The panel that is open, and its contents.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct PanelFrameProps {
     pub(crate) panel: SidePanel,
     pub(crate) children: Html,
 }
 
 /// A card that scrolls. It takes the focus when it opens, and its cross or Escape closes it.
 #[component]
-pub(crate) fn PanelFrame(Props { panel, children }: &Props) -> Html {
+pub(crate) fn PanelFrame(PanelFrameProps { panel, children }: &PanelFrameProps) -> Html {
     let close = use_runtime().sends(LayoutMessage::ShowPanel(None));
     let (frame, onkeydown) = use_focus_inside(*panel as u64, close.clone());
     html! {

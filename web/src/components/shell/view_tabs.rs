@@ -20,14 +20,14 @@ pub(crate) const VIEW_BODY: &str = "view-body";
 
 /// The props of `ViewTabs`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ViewTabsProps {
     /// The open view.
     pub(crate) view: ViewKind,
 }
 
 /// A tab for each of the main views and for the open view, and a menu with everything else.
 #[component]
-pub(crate) fn ViewTabs(props: &Props) -> Html {
+pub(crate) fn ViewTabs(props: &ViewTabsProps) -> Html {
     let (runtime, shown) = (use_runtime(), props.view);
     // An arrow key can move the focus to a tab that is rendered only once its view is open.
     let wanted = use_memo((), |()| Cell::new(None));

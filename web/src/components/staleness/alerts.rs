@@ -17,7 +17,7 @@ use super::slo::{badge, class, of_alert};
 
 /// The props of `Alerts`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct AlertsProps {
     /// The latest snapshot.
     pub(super) snapshot: Rc<Snapshot>,
 }
@@ -27,7 +27,7 @@ const ENDED: usize = 5;
 
 /// The alerts in force with their runbooks, and the latest ended alerts with the reason why they ended.
 #[component]
-pub(super) fn Alerts(props: &Props) -> Html {
+pub(super) fn Alerts(props: &AlertsProps) -> Html {
     let Snapshot { slo_status, readings, frame, .. } = &*props.snapshot;
     let status = |alert: &Alert| slo_status.objectives.get(alert.objective);
     let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =

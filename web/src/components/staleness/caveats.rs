@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 /// The props of `Caveats`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct CaveatsProps {
     /// The model parameters of PBS, or `None` if it cannot predict the run.
     pub(super) model_parameters: Option<Rc<ModelParameters>>,
     /// Whether the read guarantee is broken by something that PBS does not model.
@@ -17,7 +17,7 @@ pub(super) struct Props {
 
 /// The list of caveats, folded behind a line that counts them.
 #[component]
-pub(super) fn Caveats(props: &Props) -> Html {
+pub(super) fn Caveats(props: &CaveatsProps) -> Html {
     let Some(model_parameters) = &props.model_parameters else { return Html::default() };
     let caveats = &model_parameters.caveats;
     if caveats.is_empty() {

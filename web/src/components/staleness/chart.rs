@@ -17,7 +17,7 @@ use ringside_viewer::state::theme::Theme;
 
 /// The props of `Chart`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ChartProps {
     /// The id, which is unique in the document.
     pub(crate) id: AttrValue,
     pub(crate) title: AttrValue,
@@ -61,8 +61,8 @@ pub(crate) const fn max_rows(playing: bool) -> usize {
 
 /// A figure with a title, a picture or a table, and a caption.
 #[component]
-pub(crate) fn Chart(props: &Props) -> Html {
-    let Props { id, title, plot, contents, caption, table, .. } = props;
+pub(crate) fn Chart(props: &ChartProps) -> Html {
+    let ChartProps { id, title, plot, contents, caption, table, .. } = props;
     let heading = format!("{id}-title");
     let body = if plot.is_empty() {
         html! { <p class="empty chart-empty">{ &props.empty }</p> }

@@ -7,11 +7,11 @@ use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use super::chart::{Chart, max_rows};
-use crate::graphics::charts::{CHARTS, OverTime, Source, Table, closed};
+use crate::graphics::charts::{CHARTS, ChartData, OverTime, Table, closed};
 
 /// The props of `Charts`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ChartsProps {
     pub(super) readings: Rc<StalenessReadings>,
     /// The colours.
     pub(super) theme: Theme,
@@ -21,11 +21,11 @@ pub(super) struct Props {
 
 /// One chart for each metric.
 #[component]
-pub(super) fn Charts(props: &Props) -> Html {
+pub(super) fn Charts(props: &ChartsProps) -> Html {
     // One bit per chart: whether its table is shown.
     let tables = use_state(|| 0_u32);
     let Some(close) = &props.readings.details else { return Html::default() };
-    let source = Source {
+    let source = ChartData {
         windows: closed(&close.windows),
         slo_status: &close.slo_status,
         measured: &close.measured,

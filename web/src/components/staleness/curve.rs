@@ -59,7 +59,7 @@ fn exceptions(details: &Details, quorum: Quorum) -> &[Exception] {
 
 /// The props of `CurveDetails`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct CurveDetailsProps {
     pub(super) readings: Rc<StalenessReadings>,
     /// The predictions of PBS.
     pub(super) predictions: Rc<Predictions>,
@@ -71,8 +71,8 @@ pub(super) struct Props {
 
 /// One sentence that reads the curve out at an adjustable time, its figures, its table and its caveats.
 #[component]
-pub(super) fn CurveDetails(props: &Props) -> Html {
-    let Props { readings, predictions, read_out_ms, quorum } = props;
+pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
+    let CurveDetailsProps { readings, predictions, read_out_ms, quorum } = props;
     let runtime = use_runtime();
     let Some(details) = &readings.details else { return Html::default() };
     let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };

@@ -18,7 +18,7 @@ const LEAST_LABEL_PERCENT: f64 = 6.0;
 
 /// The props of `LiveChart`.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct LiveChartProps {
     pub(super) title: &'static str,
     pub(super) strips: Rc<Strips>,
     pub(super) theme: Theme,
@@ -26,8 +26,8 @@ pub(super) struct Props {
 
 /// The strips of the last minute, each with its name and its present value.
 #[component]
-pub(super) fn LiveChart(props: &Props) -> Html {
-    let Props { title, strips, theme } = props;
+pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
+    let LiveChartProps { title, strips, theme } = props;
     let canvas = use_node_ref();
     let visibility = use_visibility(&canvas);
     use_effect_with(

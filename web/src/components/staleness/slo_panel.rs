@@ -19,7 +19,7 @@ use crate::runtime::use_runtime;
 
 /// The props of `SloPanel`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct SloPanelProps {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
     /// The timescale of the rules.
@@ -30,8 +30,8 @@ pub(crate) struct Props {
 
 /// The SLOs with their thresholds, states and error budgets, the alerts, and a switch for the window.
 #[component]
-pub(crate) fn SloPanel(props: &Props) -> Html {
-    let Props { snapshot, timescale, speed } = props;
+pub(crate) fn SloPanel(props: &SloPanelProps) -> Html {
+    let SloPanelProps { snapshot, timescale, speed } = props;
     let runtime = use_runtime();
     let slo_status = &snapshot.slo_status;
     let compressed = *timescale == Timescale::Compressed;

@@ -15,7 +15,7 @@ use crate::runtime::use_runtime;
 
 /// The props of `VerdictPanel`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct VerdictPanelProps {
     /// The verdict on the selected key.
     pub(crate) verdict: KeyVerdict,
 }
@@ -23,7 +23,7 @@ pub(crate) struct Props {
 /// Shows whether the key has been linearizable so far, which session guarantees have held, and the operations that
 /// prove a violation.
 #[component]
-pub(crate) fn VerdictPanel(props: &Props) -> Html {
+pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
     let runtime = use_runtime();
     let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
         runtime.send(SelectionMessage::SelectOperation(request));

@@ -14,13 +14,13 @@ use crate::runtime::use_runtime;
 
 /// The run's scenario.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct TellButtonProps {
     pub(crate) scenario: Rc<Scenario>,
 }
 
 /// The button "Tell the story", if the scenario has one.
 #[component]
-pub(crate) fn TellButton(props: &Props) -> Html {
+pub(crate) fn TellButton(props: &TellButtonProps) -> Html {
     let runtime = use_runtime();
     let has_story = use_memo(props.scenario.clone(), |scenario| story_of(scenario).is_some());
     let on_tell = runtime.on(|runtime| {

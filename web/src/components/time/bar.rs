@@ -16,7 +16,7 @@ use crate::runtime::use_runtime;
 
 /// The moments that the bar shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct TimeBarProps {
     /// The position within the run.
     pub(crate) position: TimelinePosition,
     /// The virtual time.
@@ -30,9 +30,9 @@ pub(crate) struct Props {
 /// The scrubber between the start of the run and its furthest moment, a button for each of them, and the
 /// summary of the last jump.
 #[component]
-pub(crate) fn TimeBar(props: &Props) -> Html {
+pub(crate) fn TimeBar(props: &TimeBarProps) -> Html {
     let runtime = use_runtime();
-    let Props { position, now, seeking, jump } = props;
+    let TimeBarProps { position, now, seeking, jump } = props;
     let on_start = runtime.sends(TimeMessage::ToStart);
     let on_end = runtime.sends(TimeMessage::ToEnd);
     let on_dismiss = use_callback(runtime.clone(), |(), runtime| {

@@ -9,7 +9,7 @@ use ringside_viewer::state::pace::Passed;
 
 /// The time that the clock shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ClockProps {
     /// The virtual time.
     pub(crate) now: Instant,
     /// The time that the automatic pace has passed over last, if any.
@@ -18,7 +18,7 @@ pub(crate) struct Props {
 
 /// The virtual time in seconds, to the microsecond, and by how much it has jumped.
 #[component]
-pub(crate) fn Clock(props: &Props) -> Html {
+pub(crate) fn Clock(props: &ClockProps) -> Html {
     let [whole, milli, micro] = format::clock(props.now);
     let jumped = props.passed.map(|passed| {
         let is_under_way = passed.to.is_none().then_some("is-under-way");

@@ -16,7 +16,7 @@ const HIGH: u8 = 7;
 const LOW: u8 = 32;
 
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ColumnsProps {
     pub(super) line: Rc<Vec<Column>>,
     /// The number of columns that lie behind the present moment.
     pub(super) behind: usize,
@@ -26,7 +26,7 @@ pub(super) struct Props {
 
 /// The marks, under a slider that leads from one to the next.
 #[component]
-pub(super) fn Columns(Props { line, behind, alerts }: &Props) -> Html {
+pub(super) fn Columns(ColumnsProps { line, behind, alerts }: &ColumnsProps) -> Html {
     let runtime = use_runtime();
     let columns = line.clone();
     let oninput = Callback::from(move |event: InputEvent| {

@@ -11,7 +11,7 @@ use ringside_viewer::state::time::JumpSummary;
 
 /// The jump, and what can be done about it.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct JumpSummaryCardProps {
     pub(crate) jump: Rc<JumpSummary>,
     /// Hides the summary.
     pub(crate) on_dismiss: Callback<()>,
@@ -21,7 +21,7 @@ pub(crate) struct Props {
 
 /// The destination of a jump, its distance, and what changed.
 #[component]
-pub(super) fn JumpSummaryCard(props: &Props) -> Html {
+pub(super) fn JumpSummaryCard(props: &JumpSummaryCardProps) -> Html {
     let JumpSummary { destination: mark_label, apart, parts, request, keys } = &*props.jump;
     let request = *request;
     html! {

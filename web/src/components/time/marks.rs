@@ -14,7 +14,7 @@ use crate::runtime::use_runtime;
 
 /// The marks and runs to choose from.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct MarkJumpsProps {
     /// The marks of the run.
     pub(crate) ticks: Rc<Ticks>,
     /// The kind of mark to jump to; `None` for any.
@@ -31,9 +31,9 @@ const ANY: &str = "any";
 /// Buttons to the previous and the next mark of a selected kind and, once there are forks, the choice of a
 /// run.
 #[component]
-pub(crate) fn MarkJumps(props: &Props) -> Html {
+pub(crate) fn MarkJumps(props: &MarkJumpsProps) -> Html {
     let runtime = use_runtime();
-    let Props { ticks, kind, runs, shown } = props;
+    let MarkJumpsProps { ticks, kind, runs, shown } = props;
     let kind = *kind;
     let jump = |forward: bool| {
         let runtime = runtime.clone();

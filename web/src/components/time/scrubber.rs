@@ -14,7 +14,7 @@ use crate::runtime::use_runtime;
 
 /// The moments that the scrubber shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ScrubberProps {
     /// The position within the run.
     pub(crate) position: TimelinePosition,
     /// The virtual time.
@@ -25,9 +25,9 @@ pub(crate) struct Props {
 
 /// A slider over the whole run. Moving it seeks to that moment; releasing it shows what changed.
 #[component]
-pub(crate) fn Scrubber(props: &Props) -> Html {
+pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     let runtime = use_runtime();
-    let Props { position, now, seeking } = props;
+    let ScrubberProps { position, now, seeking } = props;
     let on_input = use_callback(runtime.clone(), |event: InputEvent, runtime| {
         if let Some(us) = event.target().and_then(|it| sought(&it)) {
             runtime.send(TimeMessage::Scrub(us));

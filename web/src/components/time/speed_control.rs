@@ -12,7 +12,7 @@ use ringside_viewer::state::speed::{Speed, SpeedChoice, Tempo};
 
 /// The speed that the control shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct SpeedControlProps {
     /// The chosen speed.
     pub(crate) speed: SpeedChoice,
     /// Whether the run keeps up with a fixed one.
@@ -28,8 +28,8 @@ const FIXED: Label = label!("Fixed");
 /// The choice between the automatic pace and a fixed speed, and a slider with a button at either end that makes
 /// either of them faster or slower.
 #[component]
-pub(crate) fn SpeedControl(props: &Props) -> Html {
-    let Props { speed, pace, on_set } = props;
+pub(crate) fn SpeedControl(props: &SpeedControlProps) -> Html {
+    let SpeedControlProps { speed, pace, on_set } = props;
     let speed = *speed;
     let on_kind = on_set.reform(move |kind: String| speed.automatic(kind == AUTOMATIC.english()));
     let kinds = [AUTOMATIC, FIXED].map(|kind| Choice::new(kind.english(), kind.text())).to_vec();

@@ -12,7 +12,7 @@ use ringside_viewer::format;
 
 /// The run that is announced.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct StepAnnouncerProps {
     /// The last lines of the event log, oldest first.
     pub(crate) lines: Rc<Vec<LogLine>>,
     /// The virtual time.
@@ -45,8 +45,8 @@ impl Position {
 
 /// A polite live region that announces what the last step did.
 #[component]
-pub(crate) fn StepAnnouncer(props: &Props) -> Html {
-    let Props { lines, now, playing, jumped } = props;
+pub(crate) fn StepAnnouncer(props: &StepAnnouncerProps) -> Html {
+    let StepAnnouncerProps { lines, now, playing, jumped } = props;
     let announced = use_state(String::new);
     let position = Position::of(lines, *now);
     let last = use_mut_ref(|| position);

@@ -13,7 +13,7 @@ use crate::browser::resize_observer::Resizing;
 
 /// The props of `TickRows`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct TickRowsProps {
     /// The marks to draw.
     pub(crate) ticks: Rc<Ticks>,
     /// The current time as a fraction of the timeline, from 0 to 1.
@@ -33,7 +33,7 @@ const APART: f64 = 6.0;
 
 /// The marks above the scrubber. A mark's kind determines its row and shape, and marks after the current time are paler.
 #[component]
-pub(super) fn TickRows(props: &Props) -> Html {
+pub(super) fn TickRows(props: &TickRowsProps) -> Html {
     let room = use_node_ref();
     let width = use_width(&room);
     let rows = use_memo((props.ticks.clone(), width), |(ticks, width)| {

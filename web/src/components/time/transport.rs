@@ -15,7 +15,7 @@ use crate::runtime::use_runtime;
 
 /// The state of time.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct TransportProps {
     /// The chosen speed.
     pub(crate) speed: SpeedChoice,
     /// Whether the run keeps up with it.
@@ -30,9 +30,9 @@ pub(crate) struct Props {
 
 /// The buttons back, forward and reset, the speed and the clock. None of them ever moves.
 #[component]
-pub(crate) fn Transport(props: &Props) -> Html {
+pub(crate) fn Transport(props: &TransportProps) -> Html {
     let runtime = use_runtime();
-    let Props { speed, pace, stride, now, .. } = props;
+    let TransportProps { speed, pace, stride, now, .. } = props;
     let stride = *stride;
     let on_step = |forward: bool| {
         runtime.sends(if forward {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::explain::{Explanation, Sentence};
+use ringside_lab::explain::{Explanation, ExplanationSentence};
 use ringside_lab::timeline::Mark;
 use ringside_language::text;
 use ringside_viewer::state::time::Why;
@@ -14,7 +14,7 @@ use crate::runtime::{Runtime, use_runtime};
 
 /// The explanation that the panel shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct WhyPanelProps {
     /// The operation and its explanation.
     pub(crate) why: Rc<Why>,
 }
@@ -22,7 +22,7 @@ pub(crate) struct Props {
 /// The causes of an operation's outcome, earliest first. Pointing at one highlights its nodes on the ring, and
 /// pressing it goes to the moment at which it happened.
 #[component]
-pub(crate) fn WhyPanel(props: &Props) -> Html {
+pub(crate) fn WhyPanel(props: &WhyPanelProps) -> Html {
     let runtime = use_runtime();
     let why = &props.why;
     html! {
@@ -53,7 +53,7 @@ fn explanation(runtime: &Runtime, why: &Why, explained: &Explanation) -> Html {
 }
 
 /// Renders a sentence; one that refers to entries of the journal is a button that leads to the first of them.
-fn cause(runtime: &Runtime, sentence: &Sentence) -> Html {
+fn cause(runtime: &Runtime, sentence: &ExplanationSentence) -> Html {
     let text = &sentence.text;
     let Some((&number, &at)) = sentence.entries.first().zip(sentence.times.first()) else {
         return html! { <p class="why-sentence">{ text }</p> };

@@ -22,7 +22,7 @@ impl Choice {
 
 /// The choices, and the current one.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ChoiceProps {
     /// The label. For segments, it must be unique in the document.
     pub(crate) label: AttrValue,
     pub(crate) choices: Vec<Choice>,

@@ -10,7 +10,7 @@ use super::term::label_text;
 
 /// The scale of the slider, and its value.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct DetentSliderProps {
     pub(crate) label: AttrValue,
     /// The values at which the slider stops.
     pub(crate) scale: &'static Scale,
@@ -29,7 +29,7 @@ pub(crate) struct Props {
 
 /// A slider that stops at the values of a scale, with its value in words.
 #[component]
-pub(crate) fn DetentSlider(props: &Props) -> Html {
+pub(crate) fn DetentSlider(props: &DetentSliderProps) -> Html {
     let dragged = use_state(|| None::<usize>);
     let scale = props.scale;
     let stop = dragged.unwrap_or_else(|| scale.nearest(props.value));

@@ -33,14 +33,14 @@ const AROUND_CONTROL: &str = "label, .stepper, .setting, .panel-header";
 
 /// The props of `Explainer`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ExplainerProps {
     /// The latest snapshot, from which explanations take the current settings.
     pub(crate) snapshot: Rc<Snapshot>,
 }
 
 /// Shows the explanations, and renders the button that starts keyboard navigation through all terms.
 #[component]
-pub(crate) fn Explainer(props: &Props) -> Html {
+pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
     let explainer = use_memo((), |()| Shown::default());
     explainer.renew(&props.snapshot);
     use_effect_with((), {

@@ -3,11 +3,11 @@
 use ringside_lab::MessageKind;
 use yew::prelude::*;
 
-use ringside_viewer::pictures::kinds::{MessageStyle, Shape};
+use ringside_viewer::pictures::kinds::{DotShape, MessageStyle};
 
 /// The kind to draw.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct KindMarkProps {
     pub(crate) kind: MessageKind,
 }
 
@@ -16,7 +16,7 @@ const HALF: f64 = 4.9;
 
 /// The mark of a kind of message, for the legend and for lists.
 #[component]
-pub(crate) fn KindMark(props: &Props) -> Html {
+pub(crate) fn KindMark(props: &KindMarkProps) -> Html {
     let style = MessageStyle::of(props.kind);
     let filled = if style.filled { "filled" } else { "hollow" };
     html! {
@@ -28,7 +28,7 @@ pub(crate) fn KindMark(props: &Props) -> Html {
 }
 
 /// Returns the SVG path of a shape around the middle of the mark.
-fn path(shape: Shape) -> String {
+fn path(shape: DotShape) -> String {
     if let Some(radius) = shape.radius() {
         let (radius, width) = (radius * HALF, radius * HALF * 2.0);
         return format!(

@@ -7,7 +7,7 @@ use super::term::label_text;
 
 /// The heading and the contents of the panel.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct PanelProps {
     /// A name that is unique in the document. It is used for the panel's class and for the id of its heading.
     pub(crate) name: AttrValue,
     /// The heading.
@@ -24,7 +24,7 @@ pub(crate) struct Props {
 
 /// A panel with a title.
 #[component]
-pub(crate) fn Panel(props: &Props) -> Html {
+pub(crate) fn Panel(props: &PanelProps) -> Html {
     let heading = format!("{}-heading", props.name);
     html! {
         <section class={classes!("panel", props.name.to_string())} aria-labelledby={heading.clone()}>

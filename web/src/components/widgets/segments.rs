@@ -2,12 +2,12 @@
 
 use yew::prelude::*;
 
-use super::choice::{Choice, Props};
+use super::choice::{Choice, ChoiceProps};
 
 /// A choice between two or three values, as buttons side by side.
 #[component]
-pub(crate) fn Segments(props: &Props) -> Html {
-    let Props { label, choices, value, .. } = props;
+pub(crate) fn Segments(props: &ChoiceProps) -> Html {
+    let ChoiceProps { label, choices, value, .. } = props;
     // A refused choice leaves the value as it was, and the mark in the browser has to be put back, which every
     // rendering does.
     let tries = use_state(|| 0_u32);

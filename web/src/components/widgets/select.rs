@@ -4,12 +4,12 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use super::choice::Props;
+use super::choice::ChoiceProps;
 use super::term::label_text;
 
 /// A drop-down list to choose from.
 #[component]
-pub(crate) fn Select(props: &Props) -> Html {
+pub(crate) fn Select(props: &ChoiceProps) -> Html {
     let select = use_node_ref();
     let tries = use_state(|| 0_u32);
     // The "selected" attribute of an option only sets the initial choice. The current one is a property of the

@@ -10,7 +10,7 @@ use super::term::label_text;
 
 /// The number, and its bounds.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct StepperProps {
     /// The name: a letter.
     pub(crate) name: AttrValue,
     /// The term of the glossary that explains it.
@@ -32,8 +32,8 @@ pub(crate) struct Props {
 /// A small whole number with buttons to decrease and increase it. A number typed beyond the bounds becomes the
 /// nearest bound.
 #[component]
-pub(crate) fn Stepper(props: &Props) -> Html {
-    let Props { name, term, meaning, value, most, fixed, on_set } = props;
+pub(crate) fn Stepper(props: &StepperProps) -> Html {
+    let StepperProps { name, term, meaning, value, most, fixed, on_set } = props;
     let (value, most) = (*value, *most);
     // With `value` as an attribute, any rendering would wipe out a number that is being typed.
     let field = use_node_ref();

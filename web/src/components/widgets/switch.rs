@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 /// The state of the switch.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct SwitchProps {
     pub(crate) label: AttrValue,
     /// Whether the switch is on.
     pub(crate) on: bool,
@@ -18,7 +18,7 @@ pub(crate) struct Props {
 
 /// A switch that also shows the word "on" or "off".
 #[component]
-pub(crate) fn Switch(props: &Props) -> Html {
+pub(crate) fn Switch(props: &SwitchProps) -> Html {
     let on = props.on;
     html! {
         <button type="button" class="switch" role="switch" aria-checked={on.to_string()}

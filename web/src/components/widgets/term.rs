@@ -6,7 +6,7 @@ use super::glossary::Term;
 
 /// A term, and the text that it explains.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct ExplainedProps {
     /// The term of the glossary.
     pub(crate) of: Term,
     /// A sentence about this place, which comes after the explanation of the term.
@@ -27,7 +27,7 @@ pub(crate) fn label_text(label: &AttrValue, term: Option<Term>) -> Html {
 /// A term within a text or a label. Other elements, such as badges, name their term by the attribute
 /// [`ATTRIBUTE`](super::glossary::ATTRIBUTE) themselves.
 #[component]
-pub(crate) fn Explained(props: &Props) -> Html {
+pub(crate) fn Explained(props: &ExplainedProps) -> Html {
     html! {
         <span class="term" data-term={props.of.name()} data-note={props.note.clone()}>
             { props.children.clone() }

@@ -19,7 +19,7 @@ pub(crate) fn closed(windows: &[Window]) -> &[Window] {
 
 /// The data that the charts are built from.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Source<'a> {
+pub(crate) struct ChartData<'a> {
     /// The windows of the run, oldest first.
     pub(crate) windows: &'a [Window],
     /// The status of the SLOs, whose thresholds are drawn.
@@ -38,9 +38,9 @@ pub(crate) struct OverTime {
     /// The hint that is shown while there is nothing to plot.
     pub(crate) empty: Label,
     /// Builds the plot.
-    pub(crate) plot: fn(&Source<'_>) -> Plot,
+    pub(crate) plot: fn(&ChartData<'_>) -> Plot,
     /// Summarises the whole run in a sentence.
-    pub(crate) sentence: fn(&Source<'_>) -> String,
+    pub(crate) sentence: fn(&ChartData<'_>) -> String,
 }
 
 /// The hint of a chart that needs reads.
@@ -177,7 +177,7 @@ pub(crate) static CHARTS: [OverTime; 7] = [
     },
 ];
 
-fn stale_reads(source: &Source<'_>) -> Plot {
+fn stale_reads(source: &ChartData<'_>) -> Plot {
     let rate = line(source, text!("stale"), Stroke::Solid, |it| {
         (it.reads > 0).then(|| it.stale as f64 / it.reads as f64)
     });
@@ -187,7 +187,7 @@ fn stale_reads(source: &Source<'_>) -> Plot {
     over_time(source, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
 }
 
-fn staleness_age(source: &Source<'_>) -> Plot {
+fn staleness_age(source: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(source, "p99", Stroke::Dashed, |it| it.age_ms.p99),
         line(source, "p95", Stroke::Solid, |it| it.age_ms.p95),
@@ -204,7 +204,7 @@ fn staleness_age(source: &Source<'_>) -> Plot {
     over_time(source, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
 }
 
-fn convergence(source: &Source<'_>) -> Plot {
+fn convergence(source: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(source, "p99.9", Stroke::Dashed, |it| it.convergence_ms[2]),
         line(source, "p99", Stroke::Solid, |it| it.convergence_ms[1]),
@@ -217,7 +217,7 @@ fn convergence(source: &Source<'_>) -> Plot {
     over_time(source, up, lines, limits)
 }
 
-fn backlog(source: &Source<'_>) -> Plot {
+fn backlog(source: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(source, text!("backlog"), Stroke::Solid, |it| Some(it.debt as f64)),
         line(source, text!("added"), Stroke::Dashed, |it| Some(it.accrued as f64)),
@@ -229,7 +229,7 @@ fn backlog(source: &Source<'_>) -> Plot {
     only_after(plot, source.windows.iter().any(|it| it.writes > 0 || it.debt > 0))
 }
 
-fn hints(source: &Source<'_>) -> Plot {
+fn hints(source: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(source, text!("held" in "hints"), Stroke::Solid, |it| Some(it.hints as f64)),
         line(source, text!("bytes"), Stroke::TableOnly, |it| Some(it.hint_bytes as f64)),
@@ -239,7 +239,7 @@ fn hints(source: &Source<'_>) -> Plot {
     only_after(plot, max_value > 0.0 || source.measured.hint_queue.most > 0)
 }
 
-fn conflicts(source: &Source<'_>) -> Plot {
+fn conflicts(source: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(source, text!("reads"), Stroke::Solid, |it| Some(it.conflicts as f64)),
         line(source, text!("merges"), Stroke::Dashed, |it| Some(it.conflict_merges as f64)),
@@ -254,7 +254,7 @@ fn conflicts(source: &Source<'_>) -> Plot {
     only_after(plot, source.windows.iter().any(|it| it.reads > 0 || it.writes > 0))
 }
 
-fn latency(source: &Source<'_>) -> Plot {
+fn latency(source: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(source, text!("write p99"), Stroke::Dashed, |it| it.write_ms[1]),
         line(source, text!("read p99"), Stroke::Solid, |it| it.read_ms[1]),
@@ -269,7 +269,7 @@ fn latency(source: &Source<'_>) -> Plot {
 
 /// Builds a line with one point for each window.
 fn line(
-    source: &Source<'_>,
+    source: &ChartData<'_>,
     name: &'static str,
     stroke: Stroke,
     value: impl Fn(&Window) -> Option<f64>,
@@ -283,7 +283,7 @@ fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
 
 /// Returns the thresholds of the first SLO whose indicator matches, or an empty list if no SLO matches.
 fn limits(
-    source: &Source<'_>,
+    source: &ChartData<'_>,
     is_it: impl Fn(&Indicator) -> bool,
     rules: impl Fn(&TargetStatus) -> Vec<Limit>,
 ) -> Vec<Limit> {
@@ -309,7 +309,7 @@ fn decades(name: &str, lines: &[Line], limits: &[Limit]) -> Axis {
     Axis::decades(name, least.clamp(0.1, max_value), max_value)
 }
 
-fn over_time(source: &Source<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>) -> Plot {
+fn over_time(source: &ChartData<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>) -> Plot {
     let windows = source.windows;
     let from = windows.first().map_or(0.0, |it| it.from_ms);
     let to = windows.last().map_or(1.0, |it| it.to_ms);
@@ -346,7 +346,7 @@ mod tests {
 
     fn plots(windows: &[Window]) -> Vec<Plot> {
         let (slo_status, measured) = (SloStatus::default(), Measured::default());
-        let source = Source { windows, slo_status: &slo_status, measured: &measured };
+        let source = ChartData { windows, slo_status: &slo_status, measured: &measured };
         CHARTS.iter().map(|chart| (chart.plot)(&source)).collect()
     }
 

@@ -15,18 +15,18 @@ use web_sys::HtmlCanvasElement;
 
 use super::labels::{Anchor, TextWriter};
 use super::palette::Palette;
-use super::surface::{Chart, Painted, Surface};
+use super::surface::{Painted, PlottersChart, Surface};
 use ringside_lab::plot::{Line, Plot, Point, Stroke};
 
 /// Paints a plot on a canvas.
 pub(crate) fn paint(canvas: &HtmlCanvasElement, plot: &Plot) {
     if let Some(Surface { area, palette, text_writer, density }) = Surface::of(canvas) {
-        let painter = Painter { plot, palette: &palette, text_writer: &text_writer, density };
+        let painter = PlotPainter { plot, palette: &palette, text_writer: &text_writer, density };
         let _ = painter.paint(&area);
     }
 }
 
-struct Painter<'a> {
+struct PlotPainter<'a> {
     plot: &'a Plot,
     palette: &'a Palette,
     text_writer: &'a TextWriter,
@@ -34,7 +34,7 @@ struct Painter<'a> {
     density: f64,
 }
 
-impl Painter<'_> {
+impl PlotPainter<'_> {
     fn paint(&self, area: &DrawingArea<CanvasBackend, Shift>) -> Painted {
         let plot = self.plot;
         let (left, right) = self.margins();
@@ -104,7 +104,7 @@ impl Painter<'_> {
         self.width(pixels).cast_signed()
     }
 
-    fn grid(&self, chart: &mut Chart<'_>) -> Painted {
+    fn grid(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (first, last) = self.plot.across.ends();
         let style = self.palette.rule.stroke_width(self.width(1.0));
         let rules = self.plot.up.ticks.iter().map(|tick| {
@@ -116,7 +116,7 @@ impl Painter<'_> {
     }
 
     /// Draws the confidence band around the first line.
-    fn band(&self, chart: &mut Chart<'_>) -> Painted {
+    fn band(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (plot, Some(line)) = (self.plot, self.plot.lines.first()) else { return Ok(()) };
         if plot.band.is_empty() {
             return Ok(());
@@ -130,7 +130,7 @@ impl Painter<'_> {
         Ok(())
     }
 
-    fn limits(&self, chart: &mut Chart<'_>) -> Painted {
+    fn limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (first, last) = self.plot.across.ends();
         let style = self.palette.soft.stroke_width(self.width(1.25));
         let (dash, gap) = (self.length(2.0), self.length(4.0));
@@ -145,7 +145,7 @@ impl Painter<'_> {
     }
 
     /// Draws a line in segments, with gaps where values are missing.
-    fn line(&self, chart: &mut Chart<'_>, line: &Line) -> Painted {
+    fn line(&self, chart: &mut PlottersChart<'_>, line: &Line) -> Painted {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
         let strength = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
         let style = self.palette.ink.mix(strength).stroke_width(self.width(width));
@@ -162,7 +162,7 @@ impl Painter<'_> {
 
     fn piece(
         &self,
-        chart: &mut Chart<'_>,
+        chart: &mut PlottersChart<'_>,
         positions: impl Iterator<Item = (f64, f64)>,
         stroke: Stroke,
         style: ShapeStyle,
@@ -186,7 +186,7 @@ impl Painter<'_> {
 
     /// Draws a point with its confidence interval. A faint point is small and hollow, and has no interval. If a point
     /// lies below the axis, only its interval is drawn.
-    fn point(&self, chart: &mut Chart<'_>, point: &Point) -> Painted {
+    fn point(&self, chart: &mut PlottersChart<'_>, point: &Point) -> Painted {
         let soft = self.palette.soft.stroke_width(self.width(1.0));
         if !point.is_faint {
             let ends = vec![
@@ -205,7 +205,7 @@ impl Painter<'_> {
     }
 
     /// Writes the labels of the points, skipping any label that would overlap an earlier label.
-    fn labels(&self, chart: &Chart<'_>) {
+    fn labels(&self, chart: &PlottersChart<'_>) {
         let (gap, height) = (5.0 * self.density, self.text_writer.height());
         let mut taken: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
@@ -221,7 +221,7 @@ impl Painter<'_> {
     }
 
     /// Writes the tick labels and the names of the axes.
-    fn axes(&self, chart: &Chart<'_>) {
+    fn axes(&self, chart: &PlottersChart<'_>) {
         let (plot, text_writer) = (self.plot, self.text_writer);
         let (first, least) = (plot.across.ends().0, plot.up.ends().0);
         let gap = 5.0 * self.density;
@@ -249,7 +249,7 @@ impl Painter<'_> {
     }
 
     /// Writes each line's name at the end of the line, and each threshold's name above the threshold.
-    fn names(&self, chart: &Chart<'_>) {
+    fn names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
         let (first, y_max) = (plot.across.ends().0, plot.up.ends().1);
@@ -295,7 +295,7 @@ fn range((from, to): (f64, f64)) -> std::ops::Range<f64> {
 }
 
 /// Converts chart coordinates to device pixels on the canvas.
-fn pixels(chart: &Chart<'_>, position: (f64, f64)) -> (f64, f64) {
+fn pixels(chart: &PlottersChart<'_>, position: (f64, f64)) -> (f64, f64) {
     let (x, y) = chart.backend_coord(&position);
     (f64::from(x), f64::from(y))
 }

@@ -5,11 +5,11 @@ use plotters::prelude::{
 };
 use ringside_lab::axis::Unit;
 use ringside_viewer::format;
-use ringside_viewer::pictures::strips::{Band, Strip, Strips};
+use ringside_viewer::pictures::strips::{Strip, Strips, TimeSpan};
 use web_sys::HtmlCanvasElement;
 
 use super::labels::Anchor;
-use super::surface::{Chart, Painted, Surface};
+use super::surface::{Painted, PlottersChart, Surface};
 
 /// The room above each strip, in lines of text. On a phone it holds the strip's name.
 const GAP_LINES: f64 = 1.4;
@@ -23,16 +23,16 @@ const TIP: f64 = 4.0;
 /// Paints the strips on a canvas, one below the other and all equally high.
 pub(crate) fn paint_strips(canvas: &HtmlCanvasElement, strips: &Strips) {
     if let Some(surface) = Surface::of(canvas) {
-        let _ = Painter { surface: &surface, strips }.paint();
+        let _ = StripsPainter { surface: &surface, strips }.paint();
     }
 }
 
-struct Painter<'a> {
+struct StripsPainter<'a> {
     surface: &'a Surface,
     strips: &'a Strips,
 }
 
-impl Painter<'_> {
+impl StripsPainter<'_> {
     fn paint(&self) -> Painted {
         let Surface { area, palette, text_writer, .. } = self.surface;
         // Both axes run from 0 to 1 in all charts.
@@ -59,7 +59,7 @@ impl Painter<'_> {
         Ok(())
     }
 
-    fn strip(&self, chart: &mut Chart<'_>, strip: &Strip) -> Painted {
+    fn strip(&self, chart: &mut PlottersChart<'_>, strip: &Strip) -> Painted {
         let palette = &self.surface.palette;
         self.bands(chart, &strip.alerts, ALERTS_FROM, palette.bad.mix(0.6))?;
         let base = palette.rule.stroke_width(self.pixels(1.0));
@@ -99,7 +99,7 @@ impl Painter<'_> {
     }
 
     /// Writes a label at the left end of a height, moved down by a number of lines.
-    fn label(&self, chart: &Chart<'_>, text: &str, height: f64, lines: f64) {
+    fn label(&self, chart: &PlottersChart<'_>, text: &str, height: f64, lines: f64) {
         let text_writer = &self.surface.text_writer;
         let (x, y) = chart.backend_coord(&(0.0, height));
         text_writer.write(
@@ -113,8 +113,8 @@ impl Painter<'_> {
     /// Fills spans of time from a height up to the top.
     fn bands(
         &self,
-        chart: &mut Chart<'_>,
-        bands: &[Band],
+        chart: &mut PlottersChart<'_>,
+        bands: &[TimeSpan],
         bottom: f64,
         colour: RGBAColor,
     ) -> Painted {
@@ -127,7 +127,7 @@ impl Painter<'_> {
         Ok(())
     }
 
-    fn dashed(&self, chart: &mut Chart<'_>, ends: [(f64, f64); 2]) -> Painted {
+    fn dashed(&self, chart: &mut PlottersChart<'_>, ends: [(f64, f64); 2]) -> Painted {
         let style = self.surface.palette.soft.stroke_width(self.pixels(1.0));
         let dash = self.pixels(6.0).cast_signed();
         chart.draw_series(DashedLineSeries::new(ends, dash, dash, style))?;

@@ -10,7 +10,7 @@ use super::labels::TextWriter;
 use super::palette::Palette;
 
 /// The chart context of plotters.
-pub(super) type Chart<'a> =
+pub(super) type PlottersChart<'a> =
     ChartContext<'a, CanvasBackend, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
 
 /// The result of painting. An error is the browser's, and leaves the chart partly painted.

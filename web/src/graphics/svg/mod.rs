@@ -24,7 +24,7 @@ pub(crate) fn svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
     let (width, height) = (bounds.width().max(1.0), bounds.height().max(1.0));
     let ground = style_of(element).map_or_else(String::new, |style| read(&style, "--page"));
-    let mut drawing = Drawing { bounds, text: String::new() };
+    let mut drawing = SvgBuilder { bounds, text: String::new() };
     drawing.element(element);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" \
@@ -64,14 +64,14 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
 }
 
 /// Builds SVG markup from DOM elements.
-struct Drawing {
+struct SvgBuilder {
     /// The area on the screen that is drawn.
     bounds: DomRect,
     /// The markup of the elements drawn so far.
     text: String,
 }
 
-impl Drawing {
+impl SvgBuilder {
     /// Draws an element and its descendants, unless it is hidden or a control.
     fn element(&mut self, element: &Element) {
         let Some(style) = style_of(element) else { return };

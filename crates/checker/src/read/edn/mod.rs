@@ -16,7 +16,7 @@ pub(super) fn read(
     text: &str,
     mut event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    let mut reader = Reader { text, at: 0, line: 1 };
+    let mut reader = EdnReader { text, at: 0, line: 1 };
     // The expected closing brackets, with the lines of the opening ones.
     let mut open: Vec<(char, u32)> = Vec::new();
     loop {
@@ -55,12 +55,12 @@ pub(super) fn read(
 
 /// Parses the first datum of a text. Returns `None` if the text does not begin with a valid datum.
 pub(super) fn first(text: &str) -> Option<Datum> {
-    Reader { text, at: 0, line: 1 }.datum(0).ok()
+    EdnReader { text, at: 0, line: 1 }.datum(0).ok()
 }
 
 /// Parses a text that consists of exactly one datum. Returns `None` for any other text.
 pub(crate) fn datum(text: &str) -> Option<Datum> {
-    let mut reader = Reader { text, at: 0, line: 1 };
+    let mut reader = EdnReader { text, at: 0, line: 1 };
     let datum = reader.datum(0).ok()?;
     reader.skip(0).ok()?;
     reader.rest().is_empty().then_some(datum)
@@ -79,14 +79,14 @@ fn ends_word(letter: char) -> bool {
     letter.is_whitespace() || matches!(letter, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
 }
 
-struct Reader<'text> {
+struct EdnReader<'text> {
     text: &'text str,
     /// The byte offset of the next character.
     at: usize,
     line: u32,
 }
 
-impl<'text> Reader<'text> {
+impl<'text> EdnReader<'text> {
     fn error(&self, problem: impl Into<String>) -> ReadError {
         ReadError { line: self.line, problem: problem.into() }
     }

@@ -3,7 +3,7 @@
 //! Values that are equal in Clojure become equal data. So `7`, `+7`, `7N` and `0x7` are equal, and so are `1/2` and
 //! `2/4`. But `7`, `7.0` and `7.0M` are three different values.
 
-use super::Reader;
+use super::EdnReader;
 use crate::Datum;
 use crate::read::ReadError;
 
@@ -17,7 +17,7 @@ const NAMED: [(&str, char); 6] = [
     ("formfeed", '\u{c}'),
 ];
 
-impl Reader<'_> {
+impl EdnReader<'_> {
     pub(super) fn string(&mut self) -> Result<String, ReadError> {
         let line = self.line;
         let unclosed = || ReadError { line, problem: "the string here is never closed".into() };

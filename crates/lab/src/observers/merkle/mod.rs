@@ -5,8 +5,8 @@
 
 mod record;
 
-pub use record::{Ending, Fate};
-pub(crate) use record::{Record, SentMessage};
+pub use record::{ExchangeEnding, Fate};
+pub(crate) use record::{ExchangeRecord, SentMessage};
 
 use ringside_sorted::SortedMap;
 use ringside_sorted::sort_by_key;
@@ -31,11 +31,11 @@ const MAX_RUNNING_EXCHANGES: usize = 512;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Exchanges {
     /// The running exchanges, by request.
-    running: SortedMap<RequestId, Arc<Record>>,
+    running: SortedMap<RequestId, Arc<ExchangeRecord>>,
     /// The last ended exchanges that found a difference, oldest first.
-    differing: VecDeque<Arc<Record>>,
+    differing: VecDeque<Arc<ExchangeRecord>>,
     /// The last ended exchanges that found no difference, oldest first.
-    equal: VecDeque<Arc<Record>>,
+    equal: VecDeque<Arc<ExchangeRecord>>,
 }
 
 impl Observer for Exchanges {
@@ -52,7 +52,7 @@ impl Observer for Exchanges {
                 if self.running.len() == MAX_RUNNING_EXCHANGES {
                     self.running.pop_first();
                 }
-                let record = Record::new(at, (**begun).clone());
+                let record = ExchangeRecord::new(at, (**begun).clone());
                 self.running.insert(begun.exchange, Arc::new(record));
             }
             ObservationKind::ExchangeSent(sent) => {
@@ -125,7 +125,8 @@ impl Exchanges {
                 self.with(*exchange, |record| record.left += left);
             }
             Event::ExchangeEnded { exchange, complete, .. } => {
-                let ending = if *complete { Ending::Complete } else { Ending::GivenUp };
+                let ending =
+                    if *complete { ExchangeEnding::Complete } else { ExchangeEnding::GivenUp };
                 self.end(at, *exchange, ending);
             }
             _ => {}
@@ -133,13 +134,13 @@ impl Exchanges {
     }
 
     /// Ends the running exchanges that match a predicate, because of a crash or a change of settings.
-    fn break_off(&mut self, at: Instant, which: impl Fn(&Record) -> bool) {
+    fn break_off(&mut self, at: Instant, which: impl Fn(&ExchangeRecord) -> bool) {
         let broken = self.running.values().filter(|record| which(record));
         let broken: Vec<RequestId> = broken.map(|record| record.id()).collect();
-        broken.into_iter().for_each(|exchange| self.end(at, exchange, Ending::BrokenOff));
+        broken.into_iter().for_each(|exchange| self.end(at, exchange, ExchangeEnding::BrokenOff));
     }
 
-    fn end(&mut self, at: Instant, exchange: RequestId, ending: Ending) {
+    fn end(&mut self, at: Instant, exchange: RequestId, ending: ExchangeEnding) {
         let Some(mut record) = self.running.remove(&exchange) else { return };
         Arc::make_mut(&mut record).ended = Some((at, ending));
         let found = record.differing > 0;
@@ -152,7 +153,7 @@ impl Exchanges {
 
     /// Applies `change` to the record of an exchange, if the record is still kept. Ended exchanges are searched too,
     /// because the last message of an exchange arrives after its end.
-    fn with(&mut self, exchange: RequestId, change: impl FnOnce(&mut Record)) {
+    fn with(&mut self, exchange: RequestId, change: impl FnOnce(&mut ExchangeRecord)) {
         let ended = self.differing.iter_mut().chain(&mut self.equal);
         let record = match self.running.get_mut(&exchange) {
             Some(running) => Some(running),
@@ -164,19 +165,19 @@ impl Exchanges {
     }
 
     /// Lists the records of the running exchanges.
-    pub(crate) fn running(&self) -> impl Iterator<Item = &Record> {
+    pub(crate) fn running(&self) -> impl Iterator<Item = &ExchangeRecord> {
         self.running.values().map(|record| &**record)
     }
 
     /// Lists the kept records, newest first.
-    pub(crate) fn newest_first(&self) -> Vec<&Record> {
+    pub(crate) fn newest_first(&self) -> Vec<&ExchangeRecord> {
         let all = self.running.values().chain(&self.differing).chain(&self.equal);
-        let mut all: Vec<&Record> = all.map(|record| &**record).collect();
+        let mut all: Vec<&ExchangeRecord> = all.map(|record| &**record).collect();
         sort_by_key(&mut all, |record| std::cmp::Reverse((record.at, record.id())));
         all
     }
 
-    pub(crate) fn find(&self, exchange: RequestId) -> Option<&Record> {
+    pub(crate) fn find(&self, exchange: RequestId) -> Option<&ExchangeRecord> {
         let ended = self.differing.iter().chain(&self.equal);
         let record = self.running.get(&exchange);
         record.or_else(|| ended.rev().find(|it| it.id() == exchange)).map(|record| &**record)

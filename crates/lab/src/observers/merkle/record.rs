@@ -14,14 +14,14 @@ const MAX_MESSAGES: usize = 64;
 
 /// The record of an exchange.
 #[derive(Clone, Debug)]
-pub(crate) struct Record {
+pub(crate) struct ExchangeRecord {
     pub(crate) begun: ExchangeBegun,
     pub(crate) at: Instant,
-    pub(crate) ended: Option<(Instant, Ending)>,
+    pub(crate) ended: Option<(Instant, ExchangeEnding)>,
     pub(crate) messages: Vec<SentMessage>,
     /// The bytes of all messages, kept or not.
     pub(crate) bytes: u64,
-    pub(crate) comparisons: Vec<Comparison>,
+    pub(crate) comparisons: Vec<HashComparison>,
     pub(crate) buckets: Vec<Bucket>,
     pub(crate) keys: Vec<Differing>,
     /// The number of keys that were found to differ, kept or not.
@@ -33,7 +33,7 @@ pub(crate) struct Record {
 
 /// The ending of an exchange.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum ExchangeEnding {
     /// The exchange completed.
     Complete,
     /// The peer did not answer, and the initiator gave up.
@@ -67,7 +67,7 @@ pub enum Fate {
 
 /// One node's comparison of the hashes that it received with its own.
 #[derive(Clone, Debug)]
-pub(crate) struct Comparison {
+pub(crate) struct HashComparison {
     pub(crate) at: Instant,
     pub(crate) by: NodeId,
     pub(crate) pairs: Vec<HashPair>,
@@ -99,7 +99,7 @@ pub(crate) struct Differing {
     pub(crate) brought: Vec<(NodeId, Instant, bool)>,
 }
 
-impl Record {
+impl ExchangeRecord {
     pub(crate) const fn new(at: Instant, begun: ExchangeBegun) -> Self {
         Self {
             begun,
@@ -146,7 +146,7 @@ impl Record {
         self.pairs += kept;
         let different = hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
         let (pairs, all) = (hashes[..kept].to_vec(), hashes.len() as u32);
-        self.comparisons.push(Comparison { at, by, pairs, all, different });
+        self.comparisons.push(HashComparison { at, by, pairs, all, different });
     }
 
     pub(crate) fn differ(&mut self, at: Instant, found: DifferingKey) {

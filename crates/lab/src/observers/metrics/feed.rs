@@ -4,7 +4,7 @@ use ringside_sim::{Entry, EntryKind, Intervention, Observation, ObservationKind}
 use ringside_store::{Event, Instant};
 
 use super::MetricsObserver;
-use super::operations::Rules;
+use super::operations::OracleRules;
 use super::store_adapter::Replicas;
 
 impl MetricsObserver {
@@ -98,7 +98,7 @@ impl MetricsObserver {
             self.quorums.change(at, *quorum);
         }
         if let Intervention::Settings(settings) = act {
-            self.rules = Rules::new(settings);
+            self.rules = OracleRules::new(settings);
         }
         let changes_model = matches!(
             act,

@@ -13,10 +13,12 @@ mod truth;
 mod updates;
 
 pub use metrics::{Buckets, Metrics};
-pub(crate) use operations::Rules;
+pub(crate) use operations::OracleRules;
 pub use quorums::QuorumFigures;
 pub(crate) use store_adapter::{Replicas, RingsideStore, Write};
-pub use summary::{Messages, Operations, Outcomes, Quantiles, Report, RingReport, Summary, Totals};
+pub use summary::{
+    Messages, Operations, OutcomeCounts, Quantiles, Report, RingReport, Summary, Totals,
+};
 pub use truth::TrueValue;
 pub use updates::Updates;
 
@@ -30,7 +32,7 @@ use ringside_store::{Instant, Quorum, RequestId, Settings};
 
 use super::Anomaly;
 use quorums::QuorumMeter;
-use truth::Truth;
+use truth::TrueValues;
 use updates::{LostUpdate, UpdateMeter};
 
 /// The factor by which the compressed timescale shortens the durations of an SLO, so that an hour becomes a minute.
@@ -45,12 +47,12 @@ pub(crate) struct MetricsObserver {
     pub(crate) monitor: Monitor<RingsideStore>,
     pub(crate) quorums: QuorumMeter,
     pub(crate) updates: UpdateMeter,
-    pub(crate) truth: Truth,
+    pub(crate) truth: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
     /// The present N: the number of replicas of a key.
     n: u16,
-    rules: Rules,
+    rules: OracleRules,
     /// The anomalies that were found since the last call of `take_anomalies`.
     anomalies: Vec<FoundAnomaly>,
     /// The number of times that alerts on the compressed timescale had begun or ended at the last call of
@@ -88,10 +90,10 @@ impl MetricsObserver {
             monitor: Monitor::new(replicas, OracleLimits::default(), slo, COMPRESSION),
             quorums: QuorumMeter::new(quorum),
             updates: UpdateMeter::default(),
-            truth: Truth::default(),
+            truth: TrueValues::default(),
             workload,
             n,
-            rules: Rules::new(settings),
+            rules: OracleRules::new(settings),
             anomalies: Vec::new(),
             alerts: 0,
             alerted: Instant::ZERO,

@@ -14,7 +14,7 @@ use crate::observers::verdict::is_undone;
 
 /// The store's settings that affect the oracle's findings.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Rules {
+pub(crate) struct OracleRules {
     /// Whether the last write wins, by the clocks of the coordinators. The writes of a register are ordered by
     /// what their writers had seen, whatever the clocks say.
     latest_wins: bool,
@@ -24,7 +24,7 @@ pub(crate) struct Rules {
     expire: bool,
 }
 
-impl Rules {
+impl OracleRules {
     pub(crate) fn new(settings: &Settings) -> Self {
         let latest_wins = settings.versions.order == Order::LastWriteWins;
         Self {

@@ -117,8 +117,8 @@ impl Tally {
         }
     }
 
-    const fn outcomes(&self) -> Outcomes {
-        Outcomes { ok: self.ok, failed: self.failed }
+    const fn outcomes(&self) -> OutcomeCounts {
+        OutcomeCounts { ok: self.ok, failed: self.failed }
     }
 
     fn report(&self) -> Operations {
@@ -147,16 +147,16 @@ pub struct Totals {
     /// Messages lost.
     pub dropped: u64,
     /// The numbers of successful and failed reads.
-    pub reads: Outcomes,
+    pub reads: OutcomeCounts,
     /// Reads that met their quorum and were stale.
     pub stale: u64,
     /// The numbers of successful and failed writes.
-    pub writes: Outcomes,
+    pub writes: OutcomeCounts,
 }
 
 /// The numbers of operations that succeeded and failed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Outcomes {
+pub struct OutcomeCounts {
     /// Operations that met their quorum.
     pub ok: u64,
     /// Operations that missed their quorum or got no answer.

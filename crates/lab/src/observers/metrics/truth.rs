@@ -73,12 +73,12 @@ impl TrueValue {
 
 /// The true values of all counters and sets, and their updates in progress.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Truth {
+pub(crate) struct TrueValues {
     values: SortedMap<Key, TrueValue>,
     open: SortedMap<RequestId, (Key, Box<Update>)>,
 }
 
-impl Truth {
+impl TrueValues {
     /// Returns the true value of a key, or `None` if nobody has updated it.
     pub(crate) fn of(&self, key: &Key) -> Option<&TrueValue> {
         self.values.get(key)

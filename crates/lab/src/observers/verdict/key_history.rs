@@ -7,12 +7,12 @@ use ringside_sim::ClientId;
 use ringside_store::version::{Dot, Version};
 use ringside_store::{Instant, Key, Operation, RequestId, Value};
 
-use super::record::{Record, RecordKind};
+use super::record::{HistoryRecord, RecordKind};
 use super::{Histories, Unkept};
 
 /// The operations of clients on one key, and their outcomes.
 #[derive(Debug)]
-pub(crate) struct History<'log> {
+pub(crate) struct KeyHistory<'log> {
     /// The operations, in the order of their requests.
     pub(crate) operations: Vec<KeyOperation<'log>>,
     /// The events of the history, in order.
@@ -48,12 +48,12 @@ pub(crate) struct KeyOperation<'log> {
     pub(crate) returned: Option<Instant>,
     /// The number of the latest journal entry of the operation that is recorded.
     pub(crate) entry: u64,
-    pub(crate) answer: Answer<'log>,
+    pub(crate) answer: OperationResult<'log>,
 }
 
 /// The outcome of an operation.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Answer<'log> {
+pub(crate) enum OperationResult<'log> {
     /// The operation has not ended.
     Open,
     /// A read returned these versions.
@@ -100,10 +100,10 @@ impl KeyOperation<'_> {
 
 impl Histories {
     /// Decodes the history of a key and returns what `make` builds from it, or `None` if the key is unknown.
-    pub(crate) fn show<T>(&self, key: &Key, make: impl FnOnce(&History) -> T) -> Option<T> {
+    pub(crate) fn show<T>(&self, key: &Key, make: impl FnOnce(&KeyHistory) -> T) -> Option<T> {
         let slot = *self.slots.get(key)?;
         let records = self.log.of(slot);
-        let mut history = History {
+        let mut history = KeyHistory {
             operations: Vec::new(),
             happenings: Vec::new(),
             left_out: self.kept[slot as usize].left_out,
@@ -115,7 +115,7 @@ impl Histories {
             history.take(record, entry, &mut numbers);
         }
         for key_operation in &mut history.operations {
-            if matches!(key_operation.answer, Answer::Open) {
+            if matches!(key_operation.answer, OperationResult::Open) {
                 key_operation.dot = self.open.get(&key_operation.request).and_then(|open| open.dot);
             }
         }
@@ -123,9 +123,14 @@ impl Histories {
     }
 }
 
-impl<'log> History<'log> {
-    fn take(&mut self, record: &'log Record, entry: u64, numbers: &mut BTreeMap<RequestId, usize>) {
-        let Record { at, request, .. } = *record;
+impl<'log> KeyHistory<'log> {
+    fn take(
+        &mut self,
+        record: &'log HistoryRecord,
+        entry: u64,
+        numbers: &mut BTreeMap<RequestId, usize>,
+    ) {
+        let HistoryRecord { at, request, .. } = *record;
         if let RecordKind::Asked { operation, value, lives, latest_wins } = &record.kind {
             let number = self.operations.len();
             numbers.insert(request, number);
@@ -140,7 +145,7 @@ impl<'log> History<'log> {
                 invoked: at,
                 returned: None,
                 entry,
-                answer: Answer::Open,
+                answer: OperationResult::Open,
             });
             return;
         }
@@ -150,15 +155,15 @@ impl<'log> History<'log> {
             RecordKind::Asked { .. } => return,
             RecordKind::Lives => return key_operation.lives = true,
             RecordKind::Named(dot) => return key_operation.dot = Some(*dot),
-            RecordKind::Found(version) => Answer::Found(Versions::One(version)),
-            RecordKind::FoundMany(siblings) => Answer::Found(Versions::Many(siblings)),
+            RecordKind::Found(version) => OperationResult::Found(Versions::One(version)),
+            RecordKind::FoundMany(siblings) => OperationResult::Found(Versions::Many(siblings)),
             RecordKind::Stored(version) => {
                 key_operation.dot = Some(version.dot);
                 key_operation.lives |= version.expires.is_some();
-                Answer::Stored(version)
+                OperationResult::Stored(version)
             }
-            RecordKind::Failed => Answer::Failed,
-            RecordKind::Unsure => Answer::Unsure,
+            RecordKind::Failed => OperationResult::Failed,
+            RecordKind::Unsure => OperationResult::Unsure,
         };
         (key_operation.answer, key_operation.returned) = (answer, Some(at));
         key_operation.entry = entry;

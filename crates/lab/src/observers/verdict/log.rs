@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::packed::Packed;
-use super::record::Record;
+use super::packed::PackedRecords;
+use super::record::HistoryRecord;
 
 /// The number of records that are packed at once.
 const PART: usize = 2_048;
@@ -11,14 +11,14 @@ const PART: usize = 2_048;
 /// Records in order. No record is ever removed, so all but the latest are packed, and clones share the packed
 /// ones.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Log {
-    packed: Vec<Arc<Packed>>,
-    last: Vec<Record>,
+pub(crate) struct RecordLog {
+    packed: Vec<Arc<PackedRecords>>,
+    last: Vec<HistoryRecord>,
 }
 
-impl Log {
+impl RecordLog {
     /// Adds a record.
-    pub(crate) fn push(&mut self, record: Record) {
+    pub(crate) fn push(&mut self, record: HistoryRecord) {
         if self.last.capacity() == 0 {
             self.last.reserve_exact(PART);
         }
@@ -31,12 +31,12 @@ impl Log {
     /// Packs all records.
     pub(crate) fn pack(&mut self) {
         if !self.last.is_empty() {
-            self.packed.push(Arc::new(Packed::new(&std::mem::take(&mut self.last))));
+            self.packed.push(Arc::new(PackedRecords::new(&std::mem::take(&mut self.last))));
         }
     }
 
     /// Returns the records of a key, oldest first.
-    pub(crate) fn of(&self, slot: u32) -> Vec<Record> {
+    pub(crate) fn of(&self, slot: u32) -> Vec<HistoryRecord> {
         let mut records = Vec::new();
         self.packed.iter().for_each(|part| part.unpack(slot, &mut records));
         records.extend(self.last.iter().filter(|record| record.slot == slot).cloned());
@@ -55,10 +55,10 @@ mod tests {
     fn clones_share_packed_records_and_grow_apart() {
         let record = |slot: u32, ordinal: u64| {
             let (at, request) = (Instant::from_us(ordinal), RequestId(ordinal));
-            Record { at, request, slot, entry: 0, kind: RecordKind::Failed }
+            HistoryRecord { at, request, slot, entry: 0, kind: RecordKind::Failed }
         };
         let written = 2 * PART as u64 + 300;
-        let mut log = Log::default();
+        let mut log = RecordLog::default();
         (0..written).for_each(|ordinal| log.push(record(ordinal as u32 % 3, ordinal)));
         let (mut clone, mut copy) = (log.clone(), log.clone());
         copy.pack();

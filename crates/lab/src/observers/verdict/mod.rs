@@ -5,7 +5,7 @@ mod log;
 mod packed;
 mod record;
 
-pub(crate) use key_history::{Answer, History, HistoryEvent, KeyOperation, Versions};
+pub(crate) use key_history::{HistoryEvent, KeyHistory, KeyOperation, OperationResult, Versions};
 
 use ringside_sorted::sort_by;
 use std::sync::Arc;
@@ -18,8 +18,8 @@ use ringside_store::{
 };
 
 use super::{Anomalies, Anomaly, Observer};
-use log::Log;
-use record::{Record, RecordKind};
+use log::RecordLog;
+use record::{HistoryRecord, RecordKind};
 
 /// The maximum number of operations that are kept for one key.
 const MAX_OPERATIONS_PER_KEY: u32 = 10_000;
@@ -47,13 +47,13 @@ pub(crate) struct Histories {
     /// Whether some keys have no history, because there were too many keys.
     overlooked: bool,
     /// The kept operations that may get further records.
-    open: HashTable<RequestId, Open>,
-    log: Log,
+    open: HashTable<RequestId, OpenOperation>,
+    log: RecordLog,
     /// The number of the journal entry that is being processed.
     entry: u64,
     /// The size of all histories, in operations.
     weight: u32,
-    rules: Rules,
+    rules: VerdictRules,
 }
 
 /// The size of the recorded prefix of a key's history, and the key's first violations.
@@ -77,7 +77,7 @@ pub(crate) struct Unkept {
 
 /// A kept operation that may get further records.
 #[derive(Clone, Copy, Debug)]
-struct Open {
+struct OpenOperation {
     slot: u32,
     operation: Operation,
     /// The dot of a write, once the coordinator has assigned it.
@@ -88,7 +88,7 @@ struct Open {
 
 /// The settings on which a verdict depends.
 #[derive(Clone, Copy, Debug)]
-struct Rules {
+struct VerdictRules {
     /// Whether all values have a time to live.
     expire: bool,
     /// Whether the latest timestamp or the highest rank wins, regardless of which versions its writer had seen.
@@ -100,7 +100,7 @@ pub(crate) fn latest_wins(settings: &Settings) -> bool {
     settings.quorum.register || settings.versions.order == Order::LastWriteWins
 }
 
-impl Rules {
+impl VerdictRules {
     fn new(settings: &Settings) -> Self {
         Self { expire: settings.deletes.default_ttl.is_some(), latest_wins: latest_wins(settings) }
     }
@@ -119,7 +119,8 @@ impl Observer for Histories {
             {
                 let (request, operation) = (*request, *operation);
                 let Some(slot) = self.admit(key, ClientId::of(request)) else { return };
-                self.open.insert(request, Open { slot, operation, dot: None, is_over: false });
+                self.open
+                    .insert(request, OpenOperation { slot, operation, dot: None, is_over: false });
                 let lives = operation == Operation::Put && (ttl.is_some() || self.rules.expire);
                 let (value, latest_wins) = (value.clone(), self.rules.latest_wins);
                 self.note(
@@ -161,10 +162,10 @@ impl Histories {
             kept: Vec::new(),
             overlooked: false,
             open: HashTable::default(),
-            log: Log::default(),
+            log: RecordLog::default(),
             entry: 0,
             weight: 0,
-            rules: Rules::new(settings),
+            rules: VerdictRules::new(settings),
         }
     }
 
@@ -210,7 +211,7 @@ impl Histories {
 
     fn note(&mut self, at: Instant, request: RequestId, slot: u32, kind: RecordKind) {
         self.kept[slot as usize].records += 1;
-        self.log.push(Record { at, request, slot, entry: self.entry as u32, kind });
+        self.log.push(HistoryRecord { at, request, slot, entry: self.entry as u32, kind });
     }
 
     /// Remembers the dot of a write. If the client has already given up, adds a record for the dot.
@@ -241,7 +242,7 @@ impl Histories {
     /// Records the outcome of an operation.
     fn end(&mut self, at: Instant, request: RequestId, outcome: &Outcome) {
         let Some(open) = self.open.swap_remove(&request) else { return };
-        let Open { slot, operation, dot, .. } = open;
+        let OpenOperation { slot, operation, dot, .. } = open;
         let kind = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
                 let surplus = siblings.iter().map(|it| 1 + surplus(it)).sum::<u32>();
@@ -256,7 +257,7 @@ impl Histories {
             _ => {
                 match dot {
                     Some(dot) => self.note(at, request, slot, RecordKind::Named(dot)),
-                    None => _ = self.open.insert(request, Open { is_over: true, ..open }),
+                    None => _ = self.open.insert(request, OpenOperation { is_over: true, ..open }),
                 }
                 RecordKind::Unsure
             }
@@ -266,7 +267,7 @@ impl Histories {
 
     /// Switches to new settings. A new default time to live may also apply to the puts in progress.
     fn change_rules(&mut self, at: Instant, settings: &Settings) {
-        let now = Rules::new(settings);
+        let now = VerdictRules::new(settings);
         let before = std::mem::replace(&mut self.rules, now);
         if before.expire || !now.expire {
             return;

@@ -8,7 +8,7 @@ use ringside_store::version::{Context, Dot, Version, VersionVector};
 use ringside_store::{Instant, Operation, RequestId, Value};
 use serde::{Deserialize, Serialize};
 
-use super::record::{Record, RecordKind};
+use super::record::{HistoryRecord, RecordKind};
 use ringside_sorted::sort_by_key;
 
 /// The number of recent versions that a record can refer to. Most reads return one of the latest few versions.
@@ -17,16 +17,16 @@ const RECENT: usize = 32;
 /// Immutable records, grouped by key, in about an eighth of their unpacked size. An operation or version that occurs
 /// again is stored as a back reference. A version vector is stored as its difference from the previous vector.
 #[derive(Debug)]
-pub(crate) struct Packed {
+pub(crate) struct PackedRecords {
     /// The index of each key, in ascending order, with the offset in `bytes` at which the key's records end.
     ends: Box<[(u32, u32)]>,
     bytes: Box<[u8]>,
 }
 
-impl Packed {
+impl PackedRecords {
     /// Packs records.
-    pub(crate) fn new(records: &[Record]) -> Self {
-        let mut sorted: Vec<&Record> = records.iter().collect();
+    pub(crate) fn new(records: &[HistoryRecord]) -> Self {
+        let mut sorted: Vec<&HistoryRecord> = records.iter().collect();
         // The sort is stable: the records of one key stay in order.
         sort_by_key(&mut sorted, |record| record.slot);
         let (mut ends, mut bytes) = (Vec::new(), Vec::new());
@@ -45,7 +45,7 @@ impl Packed {
     }
 
     /// Appends the records of a key to `records`, oldest first.
-    pub(crate) fn unpack(&self, slot: u32, records: &mut Vec<Record>) {
+    pub(crate) fn unpack(&self, slot: u32, records: &mut Vec<HistoryRecord>) {
         let Ok(index) = self.ends.binary_search_by_key(&slot, |(slot, _)| *slot) else { return };
         let start = index.checked_sub(1).map_or(0, |one| self.ends[one].1);
         let mut bytes = &self.bytes[start as usize..self.ends[index].1 as usize];
@@ -179,7 +179,7 @@ impl Before {
         self.versions.clear();
     }
 
-    fn learn(&mut self, record: &Record) {
+    fn learn(&mut self, record: &HistoryRecord) {
         (self.at, self.entry) = (record.at, record.entry);
         match &record.kind {
             RecordKind::Asked { value, .. } => self.asked.push((record.request, value.clone())),
@@ -203,7 +203,7 @@ impl Before {
         recent.find_map(|(it, ago)| (it == version).then_some(ago))
     }
 
-    fn encode<'record>(&self, record: &'record Record) -> PackedRecord<'record> {
+    fn encode<'record>(&self, record: &'record HistoryRecord) -> PackedRecord<'record> {
         let later_us = record.at.as_us().wrapping_sub(self.at.as_us());
         let (client, ordinal) = (ClientId::of(record.request).0, ClientId::ordinal(record.request));
         let mut asked = self.asked.iter().rev().zip(0..);
@@ -237,7 +237,7 @@ impl Before {
         PackedRecord { later_us, entries: record.entry.wrapping_sub(self.entry), kind }
     }
 
-    fn decode(&self, slot: u32, line: PackedRecord) -> Record {
+    fn decode(&self, slot: u32, line: PackedRecord) -> HistoryRecord {
         let at = Instant::from_us(self.at.as_us().wrapping_add(line.later_us));
         let about = |operation_ref: OperationRef| match operation_ref {
             OperationRef::Recent(ago) => {
@@ -271,7 +271,7 @@ impl Before {
             PackedKind::Failed(operation_ref) => plain(operation_ref, RecordKind::Failed),
             PackedKind::Unsure(operation_ref) => plain(operation_ref, RecordKind::Unsure),
         };
-        Record { at, request, slot, entry: self.entry.wrapping_add(line.entries), kind }
+        HistoryRecord { at, request, slot, entry: self.entry.wrapping_add(line.entries), kind }
     }
 
     fn form<'record>(
@@ -400,7 +400,7 @@ mod tests {
     }
 
     /// Generates records of few keys and requests, so that many repeat operations and versions.
-    fn records() -> impl Strategy<Value = Vec<Record>> {
+    fn records() -> impl Strategy<Value = Vec<HistoryRecord>> {
         let versions = prop::collection::vec(version(), 1..50);
         let record = (
             (0..4_u32, prop::sample::select(vec![0, 1, 9_000]), 0..12_u64),
@@ -426,7 +426,7 @@ mod tests {
                     _ => RecordKind::Unsure,
                 };
                 let (request, entry) = (ClientId(client).request(ordinal), at.as_us() as u32);
-                Record { at, request, slot, entry, kind }
+                HistoryRecord { at, request, slot, entry, kind }
             };
             records.into_iter().map(record).collect()
         })
@@ -435,7 +435,7 @@ mod tests {
     proptest! {
         #[test]
         fn packed_records_are_unpacked_key_by_key(records in records()) {
-            let packed = Packed::new(&records);
+            let packed = PackedRecords::new(&records);
             for slot in 0..5 {
                 let mut unpacked = Vec::new();
                 packed.unpack(slot, &mut unpacked);

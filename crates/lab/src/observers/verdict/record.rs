@@ -7,7 +7,7 @@ use ringside_store::{Instant, Operation, RequestId, Value};
 
 /// A request of a client, or a later event of its operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Record {
+pub(crate) struct HistoryRecord {
     pub(crate) at: Instant,
     pub(crate) request: RequestId,
     /// The index of the key among all recorded keys.
@@ -62,6 +62,6 @@ mod tests {
 
     #[test]
     fn a_record_is_small() {
-        assert!(size_of::<Record>() <= 56, "{} bytes", size_of::<Record>());
+        assert!(size_of::<HistoryRecord>() <= 56, "{} bytes", size_of::<HistoryRecord>());
     }
 }

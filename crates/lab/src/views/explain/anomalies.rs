@@ -5,7 +5,7 @@ use ringside_sim::ClientId;
 use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
 
-use super::evidence::{Evidence, Known};
+use super::evidence::{OperationEvidence, SeenVersion};
 use super::{Explanation, contains, name};
 use crate::format::{capital, client_name, moment};
 use crate::lab::Lab;
@@ -15,7 +15,7 @@ impl Explanation {
     /// Adds the versions that the client of a read knew before, and that the answer lacks.
     pub(super) fn went_back(
         &mut self,
-        evidence: &Evidence<'_>,
+        evidence: &OperationEvidence<'_>,
         anomalies: &[Anomaly],
         answer: &Siblings,
     ) {
@@ -26,7 +26,7 @@ impl Explanation {
             }
             let mut known = evidence.known_before().into_iter().rev();
             let missing = known.find(|it| it.own == own && !contains(answer, it.version));
-            if let Some(Known { entry, version, .. }) = missing {
+            if let Some(SeenVersion { entry, version, .. }) = missing {
                 let (name, at) = (name(version), moment(entry.at));
                 let text = if own {
                     text!(

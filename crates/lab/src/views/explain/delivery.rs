@@ -5,7 +5,7 @@ use ringside_sim::{Endpoint, Entry, EntryKind, Envelope, Intervention, Loss, Mes
 use ringside_store::version::Version;
 use ringside_store::{Event, NodeId, RequestId};
 
-use super::evidence::Evidence;
+use super::evidence::OperationEvidence;
 use super::{name, writes};
 use crate::format::moment;
 use crate::views::frame::OperationFrame;
@@ -20,7 +20,7 @@ const READS: [MessageKind; 2] = [MessageKind::Read, MessageKind::Digest];
 
 /// Returns the number of the journal entry in which the coordinator received a replica's answer, or `u64::MAX` if there
 /// is no such entry.
-pub(super) fn answer_of(evidence: &Evidence<'_>, node: NodeId) -> u64 {
+pub(super) fn answer_of(evidence: &OperationEvidence<'_>, node: NodeId) -> u64 {
     evidence
         .event(evidence.request_of(evidence.invoked()), |_, event| is_answer_of(event, node))
         .map_or(u64::MAX, |entry| entry.number)
@@ -28,7 +28,7 @@ pub(super) fn answer_of(evidence: &Evidence<'_>, node: NodeId) -> u64 {
 
 /// Explains why the writer of the `later` sibling, whose coordinator was `node`, had not read the `earlier` sibling.
 pub(super) fn why_unseen<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     earlier: &Version,
     write: RequestId,
@@ -49,7 +49,7 @@ pub(super) fn why_unseen<'lab>(
 
 /// Returns the journal entry in which a node stored a write.
 pub(super) fn stored<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     write: RequestId,
 ) -> Option<&'lab Entry> {
@@ -60,7 +60,7 @@ pub(super) fn stored<'lab>(
 
 /// Explains why a node did not have a write before the journal entry with the number `before`.
 pub(super) fn why_without<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     version: &Version,
     write: RequestId,
@@ -94,7 +94,7 @@ fn is_answer_of(event: &Event, node: NodeId) -> bool {
 
 /// Explains why a replica's answer lacked a write that the replica had stored.
 fn stored_before<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     what: &str,
     stored: &'lab Entry,
@@ -123,7 +123,7 @@ fn stored_before<'lab>(
 
 /// Explains why a replica lacked a write that was sent to it: the message was lost, or arrived too late.
 fn undelivered<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     what: &str,
     entry: &'lab Entry,
@@ -155,7 +155,7 @@ fn undelivered<'lab>(
 
 /// Explains why a write was not sent to a replica.
 fn unsent<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     what: &str,
     write: RequestId,
@@ -193,7 +193,7 @@ fn is_asked(coordinating: &Entry, node: NodeId) -> bool {
 
 /// Explains why a replica that was asked did not count towards the quorum.
 pub(super) fn why_silent<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     frame: &OperationFrame,
 ) -> Cause<'lab> {
@@ -218,7 +218,7 @@ pub(super) fn why_silent<'lab>(
 
 /// Explains what happened to a request to a replica or to the replica's answer.
 fn of_message<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     node: NodeId,
     entry: &'lab Entry,
     what: &str,
@@ -248,7 +248,7 @@ fn of_message<'lab>(
 /// Explains the loss of a message in a clause that begins with "because". The evidence is the intervention that caused
 /// the loss, if there is one.
 fn lost<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     message: &Envelope,
     why: Loss,
     entry: &Entry,

@@ -10,7 +10,7 @@ use ringside_store::{Event, NodeId, RequestId, Response};
 use crate::lab::Lab;
 
 /// The journal entries from which an operation's explanation is built.
-pub(super) struct Evidence<'lab> {
+pub(super) struct OperationEvidence<'lab> {
     request: RequestId,
     /// The operation's own entries, oldest first.
     own: Vec<&'lab Entry>,
@@ -20,7 +20,7 @@ pub(super) struct Evidence<'lab> {
     interventions: Vec<&'lab Entry>,
 }
 
-impl<'lab> Evidence<'lab> {
+impl<'lab> OperationEvidence<'lab> {
     /// Collects the evidence, or returns `None` if the journal no longer has the operation's invocation.
     pub(super) fn new(lab: &'lab Lab, request: RequestId) -> Option<Self> {
         let all: Vec<&Entry> = lab.journal(0..u64::MAX).collect();
@@ -92,7 +92,7 @@ impl<'lab> Evidence<'lab> {
     }
 
     /// Lists the versions of the key that the operation's client had already read or written, oldest first.
-    pub(super) fn known_before(&self) -> Vec<Known<'lab>> {
+    pub(super) fn known_before(&self) -> Vec<SeenVersion<'lab>> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return Vec::new() };
         let (before, client) = (self.invoked().number, ClientId::of(self.request));
         let (mut asked, mut known) = (SortedSet::new(), Vec::new());
@@ -108,14 +108,14 @@ impl<'lab> Evidence<'lab> {
                 {
                     match response {
                         Response::Found { siblings, .. } => {
-                            known.extend(siblings.iter().map(|version| Known {
+                            known.extend(siblings.iter().map(|version| SeenVersion {
                                 entry,
                                 version,
                                 own: false,
                             }));
                         }
                         Response::Stored { version } => {
-                            known.push(Known { entry, version, own: true });
+                            known.push(SeenVersion { entry, version, own: true });
                         }
                         Response::Unavailable { .. } => {}
                     }
@@ -208,7 +208,7 @@ impl<'lab> Evidence<'lab> {
 }
 
 /// A version that a client has read or written.
-pub(super) struct Known<'lab> {
+pub(super) struct SeenVersion<'lab> {
     /// The entry in which the client received the version.
     pub(super) entry: &'lab Entry,
     pub(super) version: &'lab Version,

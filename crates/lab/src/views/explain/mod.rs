@@ -18,7 +18,7 @@ use crate::lab::Lab;
 use crate::observers::Anomaly;
 use crate::views::frame::{OperationFrame, ReplicaProgress, Vote, operation_frame};
 use delivery::Cause;
-use evidence::Evidence;
+use evidence::OperationEvidence;
 use ringside_sorted::sort_by_key;
 
 /// The explanation of an operation's outcome.
@@ -29,12 +29,12 @@ pub struct Explanation {
     /// The outcome in a few words: `this read was stale`.
     pub title: &'static str,
     /// The causes, the earliest first.
-    pub sentences: Vec<Sentence>,
+    pub sentences: Vec<ExplanationSentence>,
 }
 
 /// One cause of an outcome, with its evidence.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Sentence {
+pub struct ExplanationSentence {
     /// The cause, as a sentence.
     pub text: String,
     /// The numbers of the journal entries that support the sentence.
@@ -49,7 +49,7 @@ impl Lab {
     /// Explains the outcome of an operation, or why it has no outcome yet. Returns `None` if the journal no longer has
     /// the operation's invocation.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
-        let evidence = Evidence::new(self, request)?;
+        let evidence = OperationEvidence::new(self, request)?;
         let frame = operation_frame(evidence.own())?;
         let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
         explanation.begin(&evidence, &frame);
@@ -75,11 +75,11 @@ impl Explanation {
     fn add(&mut self, text: String, entries: &[&Entry], nodes: &[NodeId]) {
         let times = entries.iter().map(|entry| entry.at).collect();
         let entries = entries.iter().map(|entry| entry.number).collect();
-        self.sentences.push(Sentence { text, entries, times, nodes: nodes.to_vec() });
+        self.sentences.push(ExplanationSentence { text, entries, times, nodes: nodes.to_vec() });
     }
 
     /// Adds the opening sentence: the request, its coordinator and the replicas that were asked.
-    fn begin(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
+    fn begin(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         let who = capital(&client_name(frame.client));
         let operation = operation_name(frame.operation);
         let key = &frame.key;
@@ -100,7 +100,7 @@ impl Explanation {
 
     fn read(
         &mut self,
-        evidence: &Evidence<'_>,
+        evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
         entry: &Entry,
         answer: &Siblings,
@@ -187,7 +187,7 @@ impl Explanation {
     }
 
     /// Adds who wrote each sibling, and why each writer had not read the previous sibling.
-    fn siblings(&mut self, evidence: &Evidence<'_>, answer: &Siblings) {
+    fn siblings(&mut self, evidence: &OperationEvidence<'_>, answer: &Siblings) {
         let text = text!(
             "The versions are siblings: no writer had read the other versions, so none replaces another."
         );
@@ -213,7 +213,7 @@ impl Explanation {
 
     fn written(
         &mut self,
-        evidence: &Evidence<'_>,
+        evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
         entry: &Entry,
         version: &Version,
@@ -243,7 +243,7 @@ impl Explanation {
 
     fn failed(
         &mut self,
-        evidence: &Evidence<'_>,
+        evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
         entry: &Entry,
         outcome: &Outcome,
@@ -262,13 +262,13 @@ impl Explanation {
         self.missing(evidence, frame);
     }
 
-    fn open(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
+    fn open(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         self.title = text!("this operation is still in progress");
         self.missing(evidence, frame);
     }
 
     /// Adds a sentence for every replica that was asked but did not count towards the quorum.
-    fn missing(&mut self, evidence: &Evidence<'_>, frame: &OperationFrame) {
+    fn missing(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         for replica in &frame.replicas {
             if !matches!(replica.vote, Vote::Counted(_)) {
                 let (text, entries) = not_counted(evidence, frame, replica);
@@ -280,7 +280,7 @@ impl Explanation {
 
 /// Explains why a replica that was asked did not count towards the quorum.
 fn not_counted<'lab>(
-    evidence: &Evidence<'lab>,
+    evidence: &OperationEvidence<'lab>,
     frame: &OperationFrame,
     replica: &ReplicaProgress,
 ) -> Cause<'lab> {

@@ -5,7 +5,7 @@ pub(crate) mod log;
 mod operation;
 mod reader;
 
-pub use crate::observers::metrics::{Outcomes, Totals};
+pub use crate::observers::metrics::{OutcomeCounts, Totals};
 pub use crate::observers::{
     AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
     RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
@@ -14,7 +14,7 @@ pub(crate) use build::FULL_TURN;
 pub use build::Focus;
 pub use log::{LogLine, Tone};
 pub(crate) use operation::{operation_frame, versions};
-pub use reader::Reader;
+pub use reader::ClientReads;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
 use ringside_store::{

@@ -11,7 +11,7 @@ use crate::lab::Lab;
 /// A client has also read what the user has read elsewhere, as far as the clients could reach each other at that
 /// time: [`Command::Inform`](crate::Command::Inform) makes that known to its next write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Reader {
+pub struct ClientReads {
     /// The client.
     pub client: ClientId,
     /// The versions that the client has read. Its next write replaces them.
@@ -24,7 +24,7 @@ pub struct Reader {
 
 impl Lab {
     /// Returns what one of the user's clients knows of a key.
-    pub fn reader(&self, key: &str, client: ClientId) -> Reader {
+    pub fn reader(&self, key: &str, client: ClientId) -> ClientReads {
         let key = self.key(key);
         let order = self.run.cluster.settings().versions.order;
         let mut present = Siblings::new();
@@ -41,7 +41,7 @@ impl Lab {
             if is_read { read.push(version) } else { unread.push(version) }
         }
         let is_writing = self.run.cluster.is_writing(&key, client);
-        Reader { client, read, unread, is_writing }
+        ClientReads { client, read, unread, is_writing }
     }
 
     /// Whether the last write of a key by one of the user's clients is still under way.

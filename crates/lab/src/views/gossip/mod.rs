@@ -3,5 +3,5 @@
 mod peer_views;
 mod phi_trace;
 
-pub use peer_views::{PeerView, PeerViewError, PeerViews, Truth};
+pub use peer_views::{PeerView, PeerViewError, PeerViews, TrueNodeState};
 pub use phi_trace::PhiTrace;

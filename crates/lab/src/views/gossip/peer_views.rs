@@ -13,14 +13,14 @@ pub struct PeerViews {
     /// The rule by which nodes decide that a peer is down.
     pub detection: Detection,
     /// The true state of each node, by number.
-    pub truths: Vec<Truth>,
+    pub truths: Vec<TrueNodeState>,
     /// For each node, its view of each node in the same order, or `None` if the node is stopped.
     pub rows: Vec<Option<Vec<PeerView>>>,
 }
 
 /// The true state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Truth {
+pub struct TrueNodeState {
     /// The node.
     pub node: NodeId,
     /// Whether the node is up.
@@ -61,7 +61,7 @@ pub enum PeerViewError {
     OldStanding,
 }
 
-impl Truth {
+impl TrueNodeState {
     /// Whether the node answers others.
     pub const fn answers(&self) -> bool {
         self.up && !self.paused
@@ -124,7 +124,7 @@ impl Lab {
         let truth = |view: &NodeView<'_>| {
             let node = view.id;
             let own = view.node.and_then(|it| it.members().find(|member| member.node == node));
-            Truth {
+            TrueNodeState {
                 node,
                 up: view.up,
                 paused: view.paused,
@@ -132,15 +132,15 @@ impl Lab {
                 life: own.map(|own| (own.incarnation, own.heartbeat)),
             }
         };
-        let truths: Vec<Truth> = views.iter().map(truth).collect();
+        let truths: Vec<TrueNodeState> = views.iter().map(truth).collect();
         let rows = views.iter().map(|view| view.node.map(|node| row(node, &truths, now)));
         PeerViews { on: gossip.on, detection: gossip.detection, rows: rows.collect(), truths }
     }
 }
 
-fn row(node: &Node, truths: &[Truth], now: Instant) -> Vec<PeerView> {
+fn row(node: &Node, truths: &[TrueNodeState], now: Instant) -> Vec<PeerView> {
     let mut members = node.members().peekable();
-    let peer_view = |truth: &Truth| {
+    let peer_view = |truth: &TrueNodeState| {
         // Both lists are in the order of node numbers.
         while members.next_if(|member| member.node < truth.node).is_some() {}
         let member = members.next_if(|member| member.node == truth.node);

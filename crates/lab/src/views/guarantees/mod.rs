@@ -17,7 +17,7 @@ use ringside_language::{count, text};
 use ringside_store::{Duration, Levels, Needed, NodeId, Operation, Quorum};
 
 pub use centres::CentresGuarantee;
-pub use invariants::{Evidence, Finding, Invariant, InvariantStatus, Outcome};
+pub use invariants::{Finding, Invariant, InvariantStatus, Outcome, Violation};
 pub use needs::{Dependent, Need, needs};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
 

@@ -33,12 +33,12 @@ pub struct Need {
     pub reason: &'static str,
     /// The description of the fix, in the imperative: `Switch gossip on`.
     pub remedy: &'static str,
-    change: Change,
+    change: SettingFix,
 }
 
 /// A change that gives a setting its intended effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Change {
+enum SettingFix {
     /// Switch on gossip and hints, and let fallbacks keep hints that count towards W.
     Fallbacks,
     Gossip,
@@ -55,16 +55,16 @@ impl Need {
     pub fn command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut changed = settings.clone();
         match self.change {
-            Change::Fallbacks => {
+            SettingFix::Fallbacks => {
                 (changed.gossip.on, changed.hints.on) = (true, true);
                 (changed.hints.count, changed.hints.holder) = (true, Holder::StandIn);
             }
-            Change::Gossip => changed.gossip.on = true,
-            Change::AskAll => changed.quorum.ask = Ask::All,
-            Change::AskQuorum => changed.quorum.ask = Ask::Quorum,
-            Change::DottedVectors => changed.versions.order = Order::Dotted,
-            Change::Strict => changed.quorum.sloppy = false,
-            Change::Majorities => {
+            SettingFix::Gossip => changed.gossip.on = true,
+            SettingFix::AskAll => changed.quorum.ask = Ask::All,
+            SettingFix::AskQuorum => changed.quorum.ask = Ask::Quorum,
+            SettingFix::DottedVectors => changed.versions.order = Order::Dotted,
+            SettingFix::Strict => changed.quorum.sloppy = false,
+            SettingFix::Majorities => {
                 let majority = quorum.n() / 2 + 1;
                 return Command::Quorum { n: quorum.n(), r: majority, w: majority };
             }
@@ -118,7 +118,7 @@ fn sloppy(settings: &Settings) -> Option<Need> {
         ),
         () => return None,
     };
-    Some(Need { of: Dependent::Sloppy, reason, remedy, change: Change::Fallbacks })
+    Some(Need { of: Dependent::Sloppy, reason, remedy, change: SettingFix::Fallbacks })
 }
 
 fn digests(settings: &Settings, quorum: Quorum) -> Option<Need> {
@@ -129,7 +129,7 @@ fn digests(settings: &Settings, quorum: Quorum) -> Option<Need> {
             "It has no effect while a read asks only one replica, which must send its versions."
         ),
         remedy: text!("Ask all N replicas"),
-        change: Change::AskAll,
+        change: SettingFix::AskAll,
     })
 }
 
@@ -142,7 +142,7 @@ fn speculation(settings: &Settings) -> Option<Need> {
              to ask."
         ),
         remedy: text!("Ask R replicas only"),
-        change: Change::AskQuorum,
+        change: SettingFix::AskQuorum,
     })
 }
 
@@ -159,14 +159,14 @@ fn register(
         () if shared.is_some_and(|shared| shared <= 0) => (
             text!("Keys are not linearizable: a read can miss the last write of a data centre."),
             text!("Set R and W to a majority"),
-            Change::Majorities,
+            SettingFix::Majorities,
         ),
         () if shared.is_none() && quorum.overlap() <= 0 => (
             text!(
                 "Keys are not linearizable unless R + W is above N: a read can miss the last write."
             ),
             text!("Set R and W to a majority"),
-            Change::Majorities,
+            SettingFix::Majorities,
         ),
         () if rules.sloppy && settings.gossip.on => (
             text!(
@@ -174,7 +174,7 @@ fn register(
                  last write."
             ),
             text!("Make the quorum strict"),
-            Change::Strict,
+            SettingFix::Strict,
         ),
         () => return None,
     };
@@ -187,7 +187,7 @@ fn truncation(settings: &Settings) -> Option<Need> {
         of: Dependent::Truncation,
         reason: text!("It has no effect with last write wins, which does not compare vectors."),
         remedy: text!("Use dotted vectors"),
-        change: Change::DottedVectors,
+        change: SettingFix::DottedVectors,
     })
 }
 
@@ -196,6 +196,6 @@ fn membership(settings: &Settings) -> Option<Need> {
         of: Dependent::Membership,
         reason: text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
         remedy: text!("Switch gossip on"),
-        change: Change::Gossip,
+        change: SettingFix::Gossip,
     })
 }

@@ -3,7 +3,7 @@
 mod present;
 mod trees;
 
-pub use crate::observers::merkle::{Ending, Fate};
+pub use crate::observers::merkle::{ExchangeEnding, Fate};
 pub use trees::{TreeNode, TreesFrame};
 
 use ringside_sim::{MessageKind, NodeView};
@@ -11,7 +11,7 @@ use ringside_store::merkle::Tree;
 use ringside_store::{BucketSize, Instant, NodeId, PayloadSize, Range, RequestId};
 
 use crate::lab::Lab;
-use crate::observers::merkle::{Record, SentMessage};
+use crate::observers::merkle::{ExchangeRecord, SentMessage};
 use crate::views::frame::{FULL_TURN, VersionFrame, versions};
 
 /// A summary of an exchange, for a list.
@@ -24,7 +24,7 @@ pub struct ExchangeLine {
     /// The time at which the exchange began.
     pub began: Instant,
     /// The time and kind of the ending, or `None` while the exchange runs.
-    pub ended: Option<(Instant, Ending)>,
+    pub ended: Option<(Instant, ExchangeEnding)>,
     /// The number of ranges that the exchange compares.
     pub ranges: u32,
     /// The number of keys that were found to differ.
@@ -128,7 +128,7 @@ pub struct BytesFrame {
 }
 
 /// The sizes of the buckets, by node and then by range.
-type Holdings = [Vec<Vec<BucketSize>>; 2];
+type BucketSizesByNode = [Vec<Vec<BucketSize>>; 2];
 
 impl Lab {
     /// Lists the latest anti-entropy exchanges, newest first: the running exchanges, the last 24 that found a
@@ -174,7 +174,7 @@ impl Lab {
         })
     }
 
-    fn holdings(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> Holdings {
+    fn holdings(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByNode {
         let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
         ends.map(|end| {
             let disk = views[end.index()].disk;
@@ -183,7 +183,7 @@ impl Lab {
     }
 }
 
-fn line(record: &Record) -> ExchangeLine {
+fn line(record: &ExchangeRecord) -> ExchangeLine {
     ExchangeLine {
         exchange: record.id(),
         ends: record.begun.ends,
@@ -207,7 +207,7 @@ fn chosen(ranges: &[RangeLine], wanted: Option<usize>) -> Option<usize> {
 fn range_line(
     range: Range,
     index: usize,
-    holdings: &Holdings,
+    holdings: &BucketSizesByNode,
     differs: Option<bool>,
     keys: &[DifferingFrame],
 ) -> RangeLine {
@@ -219,7 +219,7 @@ fn range_line(
     }
 }
 
-fn bytes(moved: u64, holdings: &Holdings, counted: Instant) -> BytesFrame {
+fn bytes(moved: u64, holdings: &BucketSizesByNode, counted: Instant) -> BytesFrame {
     let all = |end: usize| holdings[end].iter().flatten();
     let sum = |end: usize, of: fn(&BucketSize) -> u64| all(end).map(of).sum::<u64>();
     let more = |of: fn(&BucketSize) -> u64| sum(0, of).max(sum(1, of));
@@ -232,7 +232,7 @@ fn bytes(moved: u64, holdings: &Holdings, counted: Instant) -> BytesFrame {
     }
 }
 
-fn differing(lab: &Lab, record: &Record) -> Vec<DifferingFrame> {
+fn differing(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
     let begun = &record.begun;
     let keys = record.keys.iter().filter_map(|it| {
         let position = it.key.position();
@@ -254,7 +254,7 @@ fn differing(lab: &Lab, record: &Record) -> Vec<DifferingFrame> {
     keys.collect()
 }
 
-fn messages(record: &Record) -> Vec<ExchangeMessage> {
+fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     let mut level = 0;
     let messages = record.messages.iter().map(|message| {
         let SentMessage { kind, from, to, sent, fate, payload, .. } = *message;
@@ -272,7 +272,7 @@ fn messages(record: &Record) -> Vec<ExchangeMessage> {
 
 /// Counts the hashes or keys that the receiver of a message found equal and different. For a message with versions,
 /// counts the unchanged and the changed keys.
-fn found(record: &Record, message: &SentMessage, at: Instant) -> [u32; 2] {
+fn found(record: &ExchangeRecord, message: &SentMessage, at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {
             let looks = record.comparisons.iter().filter(|it| (it.at, it.by) == (at, message.to));

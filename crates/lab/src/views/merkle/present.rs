@@ -10,7 +10,7 @@ use ringside_store::{Key, NodeId, Range, RequestId};
 use super::trees::compare;
 use super::{DifferingFrame, ExchangeFrame, RangeLine, TreesFrame, bytes, chosen, range_line};
 use crate::lab::Lab;
-use crate::observers::merkle::Record;
+use crate::observers::merkle::ExchangeRecord;
 use crate::views::frame::{VersionFrame, versions};
 
 /// The maximum number of differing keys that are listed.
@@ -59,10 +59,10 @@ impl Lab {
     /// by more than the writes that are on their way.
     pub fn repairing_exchange(&self) -> Option<RequestId> {
         let mut running = self.observers.exchanges.running();
-        running.find(|record| self.is_repairing(record)).map(Record::id)
+        running.find(|record| self.is_repairing(record)).map(ExchangeRecord::id)
     }
 
-    fn is_repairing(&self, record: &Record) -> bool {
+    fn is_repairing(&self, record: &ExchangeRecord) -> bool {
         let [one, other] = record.begun.ends;
         let root = |node, range| Some(self.node_view(node).node?.tree(range)?.root());
         let differs =

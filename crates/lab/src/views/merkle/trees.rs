@@ -4,7 +4,7 @@ use ringside_sorted::SortedMap;
 use ringside_store::merkle::Tree;
 use ringside_store::{BucketSize, HashPair, Range};
 
-use crate::observers::merkle::Record;
+use crate::observers::merkle::ExchangeRecord;
 
 /// The compared parts of both ends' trees of one range.
 #[derive(Clone, Debug, PartialEq)]
@@ -84,7 +84,7 @@ const fn level(node: u32) -> u8 {
     (node | 1).ilog2() as u8
 }
 
-impl Record {
+impl ExchangeRecord {
     /// Returns the compared nodes of a range.
     pub(super) fn compared(&self, range: Range) -> Compared {
         let mut compared = Compared::new();

@@ -4,7 +4,7 @@ use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, 
 use ringside_sorted::sort_by_key;
 use ringside_store::{Event, NodeId, Operation, Response};
 
-use super::{Access, Arrow, Ending, MessagesData};
+use super::{Access, Arrow, MessageEnding, MessagesData};
 use crate::views::frame::operation_frame;
 
 /// Builds the view's data from one list of entries for each operation.
@@ -36,14 +36,14 @@ impl Steps<'_> {
         let EntryKind::Sent { message, arrives } = &entry.kind else { return None };
         let end = self.entries.iter().find_map(|later| match &later.kind {
             EntryKind::Delivered { message: it } if it.id == message.id => {
-                Some((later.at, Ending::Delivered))
+                Some((later.at, MessageEnding::Delivered))
             }
             EntryKind::Lost { message: it, .. } if it.id == message.id => {
-                Some((later.at, Ending::Lost))
+                Some((later.at, MessageEnding::Lost))
             }
             _ => None,
         });
-        let (ended, ending) = end.unwrap_or((*arrives, Ending::Stalled));
+        let (ended, ending) = end.unwrap_or((*arrives, MessageEnding::Stalled));
         Some(Arrow {
             request: message.request,
             from: message.from.shown(),

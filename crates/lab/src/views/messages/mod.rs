@@ -36,14 +36,14 @@ pub struct Arrow {
     /// The time at which the message is handled, is lost, or stops because it is held.
     pub ended: Instant,
     /// Whether the message is delivered, lost or stalled.
-    pub ending: Ending,
+    pub ending: MessageEnding,
     /// The contents of the message. An answer that came too late to be examined has [`Contents::Other`].
     pub contents: Contents,
 }
 
 /// The end of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum MessageEnding {
     /// The receiver handles the message.
     Delivered,
     /// The message is lost.

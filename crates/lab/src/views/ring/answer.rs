@@ -10,7 +10,7 @@ use crate::observers::{Anomaly, describe_anomalies};
 
 /// An operation as its client sees it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Answer {
+pub struct AnswerFrame {
     /// The operation.
     pub request: RequestId,
     /// The coordinator, once a node has accepted the request. It is `None` if the person coordinates herself.
@@ -47,7 +47,7 @@ pub struct Votes {
 }
 
 impl Request<'_> {
-    pub(super) fn answer(&self, lab: &Lab) -> Answer {
+    pub(super) fn answer(&self, lab: &Lab) -> AnswerFrame {
         let operation = self.operation;
         let is_read = operation.operation == Operation::Get;
         let outcome = operation.outcome.as_ref();
@@ -59,7 +59,7 @@ impl Request<'_> {
         };
         let missed = self.missed();
         let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
-        Answer {
+        AnswerFrame {
             request: operation.request,
             coordinator: operation.coordinator.filter(|node| node.person().is_none()),
             near: match operation.coordinator {

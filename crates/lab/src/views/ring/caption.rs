@@ -5,7 +5,7 @@ use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
 use ringside_store::version::Siblings;
 use ringside_store::{Instant, NodeId};
 
-use super::holdings::Holdings;
+use super::holdings::ReplicaVersions;
 use super::join::Join;
 use super::repairs::Repair;
 use crate::format::{client_text, first_few, list, shortened};
@@ -19,14 +19,14 @@ const LETTERS_MAX: usize = 24;
 
 /// A caption of two lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sentence {
+pub struct Caption {
     /// The first line, which says what happens.
     pub point: String,
     /// The second line, which gives the reason or the consequence.
     pub detail: String,
 }
 
-impl Sentence {
+impl Caption {
     /// Creates a caption from its two lines.
     pub fn new(point: impl Into<String>, detail: impl Into<String>) -> Self {
         Self { point: point.into(), detail: detail.into() }
@@ -59,7 +59,7 @@ pub enum Topic {
 }
 
 /// The subject of a caption, with the data needed to describe it.
-pub(super) enum Subject<'run> {
+pub(super) enum CaptionSubject<'run> {
     /// The selected operation, with the repair that it caused, if any.
     Request(&'run OperationFrame, Option<Repair>),
     Repair(Repair),
@@ -69,7 +69,7 @@ pub(super) enum Subject<'run> {
     Rest,
 }
 
-impl Subject<'_> {
+impl CaptionSubject<'_> {
     pub(super) const fn operation(&self) -> Option<&OperationFrame> {
         if let Self::Request(operation, _) = self { Some(operation) } else { None }
     }
@@ -102,13 +102,13 @@ impl Lab {
     /// the outcome.
     pub(super) fn subject<'run>(
         &'run self,
-        holdings: &Holdings,
+        holdings: &ReplicaVersions,
         operation: Option<&'run OperationFrame>,
         narration: Narration,
-    ) -> Subject<'run> {
+    ) -> CaptionSubject<'run> {
         let ended = match operation {
             Some(open @ OperationFrame { outcome: None, .. }) => {
-                return Subject::Request(open, None);
+                return CaptionSubject::Request(open, None);
             }
             Some(OperationFrame { outcome: Some(outcome), .. }) => outcome.at,
             None => Instant::ZERO,
@@ -137,14 +137,14 @@ impl Lab {
             (Some(operation), _, _)
                 if repair.is_none_or(|repair| repair.task == operation.request) =>
             {
-                Subject::Request(operation, repair)
+                CaptionSubject::Request(operation, repair)
             }
-            (_, Some(repair), _) => Subject::Repair(repair),
+            (_, Some(repair), _) => CaptionSubject::Repair(repair),
             (_, _, Some((_, Intervention::Join(node)))) if let Some(join) = self.join(*node) => {
-                Subject::Join(join)
+                CaptionSubject::Join(join)
             }
-            (_, _, Some((entry, change))) => Subject::Change(entry, change),
-            _ => Subject::Rest,
+            (_, _, Some((entry, change))) => CaptionSubject::Change(entry, change),
+            _ => CaptionSubject::Rest,
         }
     }
 
@@ -163,14 +163,16 @@ impl Lab {
     pub(super) fn cluster_sentence(
         &self,
         frame: &Frame,
-        holdings: &Holdings,
-        subject: &Subject<'_>,
-    ) -> Sentence {
+        holdings: &ReplicaVersions,
+        subject: &CaptionSubject<'_>,
+    ) -> Caption {
         match subject {
-            Subject::Repair(repair) => repair.sentence(self, &holdings.key),
-            Subject::Join(join) => join.sentence(frame.settings.streaming.on),
-            Subject::Change(entry, change) => self.change_sentence(frame, holdings, entry, change),
-            Subject::Rest | Subject::Request(..) => self.rest_sentence(holdings),
+            CaptionSubject::Repair(repair) => repair.sentence(self, &holdings.key),
+            CaptionSubject::Join(join) => join.sentence(frame.settings.streaming.on),
+            CaptionSubject::Change(entry, change) => {
+                self.change_sentence(frame, holdings, entry, change)
+            }
+            CaptionSubject::Rest | CaptionSubject::Request(..) => self.rest_sentence(holdings),
         }
     }
 }

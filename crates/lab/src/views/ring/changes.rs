@@ -5,8 +5,8 @@ use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::settings::ReadRepair;
 use ringside_store::{NodeId, Settings};
 
-use super::caption::{Sentence, names, short, values_of};
-use super::holdings::Holdings;
+use super::caption::{Caption, names, short, values_of};
+use super::holdings::ReplicaVersions;
 use crate::format::Person;
 use crate::lab::Lab;
 use crate::views::frame::Frame;
@@ -29,13 +29,13 @@ impl Lab {
     pub(super) fn change_sentence(
         &self,
         frame: &Frame,
-        holdings: &Holdings,
+        holdings: &ReplicaVersions,
         entry: &Entry,
         change: &Intervention,
-    ) -> Sentence {
+    ) -> Caption {
         let shortage = || shortage(frame, holdings);
         match change {
-            Intervention::Quorum(_) => Sentence::new(
+            Intervention::Quorum(_) => Caption::new(
                 text!(
                     "A write waits for {w} of {n} replicas, and a read for {r}.",
                     n = frame.quorum.n(),
@@ -44,22 +44,22 @@ impl Lab {
                 ),
                 shortage().unwrap_or_else(|| frame.guarantee.describe_simply().to_owned()),
             ),
-            Intervention::Crash(node) => Sentence::new(
+            Intervention::Crash(node) => Caption::new(
                 text!("{node} is down. Its disk stays."),
                 shortage()
                     .or_else(|| self.suspicion(*node))
                     .unwrap_or_else(|| holdings.describe_agreement()),
             ),
-            Intervention::Wipe(node) => Sentence::new(
+            Intervention::Wipe(node) => Caption::new(
                 text!("{node} is down, and its disk is empty."),
                 shortage().unwrap_or_else(|| holdings.describe_agreement()),
             ),
             Intervention::Restart(node) => {
-                Sentence::new(text!("{node} is back."), holdings.describe_agreement())
+                Caption::new(text!("{node} is back."), holdings.describe_agreement())
             }
             Intervention::Cut(_) if !frame.cuts.is_empty() => self.partition_sentence(holdings),
             Intervention::Heal => {
-                Sentence::new(text!("The network is healed."), holdings.describe_agreement())
+                Caption::new(text!("The network is healed."), holdings.describe_agreement())
             }
             Intervention::Settings(settings)
                 if let Some(sentence) = self.switch_sentence(entry, settings) =>
@@ -71,7 +71,7 @@ impl Lab {
     }
 
     /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
-    pub(super) fn rest_sentence(&self, holdings: &Holdings) -> Sentence {
+    pub(super) fn rest_sentence(&self, holdings: &ReplicaVersions) -> Caption {
         let nodes = self.members().len();
         let key = short(holdings.key.name());
         let point = count!(
@@ -79,7 +79,7 @@ impl Lab {
             "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
             "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}."
         );
-        Sentence::new(point, holdings.describe_agreement())
+        Caption::new(point, holdings.describe_agreement())
     }
 
     /// Describes whether the other nodes suspect a crashed node. Returns `None` if there is no failure detector.
@@ -95,10 +95,10 @@ impl Lab {
         })
     }
 
-    fn partition_sentence(&self, holdings: &Holdings) -> Sentence {
+    fn partition_sentence(&self, holdings: &ReplicaVersions) -> Caption {
         let sides = self.sides();
         let [first, second, ..] = sides.as_slice() else {
-            return Sentence::new(text!("Some links are cut."), holdings.describe_agreement());
+            return Caption::new(text!("Some links are cut."), holdings.describe_agreement());
         };
         let reached = |side: &[NodeId]| {
             holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
@@ -135,12 +135,12 @@ impl Lab {
         } else {
             holdings.describe_agreement()
         };
-        Sentence::new(point, detail)
+        Caption::new(point, detail)
     }
 
     /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
     /// repair on or off. Returns `None` for any other settings change.
-    fn switch_sentence(&self, entry: &Entry, settings: &Settings) -> Option<Sentence> {
+    fn switch_sentence(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
         let mut earlier =
             self.interventions().rev().skip_while(|other| other.number >= entry.number);
         let before = earlier.find_map(|other| match &other.kind {
@@ -183,12 +183,12 @@ impl Lab {
         } else {
             (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
         };
-        Some(Sentence::new(point, detail))
+        Some(Caption::new(point, detail))
     }
 }
 
 /// Returns a warning if too few replicas are up for a strict quorum.
-fn shortage(frame: &Frame, holdings: &Holdings) -> Option<String> {
+fn shortage(frame: &Frame, holdings: &ReplicaVersions) -> Option<String> {
     if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
         return None;
     }

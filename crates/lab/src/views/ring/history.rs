@@ -15,7 +15,7 @@ const EXAMINED: usize = 12;
 
 /// The facts from earlier operations on a key that explain an operation, as far back as the journal reaches.
 #[derive(Default)]
-pub(super) struct History {
+pub(super) struct EarlierOperations {
     /// The last write that was acknowledged before the operation began, and the time of its request.
     pub(super) last_write: Option<(RequestId, Instant)>,
     /// For a read: the versions that were acknowledged before it began, and that its answer neither has nor replaces.
@@ -33,7 +33,7 @@ pub(super) struct History {
 }
 
 /// An operation that has ended.
-struct Ended<'journal> {
+struct EndedOperation<'journal> {
     request: RequestId,
     outcome: &'journal Outcome,
     invoked: Instant,
@@ -41,7 +41,7 @@ struct Ended<'journal> {
     dot: Option<Dot>,
 }
 
-impl Ended<'_> {
+impl EndedOperation<'_> {
     const fn acknowledged(&self) -> Option<&Arc<Version>> {
         match self.outcome {
             Outcome::Answered(Response::Stored { version }) => Some(version),
@@ -51,9 +51,9 @@ impl Ended<'_> {
 }
 
 impl Lab {
-    pub(super) fn history(&self, operation: &OperationFrame, key: &Key) -> History {
+    pub(super) fn history(&self, operation: &OperationFrame, key: &Key) -> EarlierOperations {
         let earlier = self.ended_before(operation.invoked, key);
-        let mut history = History::default();
+        let mut history = EarlierOperations::default();
         let last_write = earlier.iter().find(|ended| ended.acknowledged().is_some());
         history.last_write = last_write.map(|write| (write.request, write.invoked));
         let previous = earlier.iter().find(|ended| ClientId::of(ended.request) == operation.client);
@@ -85,14 +85,14 @@ impl Lab {
     }
 
     /// Lists the latest operations on a key that had ended at a moment, the latest request first.
-    fn ended_before(&self, moment: Instant, key: &Key) -> Vec<Ended<'_>> {
+    fn ended_before(&self, moment: Instant, key: &Key) -> Vec<EndedOperation<'_>> {
         let mut found = Vec::new();
         // The journal is read backwards, so an operation's end comes before its key is known.
-        let mut unplaced: Vec<Ended<'_>> = Vec::new();
+        let mut unplaced: Vec<EndedOperation<'_>> = Vec::new();
         for entry in self.journal(0..u64::MAX).rev().skip_while(|entry| entry.at > moment) {
             match &entry.kind {
                 EntryKind::Returned { request, outcome } => {
-                    unplaced.push(Ended {
+                    unplaced.push(EndedOperation {
                         request: *request,
                         outcome,
                         invoked: entry.at,
@@ -110,7 +110,7 @@ impl Lab {
                     else {
                         continue;
                     };
-                    let ended = Ended { invoked: entry.at, ..unplaced.swap_remove(index) };
+                    let ended = EndedOperation { invoked: entry.at, ..unplaced.swap_remove(index) };
                     // Many reads in a row must not hide the last write.
                     if its_key == key && (found.len() < EXAMINED || ended.acknowledged().is_some())
                     {
@@ -128,10 +128,10 @@ impl Lab {
     }
 }
 
-impl History {
-    fn explain_read(&mut self, returned: &Siblings, earlier: &[Ended<'_>], order: Order) {
+impl EarlierOperations {
+    fn explain_read(&mut self, returned: &Siblings, earlier: &[EndedOperation<'_>], order: Order) {
         let mut acknowledged = Siblings::new();
-        for version in earlier.iter().filter_map(Ended::acknowledged) {
+        for version in earlier.iter().filter_map(EndedOperation::acknowledged) {
             acknowledged.merge(&Siblings::of(version.clone()), order);
             let is_parent = returned.iter().all(|sibling| sibling.past.contains(version.dot));
             if returned.len() > 1 && is_parent && self.parent.is_none() {

@@ -9,7 +9,7 @@ use super::caption::{names, values_of};
 use crate::lab::Lab;
 
 /// The versions of a key at each of its replicas.
-pub(super) struct Holdings {
+pub(super) struct ReplicaVersions {
     pub(super) key: Key,
     /// The replicas by number, each with its versions.
     pub(super) replicas: Vec<(NodeId, Siblings)>,
@@ -19,7 +19,7 @@ pub(super) struct Holdings {
 }
 
 impl Lab {
-    pub(super) fn key_holdings(&self, key: &Key) -> Holdings {
+    pub(super) fn key_holdings(&self, key: &Key) -> ReplicaVersions {
         let cluster = self.cluster();
         let order = cluster.settings().versions.order;
         let preferred = cluster.preference_list(key);
@@ -30,11 +30,11 @@ impl Lab {
             newest.merge(&held, order);
             replicas.push((view.id, held));
         }
-        Holdings { key: key.clone(), replicas, newest, order }
+        ReplicaVersions { key: key.clone(), replicas, newest, order }
     }
 }
 
-impl Holdings {
+impl ReplicaVersions {
     /// Returns the versions at a node, or `None` if the node is not a replica.
     pub(super) fn at(&self, node: NodeId) -> Option<&Siblings> {
         self.replicas.iter().find(|(replica, _)| *replica == node).map(|(_, held)| held)

@@ -4,7 +4,7 @@ use ringside_language::{count, text};
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Key, NodeId, Status};
 
-use super::caption::Sentence;
+use super::caption::Caption;
 use crate::lab::Lab;
 
 /// The progress of a join.
@@ -56,7 +56,7 @@ impl Lab {
 }
 
 impl Join {
-    pub(super) fn sentence(self, is_streaming_on: bool) -> Sentence {
+    pub(super) fn sentence(self, is_streaming_on: bool) -> Caption {
         let Self { node, keys, taken, arrived, is_complete } = self;
         let point = count!(
             keys,
@@ -70,6 +70,6 @@ impl Join {
         } else {
             text!("Streaming from their old replicas: {arrived} of {taken} have arrived.")
         };
-        Sentence::new(point, detail)
+        Caption::new(point, detail)
     }
 }

@@ -10,8 +10,8 @@ mod messages;
 mod repairs;
 mod requests;
 
-pub use answer::{Answer, Votes};
-pub use caption::{Narration, Sentence, Topic};
+pub use answer::{AnswerFrame, Votes};
+pub use caption::{Caption, Narration, Topic};
 pub use join::Join;
 pub use messages::ShownMessage;
 pub use repairs::{Repair, RepairKind};
@@ -24,8 +24,8 @@ use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, versions};
 use super::guarantees::Strength;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
-use history::History;
-use holdings::Holdings;
+use history::EarlierOperations;
+use holdings::ReplicaVersions;
 use requests::Request;
 
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
@@ -36,7 +36,7 @@ pub struct RingFrame {
     /// Whether the marks on the replicas show the worst case for a future write and read, not a real operation.
     pub is_forecast: bool,
     /// The operation as its client sees it, or `None` if the caption is about something else.
-    pub answer: Option<Answer>,
+    pub answer: Option<AnswerFrame>,
     /// The replicas that lack a version which another replica holds.
     pub stale: Vec<NodeId>,
     /// Whether the replicas together hold several concurrent versions.
@@ -44,7 +44,7 @@ pub struct RingFrame {
     /// The topic of the caption.
     pub topic: Topic,
     /// The two lines of text that explain what the view shows.
-    pub sentence: Sentence,
+    pub sentence: Caption,
 }
 
 /// A node that holds the key: a replica, or a fallback with a hint.
@@ -73,7 +73,7 @@ impl Lab {
     /// Returns the data for the Ring view of the key that `frame` has selected. The frame must be the current frame.
     pub fn ring_frame(&self, frame: &Frame, narration: Narration) -> RingFrame {
         let Some(key) = &frame.key else {
-            let sentence = Sentence::new(text!("No key is selected."), "");
+            let sentence = Caption::new(text!("No key is selected."), "");
             return RingFrame { is_forecast: true, sentence, ..RingFrame::default() };
         };
         let holdings = self.key_holdings(&self.key(&key.key));
@@ -131,7 +131,7 @@ impl Lab {
 
     /// Marks the worst case among the running replicas: W written replicas and R read replicas that overlap as little
     /// as possible.
-    fn forecast(frame: &Frame, holdings: &Holdings, holders: &mut [HolderFrame]) {
+    fn forecast(frame: &Frame, holdings: &ReplicaVersions, holders: &mut [HolderFrame]) {
         // Consistency levels count answers per data centre, which R and W alone cannot express.
         if frame.guarantee.has_levels && frame.placement.is_some() {
             return;
@@ -158,7 +158,7 @@ impl Lab {
     fn mark_operation(
         &self,
         operation: &OperationFrame,
-        history: &History,
+        history: &EarlierOperations,
         holders: &mut [HolderFrame],
     ) {
         if operation.operation == Operation::Get {
@@ -173,7 +173,12 @@ impl Lab {
 
     /// Marks the replicas that took part in a read. If the oracle found the read stale, no replica whose answer counted
     /// is marked as having the write.
-    fn mark_read(&self, read: &OperationFrame, history: &History, holders: &mut [HolderFrame]) {
+    fn mark_read(
+        &self,
+        read: &OperationFrame,
+        history: &EarlierOperations,
+        holders: &mut [HolderFrame],
+    ) {
         let stored = match history.last_write {
             Some((write, invoked)) => self.stored(write, invoked, read.invoked),
             None => Vec::new(),

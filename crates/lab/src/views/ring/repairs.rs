@@ -6,8 +6,8 @@ use ringside_sorted::sort_by_key;
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Event, Key, NodeId, RequestId};
 
-use super::caption::{Sentence, values_of};
-use super::holdings::Holdings;
+use super::caption::{Caption, values_of};
+use super::holdings::ReplicaVersions;
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
 
@@ -97,7 +97,7 @@ impl Lab {
     /// a repair if it will update a stale coordinator.
     pub(super) fn repairs_under_way(
         &self,
-        holdings: &Holdings,
+        holdings: &ReplicaVersions,
         read: Option<&OperationFrame>,
     ) -> Vec<Repair> {
         let cluster = self.cluster();
@@ -195,7 +195,7 @@ impl Lab {
     }
 }
 
-impl Holdings {
+impl ReplicaVersions {
     /// Whether a message carries a value that a replica does not hold.
     fn is_news(&self, node: NodeId, contents: &Contents) -> bool {
         let holds = |value| self.at(node).is_some_and(|held| held.values().any(|own| own == value));
@@ -244,7 +244,7 @@ impl Repair {
     }
 
     /// Returns the caption for the step: what happens, and why.
-    pub(super) fn sentence(self, lab: &Lab, key: &Key) -> Sentence {
+    pub(super) fn sentence(self, lab: &Lab, key: &Key) -> Caption {
         let Self { from, to, .. } = self;
         let detail = match self.kind {
             RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {
@@ -266,6 +266,6 @@ impl Repair {
                 text!("The trees of {from} and {to} showed that this key differed.")
             }
         };
-        Sentence::new(self.describe(lab, key), detail)
+        Caption::new(self.describe(lab, key), detail)
     }
 }

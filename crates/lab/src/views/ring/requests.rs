@@ -8,8 +8,8 @@ use ringside_store::version::Version;
 use ringside_store::{NodeId, Operation};
 
 use super::HolderFrame;
-use super::caption::{Sentence, names, short, values, values_of};
-use super::history::History;
+use super::caption::{Caption, names, short, values, values_of};
+use super::history::EarlierOperations;
 use super::repairs::Repair;
 use crate::format::{Person, capital, update_clause};
 use crate::lab::Lab;
@@ -19,7 +19,7 @@ use crate::views::frame::{Ask, OperationFrame, OutcomeFrame, Vote};
 /// An operation, with the context needed to write its caption.
 pub(super) struct Request<'run> {
     pub(super) operation: &'run OperationFrame,
-    pub(super) history: &'run History,
+    pub(super) history: &'run EarlierOperations,
     pub(super) holders: &'run [HolderFrame],
 }
 
@@ -47,7 +47,7 @@ impl Request<'_> {
     }
 
     /// Returns the caption. If the operation caused a `repair`, the second line describes that repair.
-    pub(super) fn sentence(&self, lab: &Lab, repair: Option<&Repair>) -> Sentence {
+    pub(super) fn sentence(&self, lab: &Lab, repair: Option<&Repair>) -> Caption {
         let mut sentence = match &self.operation.outcome {
             None => self.under_way(lab),
             Some(outcome) if !outcome.ok => self.failure(),
@@ -76,7 +76,7 @@ impl Request<'_> {
         counted.collect()
     }
 
-    fn under_way(&self, lab: &Lab) -> Sentence {
+    fn under_way(&self, lab: &Lab) -> Caption {
         let operation = self.operation;
         let who = self.who();
         let quorum = lab.cluster().quorum();
@@ -107,10 +107,10 @@ impl Request<'_> {
                 count!(voted, "{nodes} has confirmed.", "{nodes} have confirmed.")
             };
         }
-        Sentence { point, detail }
+        Caption { point, detail }
     }
 
-    fn failure(&self) -> Sentence {
+    fn failure(&self) -> Caption {
         let operation = self.operation;
         let is_read = operation.operation == Operation::Get;
         let point = match Person::of(operation.client).map(Person::name) {
@@ -138,13 +138,13 @@ impl Request<'_> {
                 nodes = names(&keepers)
             ),
         };
-        Sentence { point, detail }
+        Caption { point, detail }
     }
 
-    fn write(&self) -> Sentence {
+    fn write(&self) -> Caption {
         let operation = self.operation;
         if operation.anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Lost { .. })) {
-            return Sentence::new(
+            return Caption::new(
                 text!("The write was confirmed, and is lost."),
                 text!("No replica has it any more."),
             );
@@ -181,7 +181,7 @@ impl Request<'_> {
         } else {
             self.votes_of_write()
         };
-        Sentence { point, detail }
+        Caption { point, detail }
     }
 
     /// Lists the values that a replica keeps as siblings of the write's version.
@@ -217,7 +217,7 @@ impl Request<'_> {
         }
     }
 
-    fn read(&self, lab: &Lab, outcome: &OutcomeFrame) -> Sentence {
+    fn read(&self, lab: &Lab, outcome: &OutcomeFrame) -> Caption {
         let returned = || outcome.versions.iter().filter_map(|version| version.value.as_deref());
         let value = values(returned());
         let found = returned().count();
@@ -229,7 +229,7 @@ impl Request<'_> {
         let missed = self.missed().and_then(|version| version.value.as_ref());
         match missed.map(|missed| short(missed.as_str())) {
             Some(missed) if self.history.misses_sibling && found > 0 => {
-                return Sentence::new(
+                return Caption::new(
                     text!("The read gets {value}, and misses its sibling {missed}."),
                     text!("The answer came from {nodes}."),
                 );
@@ -246,10 +246,10 @@ impl Request<'_> {
                 None => text!("The store keeps them side by side until a write replaces them.")
                     .to_owned(),
             };
-            return Sentence::new(text!("The read gets siblings: {value}."), detail);
+            return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
         if self.history.failed.is_live() {
-            return Sentence::new(
+            return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
                 text!("A failed write is not undone where it was stored."),
             );
@@ -267,11 +267,11 @@ impl Request<'_> {
                 shared = names(&shared)
             )
         };
-        Sentence { point: text!("The read gets {value}."), detail }
+        Caption { point: text!("The read gets {value}."), detail }
     }
 
     /// Returns the caption for a read of a counter or a set.
-    fn read_of_state(&self, value: &str, voters: &[NodeId]) -> Sentence {
+    fn read_of_state(&self, value: &str, voters: &[NodeId]) -> Caption {
         let point = if self.is_stale() {
             text!("The read gets {value}, and misses a write.")
         } else {
@@ -283,10 +283,10 @@ impl Request<'_> {
         } else {
             text!("The answer came from {nodes}.")
         };
-        Sentence { point, detail }
+        Caption { point, detail }
     }
 
-    fn stale_read(&self, lab: &Lab, value: &str, found: usize, missed: Option<String>) -> Sentence {
+    fn stale_read(&self, lab: &Lab, value: &str, found: usize, missed: Option<String>) -> Caption {
         let point = match found {
             1 => text!("The read gets {value}, a stale value."),
             _ => text!("The read gets {value}, and misses a write."),
@@ -305,6 +305,6 @@ impl Request<'_> {
             }
             _ => text!("The last write was not on {nodes} when the read arrived."),
         };
-        Sentence { point, detail }
+        Caption { point, detail }
     }
 }

@@ -4,7 +4,7 @@ use ringside_store::{Instant, RequestId};
 use serde::Serialize;
 
 use super::register::{self, RegisterVerdict};
-use crate::observers::verdict::{History, HistoryEvent, KeyOperation};
+use crate::observers::verdict::{HistoryEvent, KeyHistory, KeyOperation};
 use crate::observers::{Mark, MarkKind};
 
 /// The answer with which a key's history stopped being linearizable. Nothing later can change that.
@@ -37,7 +37,7 @@ impl From<Breach> for Mark {
 ///
 /// A violation is reported for the shortest prefix of the history that shows it, together with the answer that ends
 /// that prefix. So the verdict stays the same while the history grows.
-pub(super) fn check(history: &History) -> (RegisterVerdict, Option<Breach>) {
+pub(super) fn check(history: &KeyHistory) -> (RegisterVerdict, Option<Breach>) {
     let (mut sound, mut broken) = (0, history.happenings.len());
     let mut verdict = register::check(history, broken);
     if verdict.linearizable != Some(false) {
@@ -65,7 +65,7 @@ pub(super) fn check(history: &History) -> (RegisterVerdict, Option<Breach>) {
 }
 
 /// Returns the number of events up to the last answer of a witness, at most `until`.
-fn witness_end(history: &History, verdict: &RegisterVerdict, until: usize) -> usize {
+fn witness_end(history: &KeyHistory, verdict: &RegisterVerdict, until: usize) -> usize {
     let operations = verdict.witness.iter().flat_map(|witness| &witness.operations);
     let requests: Vec<RequestId> = operations.map(|operation| operation.request).collect();
     let is_answer = |event: &HistoryEvent| match event {
@@ -76,7 +76,7 @@ fn witness_end(history: &History, verdict: &RegisterVerdict, until: usize) -> us
 }
 
 /// Returns the last answer in the first `until` events.
-fn last_answer(history: &History, until: usize) -> Option<Breach> {
+fn last_answer(history: &KeyHistory, until: usize) -> Option<Breach> {
     history.happenings[..until].iter().rev().find_map(|event| match event {
         HistoryEvent::Over(number) => Breach::of(&history.operations[*number]),
         HistoryEvent::Asked(_) => None,

@@ -5,13 +5,13 @@ use ringside_store::Operation;
 use ringside_store::version::Version;
 
 use crate::format::Person;
-use crate::observers::verdict::{Answer, KeyOperation, Versions};
+use crate::observers::verdict::{KeyOperation, OperationResult, Versions};
 
 /// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
 pub(super) fn name(key_operation: &KeyOperation) -> String {
     let client = key_operation.client();
     let what = match (key_operation.operation, key_operation.answer) {
-        (Operation::Get, Answer::Found(versions)) => {
+        (Operation::Get, OperationResult::Found(versions)) => {
             text!("read of {value}", value = found(versions))
         }
         (Operation::Get, _) => text!("read").to_owned(),

@@ -36,7 +36,7 @@ use serde::Serialize;
 
 use crate::format::client_text;
 use crate::lab::Lab;
-use crate::observers::verdict::{History, KeyOperation};
+use crate::observers::verdict::{KeyHistory, KeyOperation};
 
 /// The checkers' verdict on one key so far.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -146,7 +146,7 @@ impl Lab {
     }
 }
 
-fn check_history(key: &str, history: &History) -> Verdict {
+fn check_history(key: &str, history: &KeyHistory) -> Verdict {
     let (register_verdict, broken_by) = breach::check(history);
     Verdict {
         key: key.to_owned(),
@@ -164,7 +164,7 @@ fn check_history(key: &str, history: &History) -> Verdict {
 
 /// Returns a note on how sessions are counted, if the user's requests went through several nodes without naming a
 /// client.
-fn clients(history: &History) -> Option<&'static str> {
+fn clients(history: &KeyHistory) -> Option<&'static str> {
     let clients = history.operations.iter().map(KeyOperation::client);
     // The user counts as one client at each node, and as one more client for requests that name no node.
     let mut own = clients.filter(|it| it.node().is_some() || *it == ClientId::USER);
@@ -189,7 +189,7 @@ fn unknown(key: &str, why: String) -> Verdict {
 }
 
 /// Builds a witness from the operations with the given numbers and the explanation `why`.
-fn witness(history: &History, numbers: &[usize], why: &str) -> WitnessFrame {
+fn witness(history: &KeyHistory, numbers: &[usize], why: &str) -> WitnessFrame {
     let show = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,
         description: descriptions::name(key_operation),

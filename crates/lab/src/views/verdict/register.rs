@@ -10,7 +10,9 @@ use ringside_store::{Operation, RequestId};
 
 use super::{WitnessFrame, WitnessOperation, descriptions};
 use crate::format::Reason;
-use crate::observers::verdict::{Answer, History, HistoryEvent, KeyOperation, Versions};
+use crate::observers::verdict::{
+    HistoryEvent, KeyHistory, KeyOperation, OperationResult, Versions,
+};
 
 /// The limits of the search, for histories to which the zone check does not apply. They are low because the app waits
 /// for the result.
@@ -95,7 +97,7 @@ struct Translation<'log> {
 ///
 /// A read that returns siblings is a violation by itself. It is reported only if the earlier operations show no
 /// violation.
-pub(super) fn check(history: &History, until: usize) -> RegisterVerdict {
+pub(super) fn check(history: &KeyHistory, until: usize) -> RegisterVerdict {
     let translation = translate(history, until);
     let report = register::check(&translation.register, &Value::Nothing, LIMITS);
     match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings) {
@@ -120,10 +122,10 @@ const fn violated(witness: WitnessFrame) -> RegisterVerdict {
     RegisterVerdict { linearizable: Some(false), unknown: None, witness: Some(witness) }
 }
 
-fn siblings(history: &History, read: usize) -> WitnessFrame {
+fn siblings(history: &KeyHistory, read: usize) -> WitnessFrame {
     let key_operation = &history.operations[read];
     let count = match key_operation.answer {
-        Answer::Found(versions) => versions.live().count(),
+        OperationResult::Found(versions) => versions.live().count(),
         _ => 0,
     };
     let why = text!(
@@ -134,7 +136,7 @@ fn siblings(history: &History, read: usize) -> WitnessFrame {
     super::witness(history, &[read], &why)
 }
 
-fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
+fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log> {
     let mut register = Register::new();
     let mut origins = Vec::new();
     // For each client operation, its ID in the register's history, and the ID of its value's expiry.
@@ -159,19 +161,19 @@ fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
             HistoryEvent::Over(number) => {
                 let (id, expiry) = ids[number];
                 match history.operations[number].answer {
-                    Answer::Found(versions) => {
+                    OperationResult::Found(versions) => {
                         let Some(value) = Value::found(versions) else {
                             siblings = Some(number);
                             break;
                         };
                         register.ok_read(id, value);
                     }
-                    Answer::Stored(_) => register.ok(id),
-                    Answer::Failed => {
+                    OperationResult::Stored(_) => register.ok(id),
+                    OperationResult::Failed => {
                         register.fail(id);
                         expiry.into_iter().for_each(|expiry| register.fail(expiry));
                     }
-                    Answer::Unsure | Answer::Open => register.info(id),
+                    OperationResult::Unsure | OperationResult::Open => register.info(id),
                 }
             }
         }
@@ -181,7 +183,7 @@ fn translate<'log>(history: &History<'log>, until: usize) -> Translation<'log> {
 
 /// The data needed to describe a witness.
 struct WitnessExplainer<'checked, 'log> {
-    history: &'checked History<'log>,
+    history: &'checked KeyHistory<'log>,
     translation: &'checked Translation<'log>,
 }
 

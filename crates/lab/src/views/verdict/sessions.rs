@@ -8,9 +8,9 @@ use ringside_language::{label, text};
 use ringside_store::version::Version;
 use ringside_store::{Operation, RequestId};
 
-use super::versions::{Seen, Standing};
+use super::versions::{SeenVersions, Standing};
 use super::{Breach, SessionVerdict, descriptions};
-use crate::observers::verdict::{Answer, History, HistoryEvent, Versions};
+use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult, Versions};
 
 /// The versions that an operation returned or wrote, which are its value for the session checker.
 #[derive(Clone, Copy, Debug)]
@@ -29,7 +29,7 @@ impl fmt::Display for Had<'_> {
 }
 
 impl<'log> Had<'log> {
-    fn new(versions: Option<Versions<'log>>, latest_wins: bool, seen: &Seen) -> Self {
+    fn new(versions: Option<Versions<'log>>, latest_wins: bool, seen: &SeenVersions) -> Self {
         let all = versions.into_iter().flat_map(Versions::iter);
         let standing = all.map(|version| seen.standing(version)).max();
         Self { versions, standing, latest_wins }
@@ -40,7 +40,7 @@ impl<'log> Had<'log> {
     }
 
     /// Whether each of the `other` versions is included in one of these versions.
-    fn includes(self, other: Self, seen: &Seen) -> bool {
+    fn includes(self, other: Self, seen: &SeenVersions) -> bool {
         if self.latest_wins || other.latest_wins {
             return self.standing >= other.standing;
         }
@@ -54,11 +54,11 @@ impl<'log> Had<'log> {
 /// A linearizable register keeps all four guarantees, even where the store has not ordered two writes. So no guarantee
 /// counts as broken before `stopped`, the answer that first made the history non-linearizable.
 pub(super) fn check(
-    history: &History,
+    history: &KeyHistory,
     linearizable: Option<bool>,
     stopped: Option<Breach>,
 ) -> Vec<SessionVerdict> {
-    let seen = Seen::new(history);
+    let seen = SeenVersions::new(history);
     let sessions = translate(history, &seen);
     let report = check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen));
     let verdict = |(guarantee, checked)| {
@@ -89,8 +89,8 @@ pub(super) fn check(
 
 /// Returns the verdict on a read guarantee. `read` is the first read that broke it, or `None` if it has held.
 fn of_reads(
-    history: &History,
-    seen: &Seen,
+    history: &KeyHistory,
+    seen: &SeenVersions,
     guarantee: Guarantee,
     read: Option<RequestId>,
 ) -> SessionVerdict {
@@ -105,9 +105,14 @@ fn of_reads(
 }
 
 /// Returns the same client's latest operation whose result a read should have included but did not.
-fn missed(history: &History, seen: &Seen, guarantee: Guarantee, later: usize) -> Option<usize> {
+fn missed(
+    history: &KeyHistory,
+    seen: &SeenVersions,
+    guarantee: Guarantee,
+    later: usize,
+) -> Option<usize> {
     let read = &history.operations[later];
-    let Answer::Found(found) = read.answer else { return None };
+    let OperationResult::Found(found) = read.answer else { return None };
     let lacks =
         |older: &Version| !found.iter().any(|newer| seen.includes(newer, older, read.latest_wins));
     let is_earlier = |number: &usize| {
@@ -115,14 +120,14 @@ fn missed(history: &History, seen: &Seen, guarantee: Guarantee, later: usize) ->
         it.client() == read.client() && it.returned.is_some_and(|at| at <= read.invoked)
     };
     let of_guarantee = |number: &usize| match history.operations[*number].answer {
-        Answer::Found(_) => guarantee == Guarantee::MonotonicReads,
-        Answer::Stored(_) => guarantee == Guarantee::ReadYourWrites,
-        Answer::Open | Answer::Failed | Answer::Unsure => false,
+        OperationResult::Found(_) => guarantee == Guarantee::MonotonicReads,
+        OperationResult::Stored(_) => guarantee == Guarantee::ReadYourWrites,
+        OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => false,
     };
     let is_missed = |number: &usize| match history.operations[*number].answer {
-        Answer::Found(versions) => versions.iter().any(lacks),
-        Answer::Stored(version) => lacks(version),
-        Answer::Open | Answer::Failed | Answer::Unsure => false,
+        OperationResult::Found(versions) => versions.iter().any(lacks),
+        OperationResult::Stored(version) => lacks(version),
+        OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => false,
     };
     let candidates = || (0..later).rev().filter(is_earlier).filter(of_guarantee);
     candidates().find(is_missed).or_else(|| candidates().next())
@@ -141,11 +146,15 @@ const fn name(guarantee: Guarantee) -> &'static str {
 
 /// Returns the first answer that shows the result of an operation: its own answer, or the answer of a read that
 /// returned what it wrote.
-fn proof<'log>(history: &History<'log>, later: usize, seen: &Seen<'log>) -> Option<Breach> {
+fn proof<'log>(
+    history: &KeyHistory<'log>,
+    later: usize,
+    seen: &SeenVersions<'log>,
+) -> Option<Breach> {
     let written = seen.written(&history.operations[later]);
     let shows = |number: usize| match history.operations[number].answer {
-        Answer::Found(_) | Answer::Stored(_) if number == later => true,
-        Answer::Found(versions) => written.is_some_and(|written| {
+        OperationResult::Found(_) | OperationResult::Stored(_) if number == later => true,
+        OperationResult::Found(versions) => written.is_some_and(|written| {
             let latest_wins = history.operations[number].latest_wins;
             versions.iter().any(|version| seen.includes(version, written, latest_wins))
         }),
@@ -158,7 +167,7 @@ fn proof<'log>(history: &History<'log>, later: usize, seen: &Seen<'log>) -> Opti
 }
 
 /// Explains how operations violate a guarantee.
-fn why(history: &History, guarantee: Guarantee, numbers: &[usize]) -> String {
+fn why(history: &KeyHistory, guarantee: Guarantee, numbers: &[usize]) -> String {
     let name = |number: Option<&usize>| {
         number.map_or_else(String::new, |number| descriptions::name(&history.operations[*number]))
     };
@@ -182,7 +191,10 @@ fn why(history: &History, guarantee: Guarantee, numbers: &[usize]) -> String {
 }
 
 /// Translates a history for the session checker. The operations keep their numbers.
-fn translate<'log>(history: &History<'log>, seen: &Seen<'log>) -> Sessions<(), Had<'log>> {
+fn translate<'log>(
+    history: &KeyHistory<'log>,
+    seen: &SeenVersions<'log>,
+) -> Sessions<(), Had<'log>> {
     let mut sessions = Sessions::new();
     for happening in &history.happenings {
         match *happening {
@@ -209,13 +221,13 @@ fn translate<'log>(history: &History<'log>, seen: &Seen<'log>) -> Sessions<(), H
             HistoryEvent::Over(number) => {
                 let (key_operation, id) = (&history.operations[number], OperationId(number as u32));
                 match key_operation.answer {
-                    Answer::Found(versions) => {
+                    OperationResult::Found(versions) => {
                         let had = Had::new(Some(versions), key_operation.latest_wins, seen);
                         sessions.ok_read(id, had);
                     }
-                    Answer::Stored(_) => sessions.ok(id),
-                    Answer::Failed => sessions.fail(id),
-                    Answer::Open | Answer::Unsure => sessions.info(id),
+                    OperationResult::Stored(_) => sessions.ok(id),
+                    OperationResult::Failed => sessions.fail(id),
+                    OperationResult::Open | OperationResult::Unsure => sessions.info(id),
                 }
             }
         }

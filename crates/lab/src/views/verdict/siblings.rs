@@ -8,7 +8,7 @@ use ringside_store::Operation;
 use ringside_store::version::{Dot, Version};
 
 use super::{Breach, RelatedSiblings, descriptions};
-use crate::observers::verdict::{Answer, History, HistoryEvent};
+use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult};
 
 /// The versions that clients had received and written, by the positions of the events.
 #[derive(Default)]
@@ -28,7 +28,7 @@ impl Received {
 }
 
 /// Finds the first read that returned a version beside one that its writer had received before.
-pub(super) fn related(history: &History) -> Option<RelatedSiblings> {
+pub(super) fn related(history: &KeyHistory) -> Option<RelatedSiblings> {
     let mut received = Received::default();
     for (position, event) in history.happenings.iter().enumerate() {
         let (HistoryEvent::Asked(number) | HistoryEvent::Over(number)) = *event;
@@ -40,10 +40,10 @@ pub(super) fn related(history: &History) -> Option<RelatedSiblings> {
                     received.writers.insert(dot, (client, position));
                 }
             }
-            (_, Answer::Stored(version)) => {
+            (_, OperationResult::Stored(version)) => {
                 received.first.entry((client, version.dot)).or_insert(position);
             }
-            (_, Answer::Found(versions)) => {
+            (_, OperationResult::Found(versions)) => {
                 let pairs =
                     || versions.iter().flat_map(|newer| versions.iter().map(move |it| (newer, it)));
                 let had_seen = |(newer, older): &(&Version, &Version)| {

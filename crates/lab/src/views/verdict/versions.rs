@@ -6,7 +6,7 @@ use ringside_sorted::SortedMap;
 use ringside_store::version::{Actor, Context, Dot, LastWriteRank, Version};
 use ringside_store::{Duration, Instant};
 
-use crate::observers::verdict::{Answer, History, KeyOperation};
+use crate::observers::verdict::{KeyHistory, KeyOperation, OperationResult};
 
 /// A version's position among all of its key if the latest timestamp wins.
 pub(super) type Standing = LastWriteRank;
@@ -19,25 +19,25 @@ pub(super) type Standing = LastWriteRank;
 /// the same, as under a hybrid logical clock (Kulkarni et al., "Logical Physical Clocks", 2014). A store that
 /// orders the two by their timestamps has dropped the write.
 #[derive(Debug, Default)]
-pub(super) struct Seen<'log> {
+pub(super) struct SeenVersions<'log> {
     versions: BTreeMap<Dot, &'log Version>,
     /// The timestamps that hybrid logical clocks would have given.
     stamps: BTreeMap<Dot, Instant>,
 }
 
-impl<'log> Seen<'log> {
+impl<'log> SeenVersions<'log> {
     /// Collects the versions of a history.
-    pub(super) fn new(history: &History<'log>) -> Self {
+    pub(super) fn new(history: &KeyHistory<'log>) -> Self {
         let mut seen = Self::default();
         for key_operation in &history.operations {
             match key_operation.answer {
-                Answer::Found(versions) => {
+                OperationResult::Found(versions) => {
                     for version in versions.iter() {
                         seen.versions.entry(version.dot).or_insert(version);
                     }
                 }
-                Answer::Stored(version) => _ = seen.versions.insert(version.dot, version),
-                Answer::Open | Answer::Failed | Answer::Unsure => {}
+                OperationResult::Stored(version) => _ = seen.versions.insert(version.dot, version),
+                OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => {}
             }
         }
         if history.operations.iter().any(|key_operation| key_operation.latest_wins) {
@@ -49,7 +49,7 @@ impl<'log> Seen<'log> {
     /// Returns the version that a write made, or `None` if no client has seen it.
     pub(super) fn written(&self, key_operation: &KeyOperation<'log>) -> Option<&'log Version> {
         match key_operation.answer {
-            Answer::Stored(version) => Some(version),
+            OperationResult::Stored(version) => Some(version),
             _ => self.versions.get(&key_operation.dot?).copied(),
         }
     }
@@ -73,7 +73,7 @@ impl<'log> Seen<'log> {
 
     /// Assigns timestamps to the writes in the order of their requests: the versions that a writer had seen
     /// come before its own.
-    fn set_stamps(&mut self, history: &History<'log>) {
+    fn set_stamps(&mut self, history: &KeyHistory<'log>) {
         let mut latest = Latest::default();
         for key_operation in &history.operations {
             if let Some(version) = self.written(key_operation) {

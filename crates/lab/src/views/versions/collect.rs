@@ -11,7 +11,7 @@ use ringside_store::{Instant, Key, NodeId, RequestId};
 
 use super::graph::{Graph, bit};
 use super::last_write_wins::LatestWins;
-use super::{HintHeld, Holder, Lineage, LineageVersion, WriteEnding, Writer, cells, graph};
+use super::{HintHeld, Holder, Lineage, LineageVersion, VersionWriter, WriteEnding, cells, graph};
 use crate::lab::Lab;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 use ringside_sorted::sort_by_key;
@@ -21,13 +21,13 @@ const MAX_LISTED_VERSIONS: usize = 40;
 
 /// Everything that is known about one version.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Known {
+pub(super) struct VersionFacts {
     /// The number of versions that were discovered before this version.
     ordinal: usize,
     /// The version as its writer received it, or else as it was first seen.
     pub(super) version: Option<Arc<Version>>,
     pub(super) value: Option<String>,
-    writer: Option<Writer>,
+    writer: Option<VersionWriter>,
     pub(super) ending: WriteEnding,
     /// Whether some node stores the version now, as a replica or in a hint.
     pub(super) held: bool,
@@ -38,7 +38,7 @@ pub(super) struct Known {
 /// All known versions of a key.
 #[derive(Debug, Default)]
 pub(super) struct All {
-    pub(super) known: BTreeMap<Dot, Known>,
+    pub(super) known: BTreeMap<Dot, VersionFacts>,
     /// The dot that each write request was given.
     requests: BTreeMap<RequestId, Dot>,
     /// The sets of versions that were siblings at some time.
@@ -46,9 +46,9 @@ pub(super) struct All {
 }
 
 impl All {
-    fn get(&mut self, dot: Dot) -> &mut Known {
+    fn get(&mut self, dot: Dot) -> &mut VersionFacts {
         let ordinal = self.known.len();
-        self.known.entry(dot).or_insert_with(|| Known { ordinal, ..Known::default() })
+        self.known.entry(dot).or_insert_with(|| VersionFacts { ordinal, ..VersionFacts::default() })
     }
 
     /// Records the versions in a sibling set. The flag says whether a node stores them now.
@@ -71,7 +71,7 @@ impl All {
         match &happened.what {
             VersionEvent::Named { node, dot, request, value } => {
                 let (client, at) = (ClientId::of(*request), happened.at);
-                let writer = Writer { request: *request, client, node: *node, at };
+                let writer = VersionWriter { request: *request, client, node: *node, at };
                 self.requests.insert(*request, *dot);
                 let known = self.get(*dot);
                 known.writer.get_or_insert(writer);
@@ -194,7 +194,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
 /// Selects the versions to list, preferring stored versions and then the most recent versions. Also returns the number
 /// of versions that are left out.
 fn choose(all: &All) -> (Vec<Dot>, usize) {
-    let mut dots: Vec<(&Dot, &Known)> = all.known.iter().collect();
+    let mut dots: Vec<(&Dot, &VersionFacts)> = all.known.iter().collect();
     sort_by_key(&mut dots, |(_, known)| (!known.held, usize::MAX - known.ordinal));
     let left_out = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
     dots.truncate(MAX_LISTED_VERSIONS);
@@ -238,7 +238,7 @@ fn actors(all: &All, dots: &[Dot]) -> Vec<Actor> {
 
 fn describe_version(
     dot: Dot,
-    known: &Known,
+    known: &VersionFacts,
     generation: u16,
     actors: &[Actor],
     order: Order,

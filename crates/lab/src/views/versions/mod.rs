@@ -70,7 +70,7 @@ pub struct LineageVersion {
     /// The length of the version's longest chain of ancestors.
     pub generation: u16,
     /// The writer and the time of the write, or `None` if they are not known.
-    pub writer: Option<Writer>,
+    pub writer: Option<VersionWriter>,
     /// The time of the write by its coordinator's wall clock, or `None` if only the version's dot was recorded.
     pub written: Option<Instant>,
     /// The outcome of the write for its client.
@@ -79,7 +79,7 @@ pub struct LineageVersion {
 
 /// The writer of a version, and the time of the write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Writer {
+pub struct VersionWriter {
     /// The request.
     pub request: RequestId,
     /// The client.

@@ -4,7 +4,7 @@ use ringside_language::text;
 
 use crate::latencies::Unit;
 use crate::latencies::series::{has_word, words};
-use crate::latencies::sheet::{Row, quoted};
+use crate::latencies::sheet::{SheetRow, quoted};
 
 /// The names of the four legs, in the order of a table without a header.
 pub(super) const LEGS: [char; 4] = ['w', 'a', 'r', 's'];
@@ -120,7 +120,7 @@ fn column(cell: &str) -> Option<Column> {
 }
 
 /// Infers the columns of a table without a header from its first row.
-pub(super) fn headless(row: &Row) -> Result<Vec<Column>, String> {
+pub(super) fn headless(row: &SheetRow) -> Result<Vec<Column>, String> {
     let filled = row.filled().last().map_or(0, |(last, _)| last + 1);
     match (row.width(), filled) {
         (1, _) | (_, 1) => Ok(vec![Column::new(&LEGS, None)]),

@@ -18,7 +18,7 @@ use ringside_language::{count, text};
 use ringside_staleness::pbs::{Delay, Legs};
 
 use super::reading::{Reading, UnitSource};
-use super::sheet::{self, DecimalMark, Row, Sheet, quoted};
+use super::sheet::{self, DecimalMark, Sheet, SheetRow, quoted};
 use super::{Format, Latencies, Note, Options, Setting, Unit, Unread};
 use columns::{Column, LEGS, headless, named};
 pub(super) use columns::{is_leg, is_one_way, is_summary};
@@ -99,7 +99,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
 
 /// Returns a warning if each row has four integers, because two numbers with decimal commas look the same.
 fn doubt(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
-    let is_whole = |row: Row| row.filled().all(|(_, cell)| !cell.contains('.'));
+    let is_whole = |row: SheetRow| row.filled().all(|(_, cell)| !cell.contains('.'));
     let is_unclear =
         sheet.separator == b',' && mark == DecimalMark::Point && sheet.rows().all(is_whole);
     let first = sheet.rows().next().filter(|_| is_unclear)?;

@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use ringside_staleness::pbs::{Prediction, ReadsTo, Wars};
 
 use super::*;
-use crate::latencies::Content;
+use crate::latencies::LatencyData;
 
 /// Reads a table as its file.
 fn parse(text: &str) -> Result<Latencies, String> {
@@ -12,8 +12,8 @@ fn parse(text: &str) -> Result<Latencies, String> {
 
 fn read(text: &str) -> Result<Legs, String> {
     match parse(text)?.content {
-        Content::Legs(legs) => Ok(legs),
-        Content::Measured(_) => Err("they are operations".to_owned()),
+        LatencyData::Legs(legs) => Ok(legs),
+        LatencyData::Measured(_) => Err("they are operations".to_owned()),
     }
 }
 
@@ -76,7 +76,7 @@ fn columns_for_no_leg_are_left_out_with_a_note() {
     let table =
         parse("host;w ms;Remarks;ars ms\nx1,5;1,5;slow, again;2\n;2,5;;1").expect("a table");
     let expected = Legs::slow_writes(Delay::Table(vec![1.5, 2.5]), Delay::Table(vec![2.0, 1.0]));
-    assert_eq!(table.content, Content::Legs(expected));
+    assert_eq!(table.content, LatencyData::Legs(expected));
     assert!(table.found.ends_with("left out: column `host`, column `Remarks`"), "{}", table.found);
 }
 

@@ -11,7 +11,7 @@ const LEAST: usize = 1_000;
 
 /// A batch of histograms with the same tag. Batches are decoded independently.
 #[derive(Debug)]
-pub(super) struct Part<'text> {
+pub(super) struct Batch<'text> {
     /// The index of their tag.
     tag: usize,
     /// Each encoded histogram with its line number.
@@ -26,7 +26,7 @@ pub(super) struct Decoded {
     sums: Result<Vec<Counts>, (u32, String)>,
 }
 
-impl Part<'_> {
+impl Batch<'_> {
     /// Decodes the histograms.
     pub(super) fn decode(&self) -> Decoded {
         let (mut decoder, mut sums) = (Decoder::new(), Vec::new());
@@ -41,23 +41,23 @@ impl Part<'_> {
 /// Splits the histograms of all tags into batches.
 pub(super) fn parts<'text>(
     tags: impl Iterator<Item = &'text [(u32, &'text str)]>,
-) -> Vec<Part<'text>> {
+) -> Vec<Batch<'text>> {
     let cut = |(tag, histograms): (usize, &'text [(u32, &'text str)])| {
         let length = histograms.len().div_ceil(PARTS).max(LEAST);
-        histograms.chunks(length).map(move |histograms| Part { tag, histograms })
+        histograms.chunks(length).map(move |histograms| Batch { tag, histograms })
     };
     tags.enumerate().flat_map(cut).collect()
 }
 
 /// Decodes the batches of a log, on all cores if threads are available.
-pub(super) fn decode(parts: &[Part<'_>]) -> Vec<Decoded> {
+pub(super) fn decode(parts: &[Batch<'_>]) -> Vec<Decoded> {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     if cores == 1 {
-        return parts.iter().map(Part::decode).collect();
+        return parts.iter().map(Batch::decode).collect();
     }
     let share = parts.len().div_ceil(cores).max(1);
     thread::scope(|scope| {
-        let decode = |parts: &[Part<'_>]| parts.iter().map(Part::decode).collect::<Vec<_>>();
+        let decode = |parts: &[Batch<'_>]| parts.iter().map(Batch::decode).collect::<Vec<_>>();
         let threads: Vec<_> =
             parts.chunks(share).map(|parts| scope.spawn(move || decode(parts))).collect();
         let joined = threads.into_iter().map(ScopedJoinHandle::join);

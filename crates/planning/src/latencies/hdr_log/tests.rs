@@ -6,8 +6,8 @@ use hdrhistogram::serialization::interval_log::{IntervalLogWriterBuilder, Tag};
 
 use super::*;
 use crate::latencies::hdr_histogram::Counts;
-use crate::latencies::hdr_log::part::Part;
-use crate::latencies::{Bucket, Content, Setting};
+use crate::latencies::hdr_log::part::Batch;
+use crate::latencies::{Bucket, LatencyData, Setting};
 
 /// Reads a log as its file.
 fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
@@ -51,7 +51,7 @@ fn stress() -> String {
 
 fn series(text: &str, options: &Options) -> (String, Vec<Series>) {
     let latencies = read("x.hlog", text, options).expect("a log");
-    let Content::Measured(series) = latencies.content else { panic!("they were measured") };
+    let LatencyData::Measured(series) = latencies.content else { panic!("they were measured") };
     (latencies.found, series)
 }
 
@@ -145,7 +145,7 @@ fn a_log_of_ycsb_names_its_operation_and_other_logs_have_that_of_their_file() {
     assert_eq!((ycsb[0].name.as_str(), ycsb[0].what), ("UPDATE", What::Write));
     let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
     let other = read("READ.hdr", &write("a log"), &options).expect("a log");
-    let Content::Measured(series) = other.content else { panic!("they were measured") };
+    let LatencyData::Measured(series) = other.content else { panic!("they were measured") };
     assert_eq!(series[0].what, What::Read);
 }
 
@@ -175,7 +175,7 @@ fn the_parts_of_a_long_log_may_be_decoded_in_any_order() {
     let parts = part::parts([&histograms[..]].into_iter());
     assert!(parts.len() > 2, "there are several");
     let sums = |decoded| part::sums(1, decoded).expect("they are whole");
-    let backwards = parts.iter().rev().map(Part::decode).collect();
+    let backwards = parts.iter().rev().map(Batch::decode).collect();
     let shown = |sums: Vec<Vec<Counts>>| -> Vec<Bucket> {
         sums.iter().flatten().flat_map(|counts| counts.buckets(1.0)).collect()
     };

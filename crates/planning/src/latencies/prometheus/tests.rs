@@ -1,12 +1,12 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::latencies::{Content, Setting};
+use crate::latencies::{LatencyData, Setting};
 
 fn series(latencies: Result<Latencies, Unread>) -> Vec<Series> {
     match latencies.expect("histograms").content {
-        Content::Measured(series) => series,
-        Content::Legs(_) => panic!("they were measured"),
+        LatencyData::Measured(series) => series,
+        LatencyData::Legs(_) => panic!("they were measured"),
     }
 }
 

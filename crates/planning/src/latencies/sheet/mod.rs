@@ -28,14 +28,14 @@ pub(super) struct Sheet {
 }
 
 /// A row that is not empty.
-pub(super) struct Row {
+pub(super) struct SheetRow {
     /// The number of its line in the file.
     pub(super) line: u32,
     cells: StringRecord,
 }
 
 /// The names of a table's columns. If the units are in a separate row, each unit is appended to its column's name.
-pub(super) struct Header {
+pub(super) struct SheetHeader {
     pub(super) line: u32,
     pub(super) names: Vec<String>,
     /// The number of rows above the first data row.
@@ -74,22 +74,22 @@ impl Sheet {
     }
 
     /// Reads the rows one by one.
-    pub(super) fn rows(&self) -> impl Iterator<Item = Row> {
+    pub(super) fn rows(&self) -> impl Iterator<Item = SheetRow> {
         let mut reader = ReaderBuilder::new();
         reader.has_headers(false).flexible(true).delimiter(self.separator);
         // Reading cannot fail, because the text is in memory and rows may differ in length.
         let records = reader.from_reader(self.table.as_bytes()).into_records().flatten();
         let row = |cells: StringRecord| {
             let index = cells.position().map_or(0, |position| position.line() - 1);
-            Row { line: self.lines.get(index as usize).copied().unwrap_or(1), cells }
+            SheetRow { line: self.lines.get(index as usize).copied().unwrap_or(1), cells }
         };
         records.map(row).filter(|row| row.filled().next().is_some())
     }
 
     /// Finds a header that `is_known` accepts. A header is a row of words above a row with numbers. It may have titles
     /// above it, and a row of units below it.
-    pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<Header> {
-        let head: Vec<Row> = self.rows().take(HEAD).collect();
+    pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
+        let head: Vec<SheetRow> = self.rows().take(HEAD).collect();
         let above = head.iter().take_while(|row| !row.is_numbers()).count();
         let has_number =
             |at: usize| head.get(at).is_some_and(|row| row.filled().any(|it| is_number(it.1)));
@@ -104,7 +104,7 @@ impl Sheet {
                 let name =
                     |(column, name): (usize, &str)| format!("{name} {}", head[at].cell(column));
                 let all = head[names].cells.iter().map(bare).enumerate().map(name);
-                Header { line: head[names].line, names: all.collect(), rows: at + 1 }
+                SheetHeader { line: head[names].line, names: all.collect(), rows: at + 1 }
             });
             // The first data rows may have empty times and so look like text. The real header is then further up.
             let width = head[at + 1].width();
@@ -120,19 +120,20 @@ impl Sheet {
             with_units.into_iter().chain(above).chain([head[at].to_header(at + 1)])
         });
         // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
-        let is_first =
-            |row: &&Row| !has_number(0) && head.get(1).is_none_or(|it| it.width() == row.width());
+        let is_first = |row: &&SheetRow| {
+            !has_number(0) && head.get(1).is_none_or(|it| it.width() == row.width())
+        };
         let first = head.first().filter(is_first).map(|row| row.to_header(1));
         headers.chain(first).find(|header| is_known(&header.names))
     }
 
     /// Finds a header that `is_known` accepts, or else any header.
-    pub(super) fn best_header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<Header> {
+    pub(super) fn best_header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
         self.header(is_known).or_else(|| self.header(|_| true))
     }
 }
 
-impl Row {
+impl SheetRow {
     /// Returns a cell, or an empty string if the row has no such column.
     pub(super) fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", bare)
@@ -153,8 +154,8 @@ impl Row {
         self.filled().all(|(_, cell)| is_number(cell))
     }
 
-    pub(super) fn to_header(&self, rows: usize) -> Header {
-        Header {
+    pub(super) fn to_header(&self, rows: usize) -> SheetHeader {
+        SheetHeader {
             line: self.line,
             names: self.cells.iter().map(|it| bare(it).to_owned()).collect(),
             rows,
@@ -193,7 +194,7 @@ pub(super) fn unit_of(cell: &str) -> Option<Unit> {
 
 /// Detects a table's decimal mark: the mark with which every cell in the latency columns can be parsed.
 pub(super) fn decimal_mark(
-    rows: impl Iterator<Item = Row>,
+    rows: impl Iterator<Item = SheetRow>,
     has_times: impl Fn(usize) -> bool,
 ) -> Result<DecimalMark, Unread> {
     // The first cell that parses only with a comma, only with a point, and differently with each.

@@ -2,7 +2,7 @@ use ringside_random::Seed;
 use ringside_staleness::pbs::{Prediction, Preset, ReadsTo, Wars};
 
 use super::*;
-use crate::latencies::{Bucket, Content, Distribution, Latencies, Series, Setup, What};
+use crate::latencies::{Bucket, Distribution, Latencies, LatencyData, Series, Setup, What};
 
 /// Returns the legs under each assumption, with its words.
 fn legs(latencies: &Latencies, rtt: Option<Duration>) -> Result<Vec<(String, Legs)>, String> {
@@ -30,7 +30,7 @@ fn latencies(series: Vec<(What, Distribution)>) -> Latencies {
     });
     Latencies {
         found: String::new(),
-        content: Content::Measured(series.collect()),
+        content: LatencyData::Measured(series.collect()),
         notes: Vec::new(),
         is_cassandra: false,
     }

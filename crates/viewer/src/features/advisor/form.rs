@@ -7,7 +7,7 @@ use ringside_lab::slo::Slo;
 use ringside_lab::staleness::QuorumFigures;
 use ringside_lab::{Duration, Lab, Quorum, Scenario};
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, AdvisorSlo, Deployment, Row};
+use ringside_planning::advisor::{Advice, AdviceRow, AdvisorSlo, Deployment};
 use ringside_planning::latencies::{MeasuredLevel, MeasurementPoint, Models, Setting, Setup};
 
 use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
@@ -50,7 +50,7 @@ const FIELDS: usize = 14;
 
 /// Where the advisor's latencies come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Source {
+pub enum LatencySource {
     /// The latencies of the PBS paper.
     Preset(Preset),
     /// The latencies of the run's network.
@@ -76,7 +76,7 @@ pub struct LatencyFile {
 #[derive(Clone, Debug)]
 pub(super) enum Edit {
     /// Chooses the latencies of a preset or of the network.
-    Use(Source, Legs),
+    Use(LatencySource, Legs),
     /// Chooses the latencies of the file again.
     UseFile,
     /// Stores the content of a file.
@@ -97,7 +97,7 @@ pub struct AdvisorState {
     /// The file that was read last.
     pub file: Option<LatencyFile>,
     /// The latencies in use.
-    pub latencies: Option<(Source, Rc<Models>)>,
+    pub latencies: Option<(LatencySource, Rc<Models>)>,
     /// The latest advice, or the error that prevented it.
     pub advice: Option<Result<Rc<Advice>, String>>,
     selected: Option<Quorum>,
@@ -290,8 +290,8 @@ impl AdvisorState {
     /// because the form would show them under the new file's name.
     fn take_file(&mut self) {
         match self.file.as_ref().map(|file| file.content.models.clone()) {
-            Some(Ok(models)) => self.take(Source::File, models),
-            _ if matches!(self.latencies, Some((Source::File, _))) => {
+            Some(Ok(models)) => self.take(LatencySource::File, models),
+            _ if matches!(self.latencies, Some((LatencySource::File, _))) => {
                 self.latencies = None;
                 self.advice = None;
             }
@@ -300,7 +300,7 @@ impl AdvisorState {
     }
 
     /// Switches to other latencies, and discards the advice and the measurements for the previous latencies.
-    fn take(&mut self, source: Source, latencies: Models) {
+    fn take(&mut self, source: LatencySource, latencies: Models) {
         self.latencies = Some((source, Rc::new(latencies)));
         self.advice = None;
         self.forget_runs();
@@ -340,14 +340,14 @@ impl AdvisorState {
     }
 
     /// Returns the selected row, or the best row if none is selected.
-    pub fn selected<'a>(&self, advice: &'a Advice) -> Option<&'a Row> {
-        let is_it = |row: &&Row| self.selected.is_some() && quorum(row) == self.selected;
+    pub fn selected<'a>(&self, advice: &'a Advice) -> Option<&'a AdviceRow> {
+        let is_it = |row: &&AdviceRow| self.selected.is_some() && quorum(row) == self.selected;
         advice.rows.iter().find(is_it).or_else(|| advice.rows.first())
     }
 }
 
 /// Returns the N, R and W of a row.
-pub fn quorum(row: &Row) -> Option<Quorum> {
+pub fn quorum(row: &AdviceRow) -> Option<Quorum> {
     Quorum::new(row.facts.n, row.facts.r, row.facts.w).ok()
 }
 
@@ -359,7 +359,7 @@ mod tests {
 
     fn with_latencies() -> AdvisorState {
         let mut state = AdvisorState::new(&Slo::default());
-        state.apply(Edit::Use(Source::Preset(Preset::LnkdSsd), Preset::LnkdSsd.legs()));
+        state.apply(Edit::Use(LatencySource::Preset(Preset::LnkdSsd), Preset::LnkdSsd.legs()));
         state
     }
 
@@ -400,7 +400,7 @@ mod tests {
     #[test]
     fn a_file_that_lacks_its_unit_leaves_the_latencies_as_they_are() {
         let mut state = with_file();
-        assert!(matches!(state.latencies, Some((Source::Preset(_), _))));
+        assert!(matches!(state.latencies, Some((LatencySource::Preset(_), _))));
         assert_eq!(state.file_job(None), None);
         state.apply(Edit::Set(Field::Unit, "us".to_owned()));
         assert_eq!(state.file_job(None).expect("it can be read now").unit, "us");

@@ -7,11 +7,11 @@ use std::rc::Rc;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Lab, Quorum, Scenario};
-use ringside_planning::advisor::Row;
+use ringside_planning::advisor::AdviceRow;
 use ringside_planning::latencies::Setup;
 
 use form::Edit;
-pub use form::{AdvisorState, Field, LatencyFile, Source, quorum};
+pub use form::{AdvisorState, Field, LatencyFile, LatencySource, quorum};
 
 use super::twins::{CompareWith, TwinsMessage};
 use crate::state::history::Origin;
@@ -24,7 +24,7 @@ use crate::{Effect, Feature, Message, Session, Snapshot};
 #[derive(Clone, Debug)]
 pub enum AdvisorMessage {
     /// Chooses the latencies.
-    Use(Source),
+    Use(LatencySource),
     /// Reads latencies from a file, given its name and its bytes. The advisor opens once the file is read.
     ReadFile(String, Rc<Vec<u8>>),
     /// Sets the text of a field.
@@ -86,11 +86,11 @@ impl Advisor {
         }
     }
 
-    fn use_latencies(&mut self, session: &mut Session, source: Source) {
+    fn use_latencies(&mut self, session: &mut Session, source: LatencySource) {
         let edit = match source {
-            Source::File => Edit::UseFile,
-            Source::Preset(preset) => Edit::Use(source, preset.legs()),
-            Source::Network => match session.lab().model_parameters() {
+            LatencySource::File => Edit::UseFile,
+            LatencySource::Preset(preset) => Edit::Use(source, preset.legs()),
+            LatencySource::Network => match session.lab().model_parameters() {
                 Ok(model) => Edit::Use(source, model.wars.legs().clone()),
                 Err(reason) => return session.refuse(reason),
             },
@@ -122,7 +122,7 @@ impl Advisor {
     }
 
     /// Returns the selected row with a scenario that runs it. If the scenario cannot be built, a notice says why.
-    fn selected(&mut self, session: &mut Session) -> Option<(Row, Scenario)> {
+    fn selected(&mut self, session: &mut Session) -> Option<(AdviceRow, Scenario)> {
         let state = self.state(session).clone();
         let row = state.selected(state.advice.as_ref()?.as_ref().ok()?)?;
         match state.deployment()?.scenario(row) {

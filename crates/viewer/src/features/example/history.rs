@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use ringside_lab::checker::ordering::{Explanation, Model, Verdict, check};
+use ringside_lab::checker::ordering::{Explanation, Model, OrderingVerdict, check};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{OperationId, RecordedHistory};
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_language::text;
 use ringside_teaching::example::TextbookHistory;
 use ringside_teaching::ordering::{headline, notation, sentences};
@@ -53,7 +53,7 @@ pub(super) struct History {
     record: RecordedHistory,
     /// A remark on the initial value that was assumed, if any.
     remark: Option<&'static str>,
-    verdicts: [Verdict; 2],
+    verdicts: [OrderingVerdict; 2],
     /// The stage of the presentation: 0 and 1 are the question and the answer for the first model, 2 and 3 for the
     /// second model.
     stage: usize,
@@ -93,10 +93,10 @@ impl History {
         let verdict = (!frame.is_asking).then_some(&self.verdicts[index]);
         let verdict_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
         snapshot.leading_sentence = Some(match (verdict, index) {
-            (None, 0) => Sentence::new(text!("Is this history sequentially consistent?"), ""),
-            (None, _) => Sentence::new(text!("Is this history causally consistent?"), ""),
-            _ if frame.is_presenting => Sentence::new(verdict_of(index), ""),
-            _ => Sentence::new(verdict_of(index), verdict_of(1 - index)),
+            (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),
+            (None, _) => Caption::new(text!("Is this history causally consistent?"), ""),
+            _ if frame.is_presenting => Caption::new(verdict_of(index), ""),
+            _ => Caption::new(verdict_of(index), verdict_of(1 - index)),
         });
         frame.notes =
             verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
@@ -124,12 +124,12 @@ impl History {
             .or(explanations.first())
     }
 
-    fn picture(&self, verdict: Option<&Verdict>, line: u32) -> HistoryFrame {
+    fn picture(&self, verdict: Option<&OrderingVerdict>, line: u32) -> HistoryFrame {
         let history = &self.record.history;
         let operations = history.operations();
         let all: Vec<OperationId> = (0..operations.len() as u32).map(OperationId).collect();
         let (order, contradiction, legend) = match verdict {
-            Some(Verdict::Explained(explanations))
+            Some(OrderingVerdict::Explained(explanations))
                 if let Some(explanation) = self.explanation(explanations, line) =>
             {
                 let legend = match explanation.process {
@@ -141,7 +141,7 @@ impl History {
                 };
                 (Some(&explanation.order), &[][..], legend)
             }
-            Some(Verdict::Contradicted(contradiction)) => (
+            Some(OrderingVerdict::Contradicted(contradiction)) => (
                 None,
                 &contradiction.operations[..],
                 text!("No order explains the red operations.").to_owned(),

@@ -2,7 +2,7 @@
 
 use ringside_lab::answers::{Answer, Status, answers_of};
 use ringside_lab::format::capital;
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
 use ringside_teaching::example::{Example, Step};
@@ -291,7 +291,7 @@ impl Lines {
         }
     }
 
-    fn caption(&self, snapshot: &Snapshot, is_asking: bool) -> Sentence {
+    fn caption(&self, snapshot: &Snapshot, is_asking: bool) -> Caption {
         let now = snapshot.frame.now;
         let Some(step) = self.step() else {
             let quorum = snapshot.frame.quorum;
@@ -306,7 +306,7 @@ impl Lines {
             } else {
                 ""
             };
-            return Sentence::new(point, detail);
+            return Caption::new(point, detail);
         };
         let Some(answer) = self.answer_of(step) else {
             // Requests from earlier lines may end during this line.
@@ -314,7 +314,7 @@ impl Lines {
                 answer.at < step.start
                     && answer.ended.is_some_and(|ended| (step.start..=now).contains(&ended))
             });
-            return Sentence::new(
+            return Caption::new(
                 step.sentence.clone(),
                 ended.take(2).map(Answer::sentence).collect::<Vec<_>>().join(" "),
             );
@@ -328,11 +328,11 @@ impl Lines {
             ""
         };
         if is_asking {
-            Sentence::new(question(answer), text!("Guess first, and then show the answer."))
+            Caption::new(question(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
-            Sentence::new(format!("{}.", capital(&answer.question())), votes)
+            Caption::new(format!("{}.", capital(&answer.question())), votes)
         } else {
-            Sentence::new(
+            Caption::new(
                 answer.sentence(),
                 if answer.reason.is_empty() { votes } else { &answer.reason },
             )

@@ -12,7 +12,7 @@ use ringside_language::text;
 use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_mark};
 
 use progress::Event;
-pub use progress::{Progress, Stage};
+pub use progress::{Progress, QuestionStage};
 use quiz::Quiz;
 pub use quiz::Solved;
 
@@ -233,13 +233,13 @@ impl Lessons {
         let is_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
         let next_position = session.story.as_ref().and_then(|story| story.beside(true));
         match quiz.progress.stage {
-            Some(Stage::Think) => quiz.progress.apply(Event::ShowChoices),
-            Some(Stage::Choose) if quiz.has_picture(questions) => {
+            Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
+            Some(QuestionStage::Choose) if quiz.has_picture(questions) => {
                 quiz.progress.apply(Event::Reveal);
                 session.set_playing(true);
             }
             // Jump straight to the answer, without waiting for the animation.
-            Some(Stage::Choose | Stage::Await) => {
+            Some(QuestionStage::Choose | QuestionStage::Await) => {
                 quiz.continue_solving(&session.deadline(f64::INFINITY));
                 let position = quiz
                     .answering_step(session, questions)
@@ -250,7 +250,7 @@ impl Lessons {
                 session.set_playing(false);
                 session.go_in_story(position?, false);
             }
-            Some(Stage::Explain) => {
+            Some(QuestionStage::Explain) => {
                 quiz.progress.apply(Event::GoOn);
                 session.set_playing(!is_over);
             }

@@ -2,7 +2,7 @@
 
 /// The stage of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stage {
+pub enum QuestionStage {
     /// The student thinks about the question, before the choices are shown.
     Think,
     /// The student picks a choice.
@@ -21,7 +21,7 @@ pub struct Progress {
     /// The number of questions asked so far, including the open question.
     asked: usize,
     /// The stage of the open question, or `None` if none is open.
-    pub stage: Option<Stage>,
+    pub stage: Option<QuestionStage>,
     /// The index of the choice that the student has picked.
     pub picked: Option<usize>,
     /// The show of hands for each choice, if the class votes.
@@ -70,7 +70,7 @@ impl Progress {
         if self.steps.get(self.asked).is_some_and(|next| *next <= step) {
             // The student may have skipped a question.
             self.asked = self.steps.partition_point(|asked_at| *asked_at <= step);
-            self.stage = Some(Stage::Think);
+            self.stage = Some(QuestionStage::Think);
             self.picked = None;
             self.hands.clear();
         }
@@ -81,29 +81,33 @@ impl Progress {
         match (event, self.stage) {
             (Event::Reach(step), None) => self.ask(step),
             // The next question waits until the open question has been explained.
-            (Event::Reach(step), Some(Stage::Await))
+            (Event::Reach(step), Some(QuestionStage::Await))
                 if self.steps.get(self.asked).is_some_and(|next| *next <= step) =>
             {
-                self.stage = Some(Stage::Explain);
+                self.stage = Some(QuestionStage::Explain);
             }
             // The student has moved to another step without answering.
-            (Event::Reach(step), Some(Stage::Think | Stage::Choose))
+            (Event::Reach(step), Some(QuestionStage::Think | QuestionStage::Choose))
                 if self.steps.get(self.asked - 1).is_some_and(|own| *own != step) =>
             {
                 self.stage = None;
                 self.ask(step);
             }
-            (Event::End | Event::Answered, Some(Stage::Await)) => self.stage = Some(Stage::Explain),
-            (Event::ShowChoices, Some(Stage::Think)) => self.stage = Some(Stage::Choose),
-            (Event::Pick(choice), Some(Stage::Choose)) => self.picked = Some(choice),
-            (Event::Count(choice, hands), Some(Stage::Choose)) => {
+            (Event::End | Event::Answered, Some(QuestionStage::Await)) => {
+                self.stage = Some(QuestionStage::Explain)
+            }
+            (Event::ShowChoices, Some(QuestionStage::Think)) => {
+                self.stage = Some(QuestionStage::Choose)
+            }
+            (Event::Pick(choice), Some(QuestionStage::Choose)) => self.picked = Some(choice),
+            (Event::Count(choice, hands), Some(QuestionStage::Choose)) => {
                 if self.hands.len() <= choice {
                     self.hands.resize(choice + 1, 0);
                 }
                 self.hands[choice] = hands;
             }
-            (Event::Reveal, Some(Stage::Choose)) => self.stage = Some(Stage::Await),
-            (Event::GoOn, Some(Stage::Explain)) => self.stage = None,
+            (Event::Reveal, Some(QuestionStage::Choose)) => self.stage = Some(QuestionStage::Await),
+            (Event::GoOn, Some(QuestionStage::Explain)) => self.stage = None,
             _ => {}
         }
     }
@@ -125,12 +129,12 @@ mod tests {
     fn a_question_is_thought_about_answered_awaited_and_explained() {
         let acts = [
             (Event::Reach(0), None),
-            (Event::Reach(1), Some(Stage::Think)),
-            (Event::Reveal, Some(Stage::Think)),
-            (Event::ShowChoices, Some(Stage::Choose)),
-            (Event::Pick(2), Some(Stage::Choose)),
-            (Event::Reveal, Some(Stage::Await)),
-            (Event::Answered, Some(Stage::Explain)),
+            (Event::Reach(1), Some(QuestionStage::Think)),
+            (Event::Reveal, Some(QuestionStage::Think)),
+            (Event::ShowChoices, Some(QuestionStage::Choose)),
+            (Event::Pick(2), Some(QuestionStage::Choose)),
+            (Event::Reveal, Some(QuestionStage::Await)),
+            (Event::Answered, Some(QuestionStage::Explain)),
             (Event::GoOn, None),
         ];
         for end in 1..=acts.len() {
@@ -143,10 +147,10 @@ mod tests {
     fn a_question_waits_until_the_one_before_is_explained() {
         let begun = [Event::Reach(1), Event::ShowChoices, Event::Reveal, Event::Reach(3)];
         let mut progress = after(&begun);
-        assert_eq!((progress.open(), progress.stage), (Some(0), Some(Stage::Explain)));
+        assert_eq!((progress.open(), progress.stage), (Some(0), Some(QuestionStage::Explain)));
         progress.apply(Event::GoOn);
         progress.apply(Event::Reach(3));
-        assert_eq!((progress.open(), progress.stage), (Some(1), Some(Stage::Think)));
+        assert_eq!((progress.open(), progress.stage), (Some(1), Some(QuestionStage::Think)));
     }
 
     #[test]
@@ -171,7 +175,7 @@ mod tests {
                     // Without a stop the run would go past the question, and without a question nothing lets it go on.
                     assert_eq!(
                         progress.stage,
-                        story_step.stop.then_some(Stage::Think),
+                        story_step.stop.then_some(QuestionStage::Think),
                         "{context}"
                     );
                     if story_step.stop {
@@ -179,7 +183,7 @@ mod tests {
                         let acts =
                             [Event::ShowChoices, Event::Pick(0), Event::Reveal, Event::Answered];
                         acts.into_iter().for_each(|act| progress.apply(act));
-                        assert_eq!(progress.stage, Some(Stage::Explain), "{context}");
+                        assert_eq!(progress.stage, Some(QuestionStage::Explain), "{context}");
                         progress.apply(Event::GoOn);
                         explained += 1;
                     }

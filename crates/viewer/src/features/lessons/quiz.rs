@@ -6,7 +6,7 @@ use ringside_lab::Instant;
 use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 
 use super::SLICE;
-use super::progress::{Event, Progress, Stage};
+use super::progress::{Event, Progress, QuestionStage};
 use crate::state::lesson::LessonPosition;
 use crate::state::slide::Slide;
 use crate::state::story::Phase;
@@ -70,7 +70,9 @@ impl Quiz {
         }
         // The run stands still at a question and at its answer.
         let has_changed = is_other_question || self.progress.stage != stage_before;
-        if has_changed && matches!(self.progress.stage, Some(Stage::Think | Stage::Explain)) {
+        if has_changed
+            && matches!(self.progress.stage, Some(QuestionStage::Think | QuestionStage::Explain))
+        {
             session.set_playing(false);
         }
     }
@@ -132,14 +134,14 @@ impl Quiz {
         let question = &questions[self.progress.open()?];
         let mut slide = Slide::new(lesson.text.get(&question.id).to_owned());
         match self.progress.stage? {
-            Stage::Think => {}
-            Stage::Choose => {
+            QuestionStage::Think => {}
+            QuestionStage::Choose => {
                 for (index, choice) in question.choices.iter().enumerate() {
                     let hands = self.progress.hands.get(index).copied().unwrap_or_default();
                     slide.choices.push((lesson.text.get(&choice.id).to_owned(), hands));
                 }
             }
-            Stage::Await | Stage::Explain => return None,
+            QuestionStage::Await | QuestionStage::Explain => return None,
         }
         Some(slide)
     }

@@ -1,18 +1,18 @@
 //! The captions of the Merkle trees.
 
-use ringside_lab::merkle::{Ending, ExchangeFrame, ExchangeLine, TreesFrame};
-use ringside_lab::ring::Sentence;
+use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ExchangeLine, TreesFrame};
+use ringside_lab::ring::Caption;
 use ringside_lab::settings::AntiEntropy;
 use ringside_language::{count, text};
 
 use super::MerkleFrame;
 use crate::format;
 
-pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Sentence {
+pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
     let Some((shown, trees)) =
         frame.exchange.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
     else {
-        return Sentence::new(
+        return Caption::new(
             text!("No two nodes hold the same keys."),
             text!("Merkle trees compare replicas, so they need an N of 2 or more."),
         );
@@ -21,17 +21,18 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Sentence {
     match &shown.exchange {
         None => present(frame, shown, settings),
         Some(line) if line.has_repaired => repaired(frame, shown, line),
-        Some(ExchangeLine { ended: Some((_, Ending::GivenUp | Ending::BrokenOff)), .. }) => {
-            Sentence::new(
-                text!("The exchange between {a} and {b} was interrupted."),
-                text!("It has repaired nothing."),
-            )
-        }
-        Some(line @ ExchangeLine { ended: Some(_), differing: 0, .. }) => Sentence::new(
+        Some(ExchangeLine {
+            ended: Some((_, ExchangeEnding::GivenUp | ExchangeEnding::BrokenOff)),
+            ..
+        }) => Caption::new(
+            text!("The exchange between {a} and {b} was interrupted."),
+            text!("It has repaired nothing."),
+        ),
+        Some(line @ ExchangeLine { ended: Some(_), differing: 0, .. }) => Caption::new(
             text!("{a} and {b} have compared their trees, and found no key that differs."),
             shared_ranges(line),
         ),
-        Some(line) if !frame.is_compared => Sentence::new(
+        Some(line) if !frame.is_compared => Caption::new(
             text!("Anti-entropy: {a} sends {b} the root of each Merkle tree."),
             shared_ranges(line),
         ),
@@ -47,10 +48,10 @@ fn shared_ranges(line: &ExchangeLine) -> String {
     )
 }
 
-fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Sentence {
+fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Caption {
     let [a, b] = shown.ends;
     if !frame.do_roots_differ() {
-        return Sentence::new(
+        return Caption::new(
             text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
             text!("The roots are equal, so the keys are equal too."),
         );
@@ -63,7 +64,7 @@ fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) ->
     } else {
         text!("Anti-entropy is off, so the nodes do not compare them.").to_owned()
     };
-    Sentence::new(text!("The Merkle trees of {a} and {b} have different roots."), detail)
+    Caption::new(text!("The Merkle trees of {a} and {b} have different roots."), detail)
 }
 
 fn descending(
@@ -71,7 +72,7 @@ fn descending(
     shown: &ExchangeFrame,
     line: &ExchangeLine,
     trees: &TreesFrame,
-) -> Sentence {
+) -> Caption {
     let [a, b] = shown.ends;
     let equal = trees.nodes.iter().filter(|node| !node.differs());
     let skipped: u32 = equal.map(|node| node.keys[0]).sum();
@@ -86,29 +87,29 @@ fn descending(
     };
     let level = trees.nodes.iter().map(|node| node.level).max().unwrap_or_default();
     match &shown.keys[..] {
-        [only] if line.differing == 1 => Sentence::new(
+        [only] if line.differing == 1 => Caption::new(
             text!("Only the key {key} is different.", key = format::short_key(&only.key)),
             skips,
         ),
-        [_, ..] => Sentence::new(
+        [_, ..] => Caption::new(
             count!(line.differing, "# key is different.", "# keys are different."),
             skips,
         ),
         [] if !frame.do_roots_differ() => {
-            Sentence::new(text!("{a} and {b} compare the roots of this range: equal."), skips)
+            Caption::new(text!("{a} and {b} compare the roots of this range: equal."), skips)
         }
-        [] if level == 0 => Sentence::new(
+        [] if level == 0 => Caption::new(
             text!("{a} and {b} compare the roots: different."),
             text!("So some key below them differs."),
         ),
         [] if level == trees.depth => {
-            Sentence::new(text!("They have reached the leaves, and compare the keys there."), skips)
+            Caption::new(text!("They have reached the leaves, and compare the keys there."), skips)
         }
-        [] => Sentence::new(text!("They follow the difference down, to level {level}."), skips),
+        [] => Caption::new(text!("They follow the difference down, to level {level}."), skips),
     }
 }
 
-fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeLine) -> Sentence {
+fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeLine) -> Caption {
     let sent: Vec<_> = shown.keys.iter().filter(|key| !key.brought.is_empty()).collect();
     let point = match sent[..] {
         [only] if line.differing == 1 => {
@@ -131,5 +132,5 @@ fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeLine) -> 
     } else {
         text!("Now both trees have the same root.")
     };
-    Sentence::new(point, detail)
+    Caption::new(point, detail)
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::Search;
+use ringside_lab::story::StepSearch;
 use ringside_lab::{Command, Scenario};
 use ringside_language::{count, text};
 
@@ -38,7 +38,7 @@ impl Session {
             return self.refuse(text!("This scenario has no story."));
         };
         let scenario = Scenario { story: Some(story.clone()), ..(*self.run.scenario).clone() };
-        match Search::begin(&scenario) {
+        match StepSearch::begin(&scenario) {
             Ok(Some(search)) => {
                 self.reset(text!("The run was reset."));
                 self.set_playback(Playback::PreparingStory(story, Box::new(search)));

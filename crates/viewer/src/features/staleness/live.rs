@@ -2,13 +2,15 @@
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::slo::{Indicator, Severity, SloStatus, Standing, TargetStatus};
 use ringside_lab::staleness::{ClusterChange, Window};
 use ringside_lab::{Instant, Lab, Levels, Quorum};
 use ringside_language::text;
 
-use crate::pictures::strips::{Band, Mark, Strip, Strips, first_moment, ms, time_axis, value_axis};
+use crate::pictures::strips::{
+    Mark, Strip, Strips, TimeSpan, first_moment, ms, time_axis, value_axis,
+};
 use crate::{Mechanism, format};
 
 /// The maximum number of seconds that the caption summarises. With fewer, it would flicker when stale reads are rare.
@@ -56,8 +58,10 @@ pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let now_ms = ms(lab.now());
     let strips = slo_status.objectives.iter().enumerate().filter_map(|(index, status)| {
         let alerts = slo_status.alerts.iter().filter(|alert| alert.objective == index);
-        let bands = alerts
-            .map(|alert| Band { from_ms: alert.since_ms, to_ms: alert.until_ms.unwrap_or(now_ms) });
+        let bands = alerts.map(|alert| TimeSpan {
+            from_ms: alert.since_ms,
+            to_ms: alert.until_ms.unwrap_or(now_ms),
+        });
         Some(Strip { alerts: bands.collect(), ..slo_strip(status, &seconds)? })
     });
     chart(lab, strips.take(MAX_SLOS).collect())
@@ -129,7 +133,7 @@ fn values(seconds: &[Window], value: impl Fn(&Window) -> Option<f64>) -> Vec<(f6
 fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     let now = lab.now();
     let first = first_moment(now);
-    let partitions = lab.partitions_since(first).into_iter().map(|span| Band {
+    let partitions = lab.partitions_since(first).into_iter().map(|span| TimeSpan {
         from_ms: ms(span.from.max(first)),
         to_ms: ms(span.until.unwrap_or(now)),
     });
@@ -196,7 +200,7 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
 
 /// Summarises the seconds since the last change in the chart "Over time". The caption has no figures, because they
 /// would change every second.
-pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
+pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
     let is_partitioned = !lab.cluster().cuts().is_empty();
     let marked = chart.marks.last().map(|mark| mark.at_ms);
     let edge =
@@ -208,12 +212,12 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
     let has = |count: fn(&Window) -> u64| latest.iter().any(|second| count(second) > 0);
     if !has(|second| second.reads + second.writes + second.failed) {
         return if lab.workload().on {
-            Sentence::new(
+            Caption::new(
                 text!("Measuring \u{2026}"),
                 text!("Each point is one second of requests."),
             )
         } else {
-            Sentence::new(
+            Caption::new(
                 text!("There is no traffic."),
                 text!("Start it to see stale reads and failed requests over time."),
             )
@@ -238,11 +242,11 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Sentence {
         (true, false, false) => text!("Every request reaches its quorum despite the partition."),
         (false, ..) => text!("The network is not partitioned."),
     };
-    Sentence::new(point, detail)
+    Caption::new(point, detail)
 }
 
 /// Says which alerts are firing.
-pub(super) fn slos_caption(slo_status: &SloStatus) -> Sentence {
+pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
     let detail = text!(
         "Dashed lines are the targets. The large figures cover the last {window}.",
         window = format::span_ms(slo_status.window_ms)
@@ -256,5 +260,5 @@ pub(super) fn slos_caption(slo_status: &SloStatus) -> Sentence {
         [] => text!("No alert is firing.").to_owned(),
         _ => text!("Alerts are firing for {number} SLOs.", number = alerting.len()),
     };
-    Sentence::new(point, detail)
+    Caption::new(point, detail)
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness::{
     CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
@@ -81,7 +81,7 @@ impl Details {
 #[derive(Debug)]
 struct Live {
     strips: Rc<Strips>,
-    caption: Sentence,
+    caption: Caption,
     position: Position,
     shown: (StalenessChart, Timescale),
     /// The real time at which the chart was built, in milliseconds.
@@ -219,8 +219,8 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
     }
 }
 
-fn compare_sentence(frame: &Frame) -> Sentence {
-    Sentence::new(
+fn compare_sentence(frame: &Frame) -> Caption {
+    Caption::new(
         format!(
             "R {}, W {}: {}",
             frame.quorum.r(),
@@ -233,15 +233,15 @@ fn compare_sentence(frame: &Frame) -> Sentence {
 
 /// Describes the predicted curve, or returns `None` until it has arrived. If reads have a guarantee, it describes the
 /// guarantee instead.
-fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Sentence> {
+fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
     let guarantee = &frame.guarantee;
     if guarantee.strength() != Strength::Absent {
-        return Some(Sentence::new(guarantee.describe_simply(), ""));
+        return Some(Caption::new(guarantee.describe_simply(), ""));
     }
     let forecast = predictions.row(frame.quorum)?;
     let stale = 1.0 - forecast.fresh.first()?.1.value;
     let settled = forecast.t_visibility_ms.first()?;
-    Some(Sentence::new(
+    Some(Caption::new(
         text!(
             "Right after a write, {share} of the reads are predicted to miss it.",
             share = format::percent((stale * 1e3).round() / 1e3)

@@ -2,21 +2,21 @@
 
 use ringside_lab::Person;
 use ringside_lab::format::list;
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
 use ringside_language::text;
 
-use super::{Stage, VersionsFrame};
+use super::{MergeStage, VersionsFrame};
 use crate::format;
 
 /// Says how the living versions came to be.
-pub(super) fn of_versions(frame: &VersionsFrame) -> Sentence {
+pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
     let lineage = &frame.lineage;
     let key = format::short_key(&lineage.key);
     match (lineage.current.as_slice(), frame.lost.last()) {
-        ([], _) if lineage.key.is_empty() => Sentence::new(text!("No key is selected."), ""),
-        ([], _) => Sentence::new(
+        ([], _) if lineage.key.is_empty() => Caption::new(text!("No key is selected."), ""),
+        ([], _) => Caption::new(
             text!("No replica has a version of \u{201c}{key}\u{201d}."),
             text!("Each write makes a version."),
         ),
@@ -25,7 +25,7 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Sentence {
         }
         ([only], _) => one_version(lineage, *only),
         ([one, other], _) => two_siblings(lineage, *one, *other),
-        (siblings, _) => Sentence::new(
+        (siblings, _) => Caption::new(
             text!("\u{201c}{key}\u{201d} has {number} siblings.", number = siblings.len()),
             text!("The store keeps them side by side until a write replaces them."),
         ),
@@ -38,7 +38,7 @@ fn name(lineage: &Lineage, version: usize) -> String {
     value.map_or_else(|| text!("the delete").to_owned(), format::short_key)
 }
 
-fn one_version(lineage: &Lineage, version: usize) -> Sentence {
+fn one_version(lineage: &Lineage, version: usize) -> Caption {
     let value = name(lineage, version);
     let parents = lineage.edges.iter().filter(|(_, child)| *child == version);
     let parents: Vec<String> = parents.map(|(parent, _)| name(lineage, *parent)).collect();
@@ -58,13 +58,13 @@ fn one_version(lineage: &Lineage, version: usize) -> Sentence {
         1 => text!("Its writer had seen the older version, so its vector clock is ahead."),
         _ => text!("Its vector clock covers their clocks, so one version is left."),
     };
-    Sentence::new(point, detail)
+    Caption::new(point, detail)
 }
 
-fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Sentence {
+fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
     let [first, second] = [one, other].map(|version| name(lineage, version));
     if lineage.descends(one, other) || lineage.descends(other, one) {
-        return Sentence::new(
+        return Caption::new(
             text!("A false conflict: the store keeps both {first} and {second}."),
             text!(
                 "One writer had seen the other version, but the stored clock no longer shows that."
@@ -78,19 +78,19 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Sentence {
     match [one, other].into_iter().find(has_gap) {
         Some(blind) => {
             let (value, unseen) = if blind == one { (first, second) } else { (second, first) };
-            Sentence::new(
+            Caption::new(
                 text!("The writer of {value} had not seen {unseen}: the writes are concurrent."),
                 detail,
             )
         }
-        None => Sentence::new(
+        None => Caption::new(
             text!("Each vector clock is ahead in one place: the writes are concurrent."),
             detail,
         ),
     }
 }
 
-fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Sentence {
+fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
     let is_held = lineage.holders.iter().any(|holder| holder.holds.contains(&loser));
     let [winner, loser] = [winner, loser].map(|version| name(lineage, version));
     let point = if lineage.order == Order::LastWriteWins {
@@ -103,29 +103,29 @@ fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Sentence {
     } else {
         text!("So {loser} is lost, although no later writer had seen it.")
     };
-    Sentence::new(point, detail)
+    Caption::new(point, detail)
 }
 
-pub(super) fn of_merge(stage: &Stage, lineage: &Lineage) -> Sentence {
+pub(super) fn of_merge(stage: &MergeStage, lineage: &Lineage) -> Caption {
     let rule = text!("A write replaces only the versions that its writer has seen.");
     let who = Person::FIRST.name();
     match stage {
-        Stage::Reading(_) => {
-            Sentence::new(text!("To merge the siblings, {who} first reads them."), rule)
+        MergeStage::Reading(_) => {
+            Caption::new(text!("To merge the siblings, {who} first reads them."), rule)
         }
-        Stage::Writing(_) => {
-            Sentence::new(text!("{who} has seen the siblings, and writes one value."), rule)
+        MergeStage::Writing(_) => {
+            Caption::new(text!("{who} has seen the siblings, and writes one value."), rule)
         }
-        Stage::Unseen(dots) => {
+        MergeStage::Unseen(dots) => {
             let unseen =
                 dots.iter().filter_map(|dot| lineage.find(*dot)).map(|index| name(lineage, index));
             let unseen = format::first_few(&unseen.collect::<Vec<_>>(), 2);
-            Sentence::new(
+            Caption::new(
                 text!("{who}\u{2019}s read did not return {unseen}, so no merge is possible yet."),
                 rule,
             )
         }
-        Stage::Failed => Sentence::new(
+        MergeStage::Failed => Caption::new(
             text!("A request of the merge has failed."),
             text!("It did not reach its quorum."),
         ),

@@ -9,7 +9,7 @@ mod states;
 
 use std::rc::Rc;
 
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::versions::Lineage;
 use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId};
 
@@ -42,14 +42,14 @@ struct Merge {
     value: Option<String>,
     /// The siblings that are to be replaced.
     siblings: Vec<Dot>,
-    stage: Stage,
+    stage: MergeStage,
     /// The run's number of commands after the merge's latest request. A stopped merge is forgotten at the next command.
     commands: usize,
 }
 
 /// A stage of a merge.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Stage {
+enum MergeStage {
     /// This read is under way.
     Reading(RequestId),
     /// The read has not returned these siblings, so a write would not replace them.
@@ -81,7 +81,8 @@ impl Merge {
         let value = self.value.clone().filter(|_| !is_read);
         let command = ask(Person::FIRST, operation, &self.key, value, through);
         let request = session.act(command).ok()??;
-        self.stage = if is_read { Stage::Reading(request) } else { Stage::Writing(request) };
+        self.stage =
+            if is_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
         self.commands = session.lab().commands().len();
         Some(self)
     }
@@ -89,26 +90,26 @@ impl Merge {
     /// Moves to the next stage if the current request has ended. Returns `None` once there is nothing left to do or to
     /// report.
     fn proceed(self, session: &mut Session) -> Option<Self> {
-        let (Stage::Reading(request) | Stage::Writing(request)) = self.stage else {
+        let (MergeStage::Reading(request) | MergeStage::Writing(request)) = self.stage else {
             return (session.lab().commands().len() == self.commands).then_some(self);
         };
         let Some(outcome) = session.run.operation(request)?.outcome else { return Some(self) };
         if !outcome.ok {
-            return Some(Self { stage: Stage::Failed, ..self });
+            return Some(Self { stage: MergeStage::Failed, ..self });
         }
-        if matches!(self.stage, Stage::Writing(_)) {
+        if matches!(self.stage, MergeStage::Writing(_)) {
             return None;
         }
         let unseen = self.unseen(session);
         if unseen.is_empty() {
             self.request(session)
         } else {
-            Some(Self { stage: Stage::Unseen(unseen), ..self })
+            Some(Self { stage: MergeStage::Unseen(unseen), ..self })
         }
     }
 
     const fn is_under_way(&self) -> bool {
-        matches!(self.stage, Stage::Reading(_) | Stage::Writing(_))
+        matches!(self.stage, MergeStage::Reading(_) | MergeStage::Writing(_))
     }
 }
 
@@ -126,18 +127,14 @@ impl Versions {
             siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
             value: value(&lineage),
             key: lineage.key,
-            stage: Stage::Failed,
+            stage: MergeStage::Failed,
             commands: 0,
         };
         self.merge = if merge.siblings.is_empty() { None } else { merge.request(session) };
     }
 
     /// Returns the caption and the offers for a merge of the selected key, if a merge is in progress or has stopped.
-    fn merge_state(
-        &self,
-        lineage: &Lineage,
-        snapshot: &Snapshot,
-    ) -> Option<(Sentence, Vec<Offer>)> {
+    fn merge_state(&self, lineage: &Lineage, snapshot: &Snapshot) -> Option<(Caption, Vec<Offer>)> {
         let merge = self.merge.as_ref().filter(|merge| merge.key == lineage.key)?;
         let quorum = snapshot.frame.quorum;
         let remedy = if merge.is_under_way() {
@@ -145,7 +142,8 @@ impl Versions {
         } else if !snapshot.frame.cuts.is_empty() {
             Some(Offer::Heal)
         } else {
-            let may_hear_more = matches!(merge.stage, Stage::Unseen(_)) && quorum.r() < quorum.n();
+            let may_hear_more =
+                matches!(merge.stage, MergeStage::Unseen(_)) && quorum.r() < quorum.n();
             may_hear_more.then_some(Offer::ChangeR(quorum.r(), quorum.n()))
         };
         Some((caption::of_merge(&merge.stage, lineage), Vec::from_iter(remedy)))

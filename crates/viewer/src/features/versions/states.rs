@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::crdt::{DataType, State};
-use ringside_lab::ring::Sentence;
+use ringside_lab::ring::Caption;
 use ringside_lab::sorted::SortedSet;
 use ringside_lab::versions::{HeldState, Merge, Relation};
 use ringside_lab::{Actor, Dot};
@@ -178,7 +178,7 @@ fn dots(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
         .map_or(Cell::Unknown, |(_, dot)| Cell::Removed(*dot))
 }
 
-fn caption(merge: &Merge, frame: &StatesFrame) -> Sentence {
+fn caption(merge: &Merge, frame: &StatesFrame) -> Caption {
     let key = format::short_key(&merge.key);
     let value = format::short_key(merge.result.state.value().as_str());
     let point = match merge.relation {
@@ -213,5 +213,5 @@ fn caption(merge: &Merge, frame: &StatesFrame) -> Sentence {
             text!("Each add gets a dot. A remove cancels only the dots that it has seen.")
         }
     };
-    Sentence::new(point, about_member.unwrap_or_else(|| rule.to_owned()))
+    Caption::new(point, about_member.unwrap_or_else(|| rule.to_owned()))
 }

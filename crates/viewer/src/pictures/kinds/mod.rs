@@ -4,7 +4,7 @@ mod family;
 mod shape;
 
 pub use family::{Family, FamilySet};
-pub use shape::Shape;
+pub use shape::DotShape;
 
 use ringside_lab::MessageKind;
 use ringside_language::{Label, label};
@@ -18,7 +18,7 @@ pub struct MessageStyle {
     /// The purpose of the message, as a clause for a tooltip.
     pub meaning: Label,
     /// The outline of the dot.
-    pub shape: Shape,
+    pub shape: DotShape,
     /// Whether the dot is filled.
     pub filled: bool,
 }
@@ -29,74 +29,78 @@ impl MessageStyle {
         use Family::{Client, Gossip, Hints, Merkle, Read, Repair, Streams, Write};
         match kind {
             MessageKind::Request => {
-                asks(Client, Shape::Circle, label!("a client asks a node to coordinate"))
+                asks(Client, DotShape::Circle, label!("a client asks a node to coordinate"))
             }
             MessageKind::Reply => {
-                answers(Client, Shape::Circle, label!("the coordinator answers the client"))
+                answers(Client, DotShape::Circle, label!("the coordinator answers the client"))
             }
             MessageKind::Write => {
-                asks(Write, Shape::Square, label!("the coordinator sends a replica a version"))
+                asks(Write, DotShape::Square, label!("the coordinator sends a replica a version"))
             }
             MessageKind::WriteAck => {
-                answers(Write, Shape::Square, label!("a replica has stored it"))
+                answers(Write, DotShape::Square, label!("a replica has stored it"))
             }
             MessageKind::Read => asks(
                 Read,
-                Shape::Triangle,
+                DotShape::Triangle,
                 label!("the coordinator asks a replica for its versions"),
             ),
             MessageKind::ReadAnswer => {
-                answers(Read, Shape::Triangle, label!("a replica returns its versions"))
+                answers(Read, DotShape::Triangle, label!("a replica returns its versions"))
             }
-            MessageKind::Digest => {
-                asks(Read, Shape::Funnel, label!("asks a replica for only a hash of its versions"))
-            }
+            MessageKind::Digest => asks(
+                Read,
+                DotShape::Funnel,
+                label!("asks a replica for only a hash of its versions"),
+            ),
             MessageKind::DigestAnswer => {
-                answers(Read, Shape::Funnel, label!("a replica returns the hash"))
+                answers(Read, DotShape::Funnel, label!("a replica returns the hash"))
             }
-            MessageKind::Repair => asks(Repair, Shape::Diamond, label!("updates a stale replica")),
+            MessageKind::Repair => {
+                asks(Repair, DotShape::Diamond, label!("updates a stale replica"))
+            }
             MessageKind::RepairAck => {
-                answers(Repair, Shape::Diamond, label!("the replica has stored it"))
+                answers(Repair, DotShape::Diamond, label!("the replica has stored it"))
             }
             MessageKind::Hint => {
-                asks(Hints, Shape::Hexagon, label!("a write to keep for an unreachable replica"))
+                asks(Hints, DotShape::Hexagon, label!("a write to keep for an unreachable replica"))
             }
             MessageKind::HandOff => {
-                asks(Hints, Shape::House, label!("delivers a hint to its replica"))
+                asks(Hints, DotShape::House, label!("delivers a hint to its replica"))
             }
             MessageKind::HandOffAck => {
-                answers(Hints, Shape::House, label!("the replica has stored it"))
+                answers(Hints, DotShape::House, label!("the replica has stored it"))
             }
             MessageKind::Gossip => {
-                asks(Gossip, Shape::Speck, label!("a node sends its view of the cluster"))
+                asks(Gossip, DotShape::Speck, label!("a node sends its view of the cluster"))
             }
             MessageKind::GossipAnswer => {
-                answers(Gossip, Shape::Speck, label!("the other node answers with its own view"))
+                answers(Gossip, DotShape::Speck, label!("the other node answers with its own view"))
             }
             MessageKind::TreeHashes => {
-                asks(Merkle, Shape::Plus, label!("a node sends part of its Merkle tree"))
+                asks(Merkle, DotShape::Plus, label!("a node sends part of its Merkle tree"))
             }
             MessageKind::TreeKeys => {
-                answers(Merkle, Shape::Plus, label!("lists the keys under hashes that differ"))
+                answers(Merkle, DotShape::Plus, label!("lists the keys under hashes that differ"))
             }
             MessageKind::TreeVersions => {
-                asks(Merkle, Shape::Star, label!("sends the versions that differ"))
+                asks(Merkle, DotShape::Star, label!("sends the versions that differ"))
             }
             MessageKind::StreamRequest => {
-                asks(Streams, Shape::Bar, label!("asks for the keys of a new range"))
+                asks(Streams, DotShape::Bar, label!("asks for the keys of a new range"))
             }
             MessageKind::StreamPart => {
-                answers(Streams, Shape::Bar, label!("sends a batch of the range’s keys"))
+                answers(Streams, DotShape::Bar, label!("sends a batch of the range’s keys"))
             }
         }
     }
 }
 
-const fn asks(family: Family, shape: Shape, meaning: Label) -> MessageStyle {
+const fn asks(family: Family, shape: DotShape, meaning: Label) -> MessageStyle {
     MessageStyle { family, meaning, shape, filled: true }
 }
 
-const fn answers(family: Family, shape: Shape, meaning: Label) -> MessageStyle {
+const fn answers(family: Family, shape: DotShape, meaning: Label) -> MessageStyle {
     MessageStyle { family, meaning, shape, filled: false }
 }
 

@@ -2,7 +2,7 @@
 
 /// The outline of a message's dot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shape {
+pub enum DotShape {
     /// A message between a client and a node.
     Circle,
     /// A write.
@@ -27,7 +27,7 @@ pub enum Shape {
     Bar,
 }
 
-impl Shape {
+impl DotShape {
     /// Returns the radius of a round shape in halves of a dot's size, or `None` if the shape has corners.
     pub const fn radius(self) -> Option<f64> {
         match self {

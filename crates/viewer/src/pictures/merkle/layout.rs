@@ -48,7 +48,7 @@ pub(super) struct Room {
 
 /// Places the compared nodes down to a level, each before its children.
 pub(super) fn place(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> {
-    let mut layout = Layout { trees, deepest, room, paths: 1, placed: Vec::new() };
+    let mut layout = TreeLayout { trees, deepest, room, paths: 1, placed: Vec::new() };
     if let Some(root) = trees.nodes.first() {
         let lane = [-room.width / 2.0, room.width / 2.0];
         layout.add(*root, Point::default(), None, Some(lane));
@@ -56,7 +56,7 @@ pub(super) fn place(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> 
     layout.placed
 }
 
-struct Layout<'frame> {
+struct TreeLayout<'frame> {
     trees: &'frame TreesFrame,
     deepest: u8,
     room: Room,
@@ -65,7 +65,7 @@ struct Layout<'frame> {
     placed: Vec<Placed>,
 }
 
-impl Layout<'_> {
+impl TreeLayout<'_> {
     fn children(&self, parent: TreeNode) -> Option<[TreeNode; 2]> {
         let find = |number| self.trees.nodes.iter().find(|node| node.node == number).copied();
         let children = [find(2 * parent.node)?, find(2 * parent.node + 1)?];

@@ -4,7 +4,7 @@ mod axis;
 mod state;
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::messages::{Arrow, Ending, MessagesData};
+use ringside_lab::messages::{Arrow, MessageEnding, MessagesData};
 use ringside_lab::{ClientId, Contents, Endpoint, Instant, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::sort_by;
@@ -120,9 +120,9 @@ impl Diagram<'_> {
         let from = self.position(arrow.from, arrow.sent);
         let lane = self.position(arrow.to, arrow.ended);
         let share = match arrow.ending {
-            Ending::Delivered => 1.0,
-            Ending::Lost => LOST_AT,
-            Ending::Stalled => STALLED_AT,
+            MessageEnding::Delivered => 1.0,
+            MessageEnding::Lost => LOST_AT,
+            MessageEnding::Stalled => STALLED_AT,
         };
         let to = Point::new(lane.x, from.towards(lane, share).y);
         let part = if self.now >= arrow.ended {
@@ -177,13 +177,13 @@ impl Diagram<'_> {
         scene.line(paint, from, from.towards(to, part));
         if self.now >= arrow.ended {
             match arrow.ending {
-                Ending::Lost => {
+                MessageEnding::Lost => {
                     scene.path(Paint::Bad, format!("M{}m-8-8l16 16m0-16l-16 16", pair(to)));
                 }
-                Ending::Stalled => {
+                MessageEnding::Stalled => {
                     scene.path(Paint::Strong, format!("M{}m4-8v16m6-16v16", pair(to)));
                 }
-                Ending::Delivered => scene.arrow_head(paint, from, to),
+                MessageEnding::Delivered => scene.arrow_head(paint, from, to),
             }
         }
     }
@@ -298,8 +298,10 @@ fn describe(arrow: &Arrow, now: Instant) -> String {
     let from = format::capital(&format::endpoint_name(arrow.from));
     let to = format::endpoint_name(arrow.to);
     match arrow.ending {
-        Ending::Delivered if now >= arrow.ended => text!("{from} sent {to} {contents}."),
-        Ending::Lost if now >= arrow.ended => text!("{from} sent {to} {contents}, which was lost."),
+        MessageEnding::Delivered if now >= arrow.ended => text!("{from} sent {to} {contents}."),
+        MessageEnding::Lost if now >= arrow.ended => {
+            text!("{from} sent {to} {contents}, which was lost.")
+        }
         _ => text!("{from} sent {to} {contents}, which has not arrived."),
     }
 }

@@ -1,6 +1,6 @@
 //! The state of a typed example beside its messages: what each node holds now, which are down, and any partition.
 
-use ringside_lab::answers::Holdings;
+use ringside_lab::answers::KeyHoldings;
 use ringside_lab::{Endpoint, NodeId};
 use ringside_language::text;
 
@@ -17,7 +17,7 @@ pub(super) fn width(size: Size) -> f64 {
 pub(super) fn draw(
     scene: &mut Scene,
     diagram: &Diagram<'_>,
-    holdings: &Holdings,
+    holdings: &KeyHoldings,
     sides: &[Vec<NodeId>],
 ) {
     let width = width(scene.size);

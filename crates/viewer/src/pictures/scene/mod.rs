@@ -11,7 +11,7 @@ use std::rc::Rc;
 use ringside_lab::Contents;
 
 pub use shape::{Paint, Rect, Shape};
-pub use text::{Align, Letters, Text, Tone};
+pub use text::{Align, Letters, Text, TextColour};
 
 use super::Point;
 use super::ring::{Arrangement, pair};
@@ -39,7 +39,7 @@ impl Size {
 
 /// Shapes that move and fade together.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Group {
+pub struct ShapeGroup {
     /// The group's identity. A group with a new key slides in, and a group with an existing key moves to its new
     /// origin.
     pub key: String,
@@ -68,7 +68,7 @@ pub struct Scene {
     /// The size that the scene is laid out for.
     pub size: Size,
     /// The groups, from back to front.
-    pub groups: Vec<Group>,
+    pub groups: Vec<ShapeGroup>,
     /// A description of the picture, in sentences for a screen reader.
     pub description: String,
     /// The area of the button that merges siblings, if there is one.
@@ -85,7 +85,7 @@ impl Scene {
     pub(crate) fn new(size: Size) -> Self {
         Self {
             size,
-            groups: vec![Group::default()],
+            groups: vec![ShapeGroup::default()],
             description: String::new(),
             merge_button: None,
             ring: None,
@@ -106,10 +106,10 @@ impl Scene {
 
     /// Begins a group. All later shapes belong to it, and are positioned relative to its origin.
     pub(crate) fn begin(&mut self, key: String, origin: Point, is_faded: bool) {
-        self.groups.push(Group { key, origin, is_faded, shapes: Vec::new() });
+        self.groups.push(ShapeGroup { key, origin, is_faded, shapes: Vec::new() });
     }
 
-    fn group(&mut self) -> &mut Group {
+    fn group(&mut self) -> &mut ShapeGroup {
         let Some(group) = self.groups.last_mut() else {
             unreachable!("a scene begins with a group")
         };

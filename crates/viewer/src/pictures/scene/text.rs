@@ -15,7 +15,7 @@ pub struct Text {
     /// Its size and weight.
     pub letters: Letters,
     /// Its colour.
-    pub tone: Tone,
+    pub tone: TextColour,
     /// The part of it that stands at the point.
     pub align: Align,
 }
@@ -39,7 +39,7 @@ pub enum Letters {
 
 /// The colour of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tone {
+pub enum TextColour {
     /// Ink.
     Plain,
     /// The colour of paper, for a text on ink.
@@ -96,7 +96,7 @@ impl Letters {
 
 impl Text {
     pub(crate) fn new(letters: Letters, at: Point, content: impl Into<String>) -> Self {
-        Self { at, content: content.into(), letters, tone: Tone::Plain, align: Align::Middle }
+        Self { at, content: content.into(), letters, tone: TextColour::Plain, align: Align::Middle }
     }
 
     pub(crate) fn note(at: Point, content: impl Into<String>) -> Self {
@@ -121,11 +121,11 @@ impl Text {
     }
 
     pub(crate) fn inverse_if(self, is_on_ink: bool) -> Self {
-        Self { tone: if is_on_ink { Tone::Inverse } else { self.tone }, ..self }
+        Self { tone: if is_on_ink { TextColour::Inverse } else { self.tone }, ..self }
     }
 
     pub(crate) fn bad_if(self, is_bad: bool) -> Self {
-        Self { tone: if is_bad { Tone::Bad } else { self.tone }, ..self }
+        Self { tone: if is_bad { TextColour::Bad } else { self.tone }, ..self }
     }
 
     /// Returns the area that the text takes.

@@ -1,7 +1,7 @@
 //! The laws that hold after each step of a visit. They compare the view with the run, not with the viewer's own state.
 
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
-use ringside_viewer::state::notice::Tone;
+use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
 
 use super::actions::Action;
@@ -115,7 +115,8 @@ impl Laws {
         for (text, holds) in causes {
             assert!(!notice.contains(text) || holds(), "the notice {notice:?} is no longer true");
         }
-        let disappears = model.notice.as_ref().is_some_and(|notice| notice.tone == Tone::Done);
+        let disappears =
+            model.notice.as_ref().is_some_and(|notice| notice.tone == NoticeTone::Done);
         assert!(!disappears || tab.has_timer(Timer::Notice), "{notice:?} would stay for ever");
     }
 }

@@ -9,7 +9,7 @@ use crate::runtime::use_runtime;
 
 /// The commands of a button and its texts.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct CommandButtonProps {
     /// The text on the button.
     pub(super) label: AttrValue,
     /// The commands. The button is disabled if there are none.
@@ -29,9 +29,9 @@ pub(super) struct Props {
 
 /// A button that sends commands to the cluster, at once or after a delay.
 #[component]
-pub(super) fn CommandButton(props: &Props) -> Html {
+pub(super) fn CommandButton(props: &CommandButtonProps) -> Html {
     let runtime = use_runtime();
-    let Props { label, effect, requires, .. } = props;
+    let CommandButtonProps { label, effect, requires, .. } = props;
     let disabled = props.commands.is_empty();
     let title = match props.delay {
         _ if disabled => format!("{label}: {requires}"),

@@ -15,7 +15,7 @@ const AT_ONCE: &str = "";
 
 /// The selected delay.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct DelaySelectProps {
     /// The delay; `None` for no delay.
     pub(super) delay: Option<Duration>,
     /// Receives another delay.
@@ -24,7 +24,7 @@ pub(super) struct Props {
 
 /// A choice between no delay and some delays of virtual time.
 #[component]
-pub(super) fn DelaySelect(props: &Props) -> Html {
+pub(super) fn DelaySelect(props: &DelaySelectProps) -> Html {
     let choice = |ms: f64| {
         let delay = duration(ms);
         let text = text!("In {delay} of virtual time", delay = format::span(delay));

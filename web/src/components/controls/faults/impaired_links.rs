@@ -8,7 +8,7 @@ use ringside_viewer::format;
 
 /// The links to list.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct ImpairedLinksProps {
     /// The impaired links, each in its direction.
     pub(super) impairments: Vec<((NodeId, NodeId), LinkImpairment)>,
 }
@@ -18,7 +18,7 @@ const LISTED: usize = 4;
 
 /// A list of the links that were made slow or lossy.
 #[component]
-pub(super) fn ImpairedLinks(props: &Props) -> Html {
+pub(super) fn ImpairedLinks(props: &ImpairedLinksProps) -> Html {
     let impairments = &props.impairments;
     let more = impairments.len().saturating_sub(LISTED);
     html! {

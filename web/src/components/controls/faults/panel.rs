@@ -20,7 +20,7 @@ use crate::runtime::use_runtime;
 
 /// The nodes that the panel acts on, and whether all of it is shown.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct FaultsPanelProps {
     /// The selected nodes.
     pub(crate) chosen: Rc<Vec<NodeId>>,
     /// The latest snapshot.
@@ -31,9 +31,9 @@ pub(crate) struct Props {
 
 /// Buttons that act on the selected nodes, and on the links between them and the others.
 #[component]
-pub(crate) fn FaultsPanel(props: &Props) -> Html {
+pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
     let runtime = use_runtime();
-    let Props { chosen, snapshot, more } = props;
+    let FaultsPanelProps { chosen, snapshot, more } = props;
     let delay = use_state(|| None::<Duration>);
     let scope = FaultScope { chosen: chosen.clone(), snapshot: snapshot.clone(), delay: *delay };
     let frame = &snapshot.frame;

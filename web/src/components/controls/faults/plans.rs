@@ -10,7 +10,7 @@ use crate::runtime::use_runtime;
 
 /// The scheduled commands.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
+pub(super) struct PlansProps {
     /// The next commands, the earliest first.
     pub(super) plans: Vec<PlanFrame>,
     /// The number of all scheduled commands.
@@ -21,9 +21,9 @@ pub(super) struct Props {
 
 /// A list of the commands that the scenario or the user has scheduled, each with a button to cancel it.
 #[component]
-pub(super) fn Plans(props: &Props) -> Html {
+pub(super) fn Plans(props: &PlansProps) -> Html {
     let runtime = use_runtime();
-    let Props { plans, planned, now } = props;
+    let PlansProps { plans, planned, now } = props;
     let more = planned.saturating_sub(plans.len());
     let row = |plan: &PlanFrame| {
         let PlanFrame { number, at, what } = plan.clone();

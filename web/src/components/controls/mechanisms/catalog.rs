@@ -5,37 +5,37 @@ use super::{
     anti_entropy, coordinator, deletes, gossip, hints, network, quorums, read_repair, service,
     streaming, versions,
 };
-use ringside_viewer::state::disclosures::Group;
+use ringside_viewer::state::disclosures::MechanismGroup;
 
 /// The groups, in the order of the panel.
-pub(super) const GROUPS: [Group; 11] = [
-    Group::Versions,
-    Group::Quorums,
-    Group::Coordinator,
-    Group::ReadRepair,
-    Group::Hints,
-    Group::AntiEntropy,
-    Group::Gossip,
-    Group::Streaming,
-    Group::Deletes,
-    Group::Service,
-    Group::Network,
+pub(super) const GROUPS: [MechanismGroup; 11] = [
+    MechanismGroup::Versions,
+    MechanismGroup::Quorums,
+    MechanismGroup::Coordinator,
+    MechanismGroup::ReadRepair,
+    MechanismGroup::Hints,
+    MechanismGroup::AntiEntropy,
+    MechanismGroup::Gossip,
+    MechanismGroup::Streaming,
+    MechanismGroup::Deletes,
+    MechanismGroup::Service,
+    MechanismGroup::Network,
 ];
 
 /// Returns the texts and controls of a group.
-pub(super) const fn spec_of(group: Group) -> &'static Spec {
+pub(super) const fn spec_of(group: MechanismGroup) -> &'static Spec {
     match group {
-        Group::Versions => &versions::SPEC,
-        Group::Quorums => &quorums::SPEC,
-        Group::Coordinator => &coordinator::SPEC,
-        Group::ReadRepair => &read_repair::SPEC,
-        Group::Hints => &hints::SPEC,
-        Group::AntiEntropy => &anti_entropy::SPEC,
-        Group::Gossip => &gossip::SPEC,
-        Group::Streaming => &streaming::SPEC,
-        Group::Deletes => &deletes::SPEC,
-        Group::Service => &service::SPEC,
-        Group::Network => &network::SPEC,
+        MechanismGroup::Versions => &versions::SPEC,
+        MechanismGroup::Quorums => &quorums::SPEC,
+        MechanismGroup::Coordinator => &coordinator::SPEC,
+        MechanismGroup::ReadRepair => &read_repair::SPEC,
+        MechanismGroup::Hints => &hints::SPEC,
+        MechanismGroup::AntiEntropy => &anti_entropy::SPEC,
+        MechanismGroup::Gossip => &gossip::SPEC,
+        MechanismGroup::Streaming => &streaming::SPEC,
+        MechanismGroup::Deletes => &deletes::SPEC,
+        MechanismGroup::Service => &service::SPEC,
+        MechanismGroup::Network => &network::SPEC,
     }
 }
 

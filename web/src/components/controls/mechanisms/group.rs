@@ -1,7 +1,7 @@
 //! A group of mechanisms that opens to show its controls.
 
 use ringside_viewer::LayoutMessage;
-use ringside_viewer::state::disclosures::{Disclosure, Group};
+use ringside_viewer::state::disclosures::{Disclosure, MechanismGroup};
 use yew::prelude::*;
 
 use super::catalog::spec_of;
@@ -11,8 +11,8 @@ use crate::components::widgets::Switch;
 
 /// The group, and its state.
 #[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) group: Group,
+pub(super) struct MechanismSectionProps {
+    pub(super) group: MechanismGroup,
     /// The settings in force, and the way to change them.
     pub(super) handle: SettingsHandle,
     /// The counters of what the group has done so far, in a line.
@@ -24,8 +24,8 @@ pub(super) struct Props {
 /// A group of mechanisms: its name, its master switch and a summary; when open, also its purpose and its
 /// controls.
 #[component]
-pub(super) fn MechanismGroup(props: &Props) -> Html {
-    let Props { group, handle, counters, open } = props;
+pub(super) fn MechanismGroup(props: &MechanismSectionProps) -> Html {
+    let MechanismSectionProps { group, handle, counters, open } = props;
     let (group, open) = (*group, *open);
     let spec = spec_of(group);
     let on_toggle = {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_language::text;
 use ringside_viewer::Snapshot;
-use ringside_viewer::state::disclosures::{Disclosure, Disclosures, Group};
+use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
@@ -15,7 +15,7 @@ use crate::runtime::use_runtime;
 
 /// The state that the panel shows.
 #[derive(PartialEq, Properties)]
-pub(crate) struct Props {
+pub(crate) struct MechanismsPanelProps {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
     /// The open groups.
@@ -24,12 +24,12 @@ pub(crate) struct Props {
 
 /// All groups of mechanisms, each of which opens on its own.
 #[component]
-pub(crate) fn MechanismsPanel(props: &Props) -> Html {
+pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     let runtime = use_runtime();
-    let Props { snapshot, disclosures } = props;
+    let MechanismsPanelProps { snapshot, disclosures } = props;
     let frame = &snapshot.frame;
     let handle = SettingsHandle { runtime, in_force: Rc::new(InForce::of(frame)) };
-    let group = |group: Group| {
+    let group = |group: MechanismGroup| {
         html! {
             <MechanismGroup key={group as u8} {group} handle={handle.clone()}
                 counters={(spec_of(group).counters)(frame).text()}

@@ -4,7 +4,7 @@ use ringside_checker::sessions::Guarantee;
 use ringside_language::text;
 use ringside_sim::ClientId;
 
-use super::{Evidence, Finding, Invariant};
+use super::{Finding, Invariant, Violation};
 use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
@@ -13,9 +13,10 @@ use crate::views::verdict::{Breach, Verdict};
 impl Lab {
     /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
     pub(super) fn finding(&self, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
-        let measured =
-            |is: fn(Anomaly) -> bool| self.checker.anomalies.first(is).copied().map(Evidence::from);
-        let broken = |evidence: Option<Evidence>| evidence.map_or(Finding::Holds, Finding::Broken);
+        let measured = |is: fn(Anomaly) -> bool| {
+            self.checker.anomalies.first(is).copied().map(Violation::from)
+        };
+        let broken = |evidence: Option<Violation>| evidence.map_or(Finding::Holds, Finding::Broken);
         match invariant {
             Invariant::Durable => broken(measured(|it| matches!(it, Anomaly::Lost { .. }))),
             Invariant::Overlap => broken(measured(|it| matches!(it, Anomaly::Stale { .. }))),
@@ -48,7 +49,7 @@ impl Lab {
 
     /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
     /// a lost write that is to be expected.
-    fn false_value(&self) -> Option<Evidence> {
+    fn false_value(&self) -> Option<Violation> {
         if self.checker.anomalies.first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some()
         {
             return None;
@@ -59,7 +60,7 @@ impl Lab {
             let truth = self.checker.metrics.truth.of(key)?;
             let replica = *cluster.preference_list(key).first()?;
             let state = cluster.nodes().find(|view| view.id == replica)?.disk.get(key)?.state()?;
-            (!truth.admits(state)).then(|| Evidence {
+            (!truth.admits(state)).then(|| Violation {
                 at: self.now(),
                 entry: cluster.journal().written().saturating_sub(1),
                 request: None,
@@ -95,18 +96,18 @@ fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
 }
 
 /// Returns the evidence that a key's history breaks a session guarantee, or `None` if it does not.
-fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Evidence> {
+fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Violation> {
     let session = verdict.sessions.iter().find(|it| it.guarantee == guarantee.name())?;
     Some(evidence(verdict, session.broken_by?, &session.witness.as_ref()?.why))
 }
 
-fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Evidence {
+fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Violation {
     let Breach { request, at, entry } = breach;
     let (request, key, why) = (Some(request), Some(verdict.key.clone()), why.to_owned());
-    Evidence { at, entry, request, key, why }
+    Violation { at, entry, request, key, why }
 }
 
-impl From<FirstAnomaly> for Evidence {
+impl From<FirstAnomaly> for Violation {
     fn from(FirstAnomaly { at, entry, request, anomaly }: FirstAnomaly) -> Self {
         let is_write = matches!(anomaly, Anomaly::Lost { .. } | Anomaly::Overwritten { .. });
         let anomaly = anomaly.describe();

@@ -129,7 +129,7 @@ pub enum Finding {
     /// Nothing in the run so far contradicts the invariant.
     Holds,
     /// The run broke the invariant. Holds the first event that did so.
-    Broken(Evidence),
+    Broken(Violation),
     /// The replicas of some keys differ now, which may be temporary.
     Differs {
         /// The number of keys.
@@ -143,7 +143,7 @@ pub enum Finding {
 
 /// The first event that broke an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Evidence {
+pub struct Violation {
     /// The time of the event.
     pub at: Instant,
     /// The number of the journal entry.
