@@ -63,15 +63,16 @@ impl Texts {
     /// Compares the texts with the translations of a language.
     pub fn gaps(&self, translations: &BTreeMap<String, String>) -> Gaps {
         let singular = |text: &str| {
-            let category = CATEGORIES.iter().find_map(|it| text.strip_suffix(&format!(" [{it}]")));
+            let category =
+                CATEGORIES.iter().find_map(|category| text.strip_suffix(&format!(" [{category}]")));
             category.is_some_and(|text| self.0.contains(text))
         };
         let missing = self.0.iter().filter(|text| !translations.contains_key(*text));
         let unused = translations.keys().filter(|text| !self.0.contains(*text) && !singular(text));
         let damaged = translations.iter().filter(|(text, translation)| {
             let expected = placeholders(text);
-            expected.iter().filter(|it| it.is_empty()).count()
-                != placeholders(translation).iter().filter(|it| it.is_empty()).count()
+            expected.iter().filter(|name| name.is_empty()).count()
+                != placeholders(translation).iter().filter(|name| name.is_empty()).count()
                 || placeholders(translation).iter().any(|name| !expected.contains(name))
         });
         Gaps {
@@ -145,7 +146,9 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
         let TokenTree::Group(group) = token else { continue };
         let name = position.checked_sub(2).map(|name_position| tokens[name_position].to_string());
         let is_macro = position > 0 && tokens[position - 1].to_string() == "!";
-        let known = MACROS.into_iter().find(|(it, _)| is_macro && name.as_deref() == Some(it));
+        let known = MACROS
+            .into_iter()
+            .find(|(macro_name, _)| is_macro && name.as_deref() == Some(macro_name));
         if let Some((_, index)) = known {
             texts.extend(text(group.stream(), index));
         }
@@ -158,18 +161,27 @@ fn text(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
     let literals =
-        input.iter().enumerate().filter_map(|(position, it)| Some((position, literal(it)?)));
+        input.iter().enumerate().filter_map(|(position, token)| Some((position, literal(token)?)));
     let (position, text) = literals.into_iter().nth(index)?;
-    let context = input.get(position + 1).filter(|it| it.to_string() == "in");
+    let context = input.get(position + 1).filter(|token| token.to_string() == "in");
     let context = context.and_then(|_| literal(input.get(position + 2)?));
-    Some(context.map_or_else(|| text.value(), |it| format!("{} [{}]", text.value(), it.value())))
+    Some(
+        context.map_or_else(
+            || text.value(),
+            |context| format!("{} [{}]", text.value(), context.value()),
+        ),
+    )
 }
 
 /// Lists the Rust files below a folder, skipping `tests` folders.
 fn sources(folder: &Path) -> Vec<PathBuf> {
-    let (folders, files): (Vec<_>, Vec<_>) = files(folder).into_iter().partition(|it| it.is_dir());
-    let is_source = |file: &PathBuf| file.extension().is_some_and(|it| it == "rs");
-    let inner = folders.iter().filter(|it| !it.ends_with("tests")).flat_map(|it| sources(it));
+    let (folders, files): (Vec<_>, Vec<_>) =
+        files(folder).into_iter().partition(|path| path.is_dir());
+    let is_source = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "rs");
+    let inner = folders
+        .iter()
+        .filter(|subfolder| !subfolder.ends_with("tests"))
+        .flat_map(|subfolder| sources(subfolder));
     files.into_iter().filter(is_source).chain(inner).collect()
 }
 

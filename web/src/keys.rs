@@ -449,8 +449,12 @@ mod tests {
                 row.shown.iter().map(|shown| shown.replace("Shift ", "")).collect();
             let handled: BTreeSet<String> = match row.presses {
                 Presses::Page(presses) => presses.iter().map(|press| printed(press.0)).collect(),
-                Presses::Inside(_, presses) => presses.iter().map(|it| printed(it.0)).collect(),
-                Presses::Stage(presses) => presses.iter().map(|it| printed(it.0)).collect(),
+                Presses::Inside(_, presses) => {
+                    presses.iter().map(|binding| printed(binding.0)).collect()
+                }
+                Presses::Stage(presses) => {
+                    presses.iter().map(|binding| printed(binding.0)).collect()
+                }
                 Presses::Browser => continue,
             };
             assert_eq!(shown, handled, "{}", row.does.english());

@@ -80,7 +80,7 @@ fn category(number: u64) -> String {
 
 /// Returns the plural rules of the language that was loaded.
 fn plural_rules() -> Intl::PluralRules {
-    let tag = LanguageFile::loaded().map_or_else(String::new, |it| it.tag);
+    let tag = LanguageFile::loaded().map_or_else(String::new, |file| file.tag);
     Intl::PluralRules::new(&Array::of1(&tag.into()), &Object::new())
 }
 

@@ -59,7 +59,7 @@ impl FromStr for Datum {
     fn from_str(text: &str) -> Result<Self, Infallible> {
         let is_special = |word: &str| {
             word.starts_with([':', '\\', '#', '+', '-'])
-                || word.starts_with(|it: char| it.is_ascii_digit())
+                || word.starts_with(|character: char| character.is_ascii_digit())
         };
         Ok(match read::datum(text) {
             Some(Self::Word(word)) if word == "null" => Self::Nil,
@@ -90,38 +90,38 @@ impl<'de> Visitor<'de> for JsonVisitor {
         Ok(Datum::Nil)
     }
 
-    fn visit_bool<E>(self, it: bool) -> Result<Datum, E> {
-        Ok(Datum::Bool(it))
+    fn visit_bool<E>(self, boolean: bool) -> Result<Datum, E> {
+        Ok(Datum::Bool(boolean))
     }
 
-    fn visit_i64<E>(self, it: i64) -> Result<Datum, E> {
-        Ok(Datum::Int(it))
+    fn visit_i64<E>(self, number: i64) -> Result<Datum, E> {
+        Ok(Datum::Int(number))
     }
 
-    fn visit_u64<E>(self, it: u64) -> Result<Datum, E> {
-        Ok(i64::try_from(it).map_or_else(|_| Datum::Word(it.to_string()), Datum::Int))
+    fn visit_u64<E>(self, number: u64) -> Result<Datum, E> {
+        Ok(i64::try_from(number).map_or_else(|_| Datum::Word(number.to_string()), Datum::Int))
     }
 
-    fn visit_f64<E: Error>(self, it: f64) -> Result<Datum, E> {
+    fn visit_f64<E: Error>(self, number: f64) -> Result<Datum, E> {
         // Floats represent every integer up to 2^53 exactly. The JSON parser also reads integers above 64 bits as
         // floats. Those are rejected, because two different integers could round to the same float.
-        if it.abs() <= (1_u64 << 53) as f64 && it.fract() == 0.0 {
-            return Ok(Datum::Int(it as i64));
+        if number.abs() <= (1_u64 << 53) as f64 && number.fract() == 0.0 {
+            return Ok(Datum::Int(number as i64));
         }
-        if it.abs() >= u64::MAX as f64 {
+        if number.abs() >= u64::MAX as f64 {
             return Err(E::custom(
                 "a number larger than 64 bits would lose digits: write it as a string",
             ));
         }
-        Ok(Datum::Word(format!("{it:?}")))
+        Ok(Datum::Word(format!("{number:?}")))
     }
 
-    fn visit_str<E>(self, it: &str) -> Result<Datum, E> {
-        Ok(Datum::Text(it.to_owned()))
+    fn visit_str<E>(self, text: &str) -> Result<Datum, E> {
+        Ok(Datum::Text(text.to_owned()))
     }
 
-    fn visit_string<E>(self, it: String) -> Result<Datum, E> {
-        Ok(Datum::Text(it))
+    fn visit_string<E>(self, text: String) -> Result<Datum, E> {
+        Ok(Datum::Text(text))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut data: A) -> Result<Datum, A::Error> {
@@ -163,12 +163,14 @@ impl fmt::Display for Datum {
         }
         match self {
             Self::Nil => f.write_str("nil"),
-            Self::Bool(it) => write!(f, "{it}"),
-            Self::Int(it) => write!(f, "{it}"),
-            Self::Text(it) | Self::Word(it) => f.write_str(it),
+            Self::Bool(boolean) => write!(f, "{boolean}"),
+            Self::Int(number) => write!(f, "{number}"),
+            Self::Text(text) | Self::Word(text) => f.write_str(text),
             Self::List(list) => spaced(f, ["[", "]"], list.iter()),
             Self::Set(set) => spaced(f, ["#{", "}"], set.iter()),
-            Self::Map(map) => spaced(f, ["{", "}"], map.iter().flat_map(|(key, it)| [key, it])),
+            Self::Map(map) => {
+                spaced(f, ["{", "}"], map.iter().flat_map(|(key, value)| [key, value]))
+            }
             Self::Tagged(tag, datum) => write!(f, "#{tag} {datum}"),
         }
     }
@@ -178,9 +180,9 @@ impl Serialize for Datum {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Nil => serializer.serialize_unit(),
-            Self::Bool(it) => serializer.serialize_bool(*it),
-            Self::Int(it) => serializer.serialize_i64(*it),
-            Self::Text(it) | Self::Word(it) => serializer.serialize_str(it),
+            Self::Bool(boolean) => serializer.serialize_bool(*boolean),
+            Self::Int(number) => serializer.serialize_i64(*number),
+            Self::Text(text) | Self::Word(text) => serializer.serialize_str(text),
             Self::List(list) => serializer.collect_seq(list),
             Self::Set(set) => serializer.collect_seq(set),
             Self::Map(map) => {

@@ -232,7 +232,9 @@ mod tests {
         history.ok(read);
         history.ok_read(write, 5);
         history.fail(OperationId(7));
-        assert!(history.operations().iter().all(|it| it.end == Completion::Info(None)));
+        assert!(
+            history.operations().iter().all(|operation| operation.end == Completion::Info(None))
+        );
         assert_eq!(history.operations()[0].call, Call::Read(None), "nothing was read yet");
         history.ok_read(read, 1);
         history.info(read);
@@ -240,7 +242,8 @@ mod tests {
         history.ok(write);
         let phases: Vec<Phase> = history.events().map(|event| event.phase).collect();
         assert_eq!(phases, [Phase::Invoke, Phase::Invoke, Phase::Ok, Phase::Fail]);
-        let ends: Vec<Completion> = history.operations().iter().map(|it| it.end).collect();
+        let ends: Vec<Completion> =
+            history.operations().iter().map(|operation| operation.end).collect();
         assert_eq!(ends, [Completion::Ok(3), Completion::Fail(4)]);
     }
 }

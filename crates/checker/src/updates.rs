@@ -85,7 +85,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         undecided: 0,
         keeps_siblings: operations
             .iter()
-            .filter_map(|it| it.call.observed())
+            .filter_map(|operation| operation.call.observed())
             .any(|value| siblings(value).len() > 1),
         is_lost: false,
         witness: None,
@@ -98,7 +98,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         let origins = Origins::new(history, &ids, initial);
         let reads = ids.iter().map(|id| &operations[id.0 as usize]);
         let is_alone = |read: &&Operation<K, V>| {
-            read.call.observed().is_some_and(|it| siblings(it).is_empty())
+            read.call.observed().is_some_and(|value| siblings(value).is_empty())
         };
         let last_alone = reads.filter(is_alone).map(|read| read.invoked).max();
         let mut replaced = Replaced::new();

@@ -41,16 +41,19 @@ fn steps() -> impl Strategy<Value = Vec<(usize, u8, bool, bool)>> {
 /// The definition: a session that has seen a write, and then finds an older value on another key than the one that
 /// the guarantee orders before that write.
 fn is_broken(history: &History<u8, u32>, guarantee: Guarantee) -> bool {
-    let all: Vec<&Op> =
-        history.operations().iter().filter(|it| matches!(it.end, Completion::Ok(_))).collect();
+    let all: Vec<&Op> = history
+        .operations()
+        .iter()
+        .filter(|operation| matches!(operation.end, Completion::Ok(_)))
+        .collect();
     let any = history.operations();
-    let writer = |value: u32| any.iter().find(|it| it.call == Call::Write(value));
+    let writer = |value: u32| any.iter().find(|operation| operation.call == Call::Write(value));
     let before = |a: &Op, b: &Op| a.returned() < b.invoked;
-    let found = |it: &Op| if let Call::Read(value) = it.call { value } else { None };
-    let reads = || all.iter().filter(|it| found(it).is_some());
+    let found = |operation: &Op| if let Call::Read(value) = operation.call { value } else { None };
+    let reads = || all.iter().filter(|operation| found(operation).is_some());
     reads().any(|last| {
         let older = found(last).and_then(writer).map_or(0, Operation::returned);
-        reads().filter(|it| it.process == last.process && before(it, last)).any(|seen| {
+        reads().filter(|read| read.process == last.process && before(read, last)).any(|seen| {
             let Some(write) = found(seen).and_then(writer) else { return false };
             let is_ordered = |earlier: &&&Op| {
                 earlier.process == write.process
@@ -102,10 +105,10 @@ proptest! {
 fn append_operations(from: &History<u8, u32>, to: &mut History<u8, u32>, kept: &[OperationId]) {
     let mut ids = std::collections::BTreeMap::new();
     for event in from.events().filter(|event| kept.contains(&event.id)) {
-        let it = event.operation;
-        match (ids.get(&event.id), &it.call) {
+        let operation = event.operation;
+        match (ids.get(&event.id), &operation.call) {
             (None, call) => {
-                ids.insert(event.id, to.invoke(it.process, it.key, call.clone()));
+                ids.insert(event.id, to.invoke(operation.process, operation.key, call.clone()));
             }
             (Some(id), Call::Read(Some(value))) => to.ok_read(*id, *value),
             (Some(id), _) => to.ok(*id),

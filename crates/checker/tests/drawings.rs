@@ -17,8 +17,10 @@ pub(crate) fn history(drawing: &str) -> History<String, Datum> {
     for (line, text) in drawing.lines().enumerate() {
         let mut from = 1;
         while let Some(start) = text[from..].find('|').map(|at| from + at) {
-            let label =
-                text[start + 1..].find(|it: char| it != '-').map(|at| start + 1 + at).unwrap();
+            let label = text[start + 1..]
+                .find(|character: char| character != '-')
+                .map(|at| start + 1 + at)
+                .unwrap();
             let end = text[label..].find(['|', '?', '!']).map(|at| label + at).unwrap();
             events.push((start, false, line, &text[label..end]));
             events.push((end, true, line, &text[label..=end]));
@@ -30,7 +32,9 @@ pub(crate) fn history(drawing: &str) -> History<String, Datum> {
     let mut open: Vec<Option<OperationId>> = vec![None; drawing.lines().count()];
     let processes: Vec<u64> = drawing
         .lines()
-        .map(|line| line.split(' ').next().and_then(|it| it.parse().ok()).expect("a process"))
+        .map(|line| {
+            line.split(' ').next().and_then(|number| number.parse().ok()).expect("a process")
+        })
         .collect();
     for (_, is_end, line, text) in events {
         let (key, call) = text.split_once(':').unwrap_or(("x", text));

@@ -12,8 +12,8 @@ pub(crate) fn read_error(text: &str) -> String {
     read(text.as_bytes()).expect_err(text).to_string()
 }
 
-pub(crate) fn int(it: i64) -> Datum {
-    Datum::Int(it)
+pub(crate) fn int(number: i64) -> Datum {
+    Datum::Int(number)
 }
 
 /// A history as Knossos writes it: one map per line.
@@ -32,10 +32,10 @@ const KNOSSOS: &str = "\
 fn maps_are_read_line_by_line() {
     let record = parsed(KNOSSOS);
     let operations = record.history.operations();
-    let calls: Vec<_> = operations.iter().map(|it| it.call.clone()).collect();
+    let calls: Vec<_> = operations.iter().map(|operation| operation.call.clone()).collect();
     let cas = Call::Cas { from: int(3), to: int(4) };
     assert_eq!(calls, [Call::Write(int(3)), cas, Call::Read(Some(int(3))), Call::Write(int(5))]);
-    let ends: Vec<_> = operations.iter().map(|it| it.end).collect();
+    let ends: Vec<_> = operations.iter().map(|operation| operation.end).collect();
     assert_eq!(
         ends,
         [Completion::Ok(3), Completion::Fail(4), Completion::Ok(6), Completion::Info(Some(8))]
@@ -74,7 +74,7 @@ fn independent_keys_are_read_from_the_value() {
          {:process 0, :type :ok, :f :read, :value [:y nil]}",
     );
     let operations = record.history.operations();
-    let keys: Vec<_> = operations.iter().map(|it| it.key.to_string()).collect();
+    let keys: Vec<_> = operations.iter().map(|operation| operation.key.to_string()).collect();
     assert_eq!(keys, ["x", ":y", ":y"]);
     assert_eq!(operations[1].call, Call::Cas { from: int(1), to: int(2) });
     assert_eq!(operations[2].call, Call::Read(Some(Datum::Nil)));
@@ -295,7 +295,7 @@ mod laws {
 
         #[test]
         fn no_pieces_make_it_panic(pieces in prop::collection::vec(0..PIECES.len(), 0..60), gap in " ?") {
-            let pieces: Vec<&str> = pieces.into_iter().map(|it| PIECES[it]).collect();
+            let pieces: Vec<&str> = pieces.into_iter().map(|index| PIECES[index]).collect();
             let text = pieces.join(&gap);
             if let Err(error) = read(text.as_bytes()) {
                 prop_assert!(error.line >= 1 && error.line as usize <= 1 + text.matches(['\n', '\r']).count());
@@ -309,11 +309,11 @@ mod laws {
         ) {
             // The same history with other keys and values.
             let mut expected = History::new();
-            let value = |it: u32| values[it as usize % values.len()].clone();
-            append_mapped(&history, &mut expected, |it| value(u32::from(it)), value, |_| true);
+            let value = |number: u32| values[number as usize % values.len()].clone();
+            append_mapped(&history, &mut expected, |key| value(u32::from(key)), value, |_| true);
             let text = to_json_lines(&expected).unwrap();
             let found = read(text.as_bytes()).map(|record| record.history).ok();
-            prop_assert_eq!(found, Some(expected).filter(|it| !it.operations().is_empty()));
+            prop_assert_eq!(found, Some(expected).filter(|history| !history.operations().is_empty()));
         }
     }
 }

@@ -118,7 +118,8 @@ fn pairs_are_keys_or_values() {
                 {:process 1, :type :ok, :f :read, :value [3 4]}";
     let record = parsed(&format!("{write}\n{read}"));
     let pair = |a, b| Datum::List(vec![int(a), int(b)]);
-    let calls: Vec<_> = record.history.operations().iter().map(|it| it.call.clone()).collect();
+    let calls: Vec<_> =
+        record.history.operations().iter().map(|operation| operation.call.clone()).collect();
     assert_eq!(calls, [Call::Write(pair(1, 2)), Call::Read(Some(pair(3, 4)))]);
     let keyed = read.replace("nil", "[3 nil]");
     let record = parsed(&format!("{write}\n{keyed}"));
@@ -213,10 +214,11 @@ fn logs_of_jepsen_are_read() {
         "1\t:ok\t:read\t2",
     ];
     let history = parsed(&events.join("\n")).history;
-    let calls: Vec<_> = history.operations().iter().map(|it| it.call.clone()).collect();
+    let calls: Vec<_> =
+        history.operations().iter().map(|operation| operation.call.clone()).collect();
     assert_eq!(calls, [Call::Write(int(1)), Call::Read(Some(int(2)))]);
     let log: String =
-        events.map(|it| format!("INFO  jepsen.util - {it}\n\tat java.lang\n")).concat();
+        events.map(|event| format!("INFO  jepsen.util - {event}\n\tat java.lang\n")).concat();
     let record = parsed(&log);
     assert_eq!((record.line(OperationId(1)), record.history), (7, history));
     assert_eq!(parsed(&log.replace('\t', "  ")).line(OperationId(1)), 7);

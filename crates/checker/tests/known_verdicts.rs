@@ -51,7 +51,9 @@ fn verdicts(history: &History<String, Datum>) -> String {
 
 /// Splits a case into its name with the drawing, and the expected verdicts.
 fn case(text: &str) -> (String, String) {
-    let is_drawn = |line: &&str| line.starts_with(|it: char| it.is_ascii_digit() || it == '#');
+    let is_drawn = |line: &&str| {
+        line.starts_with(|character: char| character.is_ascii_digit() || character == '#')
+    };
     let part = |drawn: bool| -> String {
         let lines = text.lines().filter(|line| is_drawn(line) == drawn);
         lines.fold(String::new(), |text, line| text + line + "\n")
@@ -66,7 +68,7 @@ fn known_histories_have_their_verdicts() {
         let mut blessed = Vec::new();
         for text in text.split("\n\n") {
             let (drawn, expected) = case(text);
-            let drawing: Vec<&str> = drawn.lines().filter(|it| !it.starts_with('#')).collect();
+            let drawing: Vec<&str> = drawn.lines().filter(|line| !line.starts_with('#')).collect();
             let history = drawings::history(&drawing.join("\n"));
             let found = verdicts(&history);
             let by_search =

@@ -43,7 +43,7 @@ fn history(values: Values, operations: usize, lies: u8, steps: &[(usize, u8, u8,
     let mut register = INITIAL;
     let mut written = 0;
     for &(process, what, random, value) in steps {
-        let Some(it) = &mut open[process] else {
+        let Some(open_call) = &mut open[process] else {
             if history.operations().len() < operations {
                 written += 1;
                 let call = match (values, what % 5) {
@@ -62,32 +62,32 @@ fn history(values: Values, operations: usize, lies: u8, steps: &[(usize, u8, u8,
             continue;
         };
         let is_lie = random < lies;
-        if it.effect.is_none() {
-            it.effect = Some(register);
-            match it.call {
+        if open_call.effect.is_none() {
+            open_call.effect = Some(register);
+            match open_call.call {
                 Call::Read(_) => {}
                 Call::Write(value) => register = value,
                 Call::Cas { from, to } if from == register => register = to,
                 Call::Cas { .. } if is_lie => {}
-                Call::Cas { .. } => it.effect = None,
+                Call::Cas { .. } => open_call.effect = None,
             }
             if what % 3 == 0 {
                 continue;
             }
         }
-        match (it.effect, &it.call) {
-            _ if what % 8 == 7 => history.info(it.id),
-            (None, _) => history.fail(it.id),
+        match (open_call.effect, &open_call.call) {
+            _ if what % 8 == 7 => history.info(open_call.id),
+            (None, _) => history.fail(open_call.id),
             (Some(_), Call::Read(_)) if is_lie => {
                 let lie = match values {
                     Values::Unique | Values::Deletes => u32::from(what) % (written + 1),
                     Values::Chains | Values::Few => value,
                 };
-                history.ok_read(it.id, lie);
+                history.ok_read(open_call.id, lie);
             }
-            (Some(found), Call::Read(_)) => history.ok_read(it.id, found),
-            (Some(_), _) if random > 250 => history.fail(it.id),
-            (Some(_), _) => history.ok(it.id),
+            (Some(found), Call::Read(_)) => history.ok_read(open_call.id, found),
+            (Some(_), _) if random > 250 => history.fail(open_call.id),
+            (Some(_), _) => history.ok(open_call.id),
         }
         open[process] = None;
     }
@@ -108,7 +108,7 @@ pub(crate) fn append_mapped<K, V>(
         let Some(id) = ids[event.id.0 as usize] else {
             let call = match operation.call {
                 Call::Read(_) => Call::Read(None),
-                Call::Write(it) => Call::Write(value(it)),
+                Call::Write(written) => Call::Write(value(written)),
                 Call::Cas { from, to } => Call::Cas { from: value(from), to: value(to) },
             };
             ids[event.id.0 as usize] = Some(to.invoke(operation.process, key(operation.key), call));

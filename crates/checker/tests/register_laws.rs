@@ -12,7 +12,8 @@ use crate::random::{INITIAL, Random, Values, append_mapped, histories};
 /// of unknown outcome.
 fn is_linearizable_by_definition(history: &Random) -> bool {
     fn is_explained(left: &[&Operation<u8, u32>], register: u32) -> bool {
-        let is_certain = |it: &&&Operation<u8, u32>| matches!(it.end, Completion::Ok(_));
+        let is_certain =
+            |operation: &&&Operation<u8, u32>| matches!(operation.end, Completion::Ok(_));
         if left.iter().filter(is_certain).count() == 0 {
             return true;
         }
@@ -55,16 +56,16 @@ fn supports(history: &Random, part: &[OperationId], id: OperationId) -> bool {
     let Some(value) = get(id).call.observed() else { return true };
     let before = |a: OperationId, b: OperationId| get(a).returned() < get(b).invoked;
     let all = (0..history.operations().len() as u32).map(OperationId);
-    let writes = all.filter(|&it| it != id && get(it).may_count());
-    let writes: Vec<_> = writes.filter(|it| get(*it).call.written() == Some(value)).collect();
+    let writes = all.filter(|&other| other != id && get(other).may_count());
+    let writes: Vec<_> = writes.filter(|write| get(*write).call.written() == Some(value)).collect();
     let in_time = |write: &&OperationId| get(**write).invoked < get(id).returned();
     let origin = writes.iter().rfind(in_time).or(writes.first());
     let is_overwritten = |write: OperationId| {
-        let updates = part.iter().filter(|it| get(**it).call.written().is_some());
+        let updates = part.iter().filter(|other| get(**other).call.written().is_some());
         updates.into_iter().any(|&between| before(write, between) && before(between, id))
     };
-    origin.is_none_or(|it| part.contains(it))
-        && writes.iter().filter(in_time).all(|it| part.contains(it) || is_overwritten(*it))
+    origin.is_none_or(|write| part.contains(write))
+        && writes.iter().filter(in_time).all(|write| part.contains(write) || is_overwritten(*write))
 }
 
 /// Removes one of the operations, and all whose values the rest no longer supports.
@@ -102,9 +103,9 @@ fn is_true(history: &Random, witness: &RegisterWitness) -> Result<(), TestCaseEr
     let before = |a: OperationId, b: OperationId| get(a).returned() < get(b).invoked;
     match &witness.contradiction {
         Contradiction::NeverWritten { read, .. } => {
-            let all = history.operations().iter().filter(|it| it.may_count());
-            let mut written = all.filter_map(|it| it.call.written());
-            prop_assert!(!written.any(|it| Some(it) == get(*read).call.observed()));
+            let all = history.operations().iter().filter(|operation| operation.may_count());
+            let mut written = all.filter_map(|operation| operation.call.written());
+            prop_assert!(!written.any(|value| Some(value) == get(*read).call.observed()));
         }
         Contradiction::BeforeItsWrite { read, write } => {
             prop_assert!(before(*read, *write));
@@ -322,11 +323,12 @@ fn looking_ahead_orders_overlapping_writes() {
 fn overlapping_writes_of_few_values_are_decided() {
     for (reads, is_linearizable) in [(24, true), (25, false)] {
         let mut history = History::new();
-        let writes: Vec<OperationId> =
-            (0..24).map(|it| history.invoke(it, 0, Call::Write(it as u32 % 2 + 1))).collect();
-        for it in 0..reads {
+        let writes: Vec<OperationId> = (0..24)
+            .map(|process| history.invoke(process, 0, Call::Write(process as u32 % 2 + 1)))
+            .collect();
+        for index in 0..reads {
             let read = history.invoke(99, 0, Call::Read(None));
-            history.ok_read(read, it % 2 + 1);
+            history.ok_read(read, index % 2 + 1);
         }
         writes.into_iter().for_each(|write| history.ok(write));
         let limits = SearchLimits { steps: 500_000, ..SearchLimits::default() };
@@ -346,10 +348,11 @@ fn a_stale_read_among_overlapping_writes_is_found() {
     };
     write(&mut history, 9);
     write(&mut history, 8);
-    let writes: Vec<OperationId> =
-        (0..60).map(|it| history.invoke(it + 1, 0, Call::Write(it as u32 % 6 + 1))).collect();
+    let writes: Vec<OperationId> = (0..60)
+        .map(|index| history.invoke(index + 1, 0, Call::Write(index as u32 % 6 + 1)))
+        .collect();
     let reads: Vec<OperationId> =
-        (0..12).map(|it| history.invoke(it + 100, 0, Call::Read(None))).collect();
+        (0..12).map(|index| history.invoke(index + 100, 0, Call::Read(None))).collect();
     for (read, value) in reads.into_iter().zip(0..) {
         history.ok_read(read, value % 6 + 1);
     }

@@ -26,13 +26,13 @@ fn version(operation: &Op, is_write: bool) -> Option<u32> {
 /// The operations that took effect: the certain ones, and those whose value one of them found.
 fn effective(ops: &[Op]) -> Vec<&Op> {
     let mut effective: Vec<&Op> =
-        ops.iter().filter(|it| matches!(it.end, Completion::Ok(_))).collect();
+        ops.iter().filter(|op| matches!(op.end, Completion::Ok(_))).collect();
     loop {
-        let is_found = |it: &&Op| {
+        let is_found = |op: &&Op| {
             let mut found = effective.iter().filter_map(|by| version(by, false));
-            found.any(|found| version(it, true) == Some(found))
+            found.any(|found| version(op, true) == Some(found))
         };
-        let new = |it: &&Op| it.may_count() && !effective.contains(it) && is_found(it);
+        let new = |op: &&Op| op.may_count() && !effective.contains(op) && is_found(op);
         let Some(more) = ops.iter().find(new) else { return effective };
         effective.push(more);
     }
@@ -55,7 +55,10 @@ fn evidence(ops: &[&Op], guarantee: Guarantee) -> Pairs {
     let mut pairs = Pairs::new();
     for a in ops {
         pairs.extend(
-            [a.call.observed(), a.call.written()].into_iter().flatten().map(|it| (INITIAL, *it)),
+            [a.call.observed(), a.call.written()]
+                .into_iter()
+                .flatten()
+                .map(|value| (INITIAL, *value)),
         );
         pairs.extend(version(a, false).zip(version(a, true)));
         if !table(guarantee).1 {
@@ -95,13 +98,12 @@ fn readings(history: &Random) -> Vec<Vec<Op>> {
     let all = history.operations();
     let label = |index: usize| 100 + index as u32;
     let mut readings = vec![all.to_vec()];
-    for (index, it) in all.iter().enumerate() {
+    for (index, op) in all.iter().enumerate() {
         let of_value = |value: u32| {
-            let writes = all
-                .iter()
-                .enumerate()
-                .filter(move |(_, it)| it.may_count() && it.call.written() == Some(&value));
-            let writes = writes.map(|(index, it)| (label(index), it.invoked));
+            let writes = all.iter().enumerate().filter(move |(_, write)| {
+                write.may_count() && write.call.written() == Some(&value)
+            });
+            let writes = writes.map(|(index, write)| (label(index), write.invoked));
             (value == INITIAL).then_some((INITIAL, 0)).into_iter().chain(writes).collect::<Vec<_>>()
         };
         let origins = |value: u32| {
@@ -111,15 +113,15 @@ fn readings(history: &Random) -> Vec<Vec<Op>> {
             }
             let in_time = writes
                 .iter()
-                .filter(|(of, invoked)| *invoked < it.returned() && *of != label(index));
+                .filter(|(of, invoked)| *invoked < op.returned() && *of != label(index));
             let origins: Vec<u32> = in_time.map(|(label, _)| *label).collect();
             if origins.is_empty() { vec![1_000 + value] } else { origins }
         };
-        let calls = match it.call {
+        let calls = match op.call {
             Call::Write(_) => vec![Call::Write(label(index))],
             Call::Read(None) => vec![Call::Read(None)],
             Call::Read(Some(value)) => {
-                origins(value).into_iter().map(|it| Call::Read(Some(it))).collect()
+                origins(value).into_iter().map(|origin| Call::Read(Some(origin))).collect()
             }
             Call::Cas { from, .. } => {
                 let cas = |from| Call::Cas { from, to: label(index) };
@@ -131,8 +133,10 @@ fn readings(history: &Random) -> Vec<Vec<Op>> {
             reading[index].call = call.clone();
             reading
         };
-        readings =
-            readings.iter().flat_map(|it| calls.iter().map(move |call| with(it, call))).collect();
+        readings = readings
+            .iter()
+            .flat_map(|reading| calls.iter().map(move |call| with(reading, call)))
+            .collect();
     }
     readings
 }
@@ -141,8 +145,9 @@ fn readings(history: &Random) -> Vec<Vec<Op>> {
 fn some_order(pairs: &Pairs) -> bool {
     fn extend(order: &mut Vec<u32>, left: &[u32], pairs: &Pairs) -> bool {
         let is_fine = |order: &[u32]| {
-            let position =
-                |it: u32| order.iter().position(|&other| other == it).unwrap_or(order.len());
+            let position = |version: u32| {
+                order.iter().position(|&other| other == version).unwrap_or(order.len())
+            };
             pairs.iter().all(|&(older, newer)| position(older) <= position(newer))
         };
         if left.is_empty() {
@@ -238,12 +243,12 @@ proptest! {
         let includes = |a: &u32, b: &u32| a & b == *b;
         let report = sessions::check_with_version_order(&history, includes);
         let all = history.operations();
-        let certain: Vec<&Op> = all.iter().filter(|it| matches!(it.end, Completion::Ok(_))).collect();
-        let is_seen = |it: &&Op| {
+        let certain: Vec<&Op> = all.iter().filter(|op| matches!(op.end, Completion::Ok(_))).collect();
+        let is_seen = |op: &&Op| {
             let mut found = certain.iter().filter_map(|by| version(by, false));
-            it.may_count() && version(it, true).is_some_and(|it| found.any(|by| includes(&by, &it)))
+            op.may_count() && version(op, true).is_some_and(|written| found.any(|by| includes(&by, &written)))
         };
-        let ops: Vec<&Op> = all.iter().filter(|it| certain.contains(it) || is_seen(it)).collect();
+        let ops: Vec<&Op> = all.iter().filter(|op| certain.contains(op) || is_seen(op)).collect();
         for (guarantee, verdict) in &report.judgements {
             let rows = rows(&ops, *guarantee);
             let broken = rows.iter().any(|(older, newer)| !includes(newer, older));

@@ -99,8 +99,9 @@ pub(crate) struct Advise {
 pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     let latencies = latency::read(&arguments.latency)?;
     latencies.print_notes();
-    let splittings = latencies.models.all.iter().map(|it| it.assumption.clone());
-    let names = [latencies.name.clone()].into_iter().chain(splittings).filter(|it| !it.is_empty());
+    let splittings = latencies.models.all.iter().map(|model| model.assumption.clone());
+    let names =
+        [latencies.name.clone()].into_iter().chain(splittings).filter(|name| !name.is_empty());
     let names: Vec<String> = names.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);

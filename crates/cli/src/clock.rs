@@ -39,7 +39,8 @@ struct ClockSummary {
 
 /// Compares two clocks.
 pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
-    let clocks = Clocks::parse(&arguments.first, &arguments.second).map_err(|it| it.to_string())?;
+    let clocks =
+        Clocks::parse(&arguments.first, &arguments.second).map_err(|error| error.to_string())?;
     if arguments.link {
         return print_link(clocks.scenario().map_err(|error| error.to_string())?);
     }

@@ -47,8 +47,9 @@ impl Cluster {
     /// Refuses fewer nodes than a key has replicas.
     pub(crate) fn check(self, n: u16) -> Result<(), Problem> {
         let too_few = self.nodes.filter(|nodes| *nodes < n);
-        too_few
-            .map_or(Ok(()), |it| Err(format!("--nodes: N is {n}, but there are only {it} nodes")))
+        too_few.map_or(Ok(()), |nodes| {
+            Err(format!("--nodes: N is {n}, but there are only {nodes} nodes"))
+        })
     }
 
     /// Sets the cluster of a model, if the number of nodes is known.

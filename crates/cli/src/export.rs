@@ -147,6 +147,6 @@ fn path_from(test: &Path, rules: &Path) -> Result<String, Problem> {
     let is_pattern = |letter: &char| cfg!(unix) && "*?[\\".contains(*letter);
     Ok(path
         .chars()
-        .flat_map(|it| is_pattern(&it).then_some('\\').into_iter().chain([it]))
+        .flat_map(|character| is_pattern(&character).then_some('\\').into_iter().chain([character]))
         .collect())
 }

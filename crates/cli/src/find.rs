@@ -227,7 +227,9 @@ fn find_by_model_checking(
             note(&format!("{} {cure}", answer.describe()));
         }
     }
-    Ok(ExitCode::from(answer.is_possible().map_or(UNDECIDED, |it| if it { 0 } else { NOTHING })))
+    Ok(ExitCode::from(
+        answer.is_possible().map_or(UNDECIDED, |is_possible| if is_possible { 0 } else { NOTHING }),
+    ))
 }
 
 /// Whether the scenario's own run shows the anomaly that `question` asks about. If the run is very long, only its

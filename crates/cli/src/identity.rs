@@ -50,9 +50,11 @@ pub(crate) fn check_apart(
         } else {
             Identity::of(input)
         };
-        known.extend(handle.map(|it| (format!("{}, which is an input", input::name(input)), it)));
+        known.extend(
+            handle.map(|identity| (format!("{}, which is an input", input::name(input)), identity)),
+        );
     }
-    known.extend(Handle::stdout().ok().map(|it| ("stdout".to_owned(), Identity::File(it))));
+    known.extend(Handle::stdout().ok().map(|handle| ("stdout".to_owned(), Identity::File(handle))));
     let mut standard = None;
     for &(option, path) in outputs {
         let Some(path) = path else { continue };

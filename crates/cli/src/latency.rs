@@ -131,7 +131,7 @@ impl Chosen {
 
     /// Prefixes the assumption of each model with the data centre's tag.
     fn of_centre(mut self, tag: &str) -> Self {
-        for assumption in self.models.all.iter_mut().map(|it| &mut it.assumption) {
+        for assumption in self.models.all.iter_mut().map(|model| &mut model.assumption) {
             *assumption =
                 if assumption.is_empty() { tag.to_owned() } else { format!("{tag}, {assumption}") };
         }
@@ -169,7 +169,7 @@ pub(crate) fn read(arguments: &LatencyArguments) -> Result<Chosen, Problem> {
 fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, Problem> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
-    let reads_to = options.reads_to.map(|it| match it {
+    let reads_to = options.reads_to.map(|reads_to| match reads_to {
         ReadsTo::All => pbs::ReadsTo::All,
         ReadsTo::Quorum => pbs::ReadsTo::Quorum,
     });
@@ -215,12 +215,10 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
             (Setting::MeasuredAt, setup.measured_at.is_some()),
             (Setting::Level, setup.level.is_some()),
         ];
-        let unused = given.into_iter().filter(|it| it.1).map(|it| option(it.0));
-        notes.extend(
-            unused.map(|it| {
-                format!("{name}: {it} is ignored, because the delays are already one-way")
-            }),
-        );
+        let unused = given.into_iter().filter(|entry| entry.1).map(|entry| option(entry.0));
+        notes.extend(unused.map(|flag| {
+            format!("{name}: {flag} is ignored, because the delays are already one-way")
+        }));
     }
     Ok(Chosen { name, models, notes, unused_options: Vec::new() })
 }
@@ -264,7 +262,7 @@ fn read_file(
         }
         None => {
             let unknown = name.parse::<Preset>().map_or_else(
-                |it| it.to_string(),
+                |error| error.to_string(),
                 |preset| format!("the preset {preset} cannot be combined with a file"),
             );
             return Err(format!("--latency {name}: there is no such file; {unknown}"));
@@ -302,7 +300,8 @@ fn interval(text: &str) -> Result<Interval, String> {
     let seconds = |text: &str| match text.trim() {
         "" => Ok(None),
         text => {
-            let seconds = text.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
+            let seconds =
+                text.parse().ok().filter(|seconds: &f64| seconds.is_finite() && *seconds >= 0.0);
             seconds.map(Some).ok_or_else(|| format!("{text:?} is not a number of seconds"))
         }
     };

@@ -82,7 +82,9 @@ impl ModelCheckOptions {
         let all = self.limits();
         let limits = Limits { megabytes: all.megabytes / 2, ..all };
         std::thread::scope(|scope| {
-            let ask = |it| scope.spawn(move || (it, Inquiry::new(setting, it, limits).finish()));
+            let ask = |question| {
+                scope.spawn(move || (question, Inquiry::new(setting, question, limits).finish()))
+            };
             let answer = |thread: std::thread::ScopedJoinHandle<'_, _>| {
                 thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
             };
@@ -104,7 +106,7 @@ impl From<&ModelCheckResult> for ModelCheckSummary {
         let steps =
             run.map(|run| run.moves.iter().map(|(_, description)| description.clone()).collect());
         let (link, descriptions) =
-            (run.map(|it| it.url_fragment()), steps.unwrap_or_else(|| vec![answer.describe()]));
+            (run.map(|run| run.url_fragment()), steps.unwrap_or_else(|| vec![answer.describe()]));
         let start = run.map(|run| run.start.clone()).unwrap_or_default();
         let shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();

@@ -123,7 +123,7 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
     let mut summary = serde_json::to_value(&summary).map_err(|error| error.to_string())?;
     // Move the figures of the hint queue into the `hints` object, where a reader expects them.
     if let (Some(queue), Some(hints)) = (
-        summary.as_object_mut().and_then(|it| it.remove("hint_queue")),
+        summary.as_object_mut().and_then(|fields| fields.remove("hint_queue")),
         summary["hints"].as_object_mut(),
     ) && let Value::Object(queue) = queue
     {
@@ -296,8 +296,9 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
     ];
     for standing in &slo_status.objectives {
         let indicator = standing.objective.indicator;
-        let show =
-            |value: Option<f64>| value.map_or("-".to_owned(), |it| indicator_value(indicator, it));
+        let show = |value: Option<f64>| {
+            value.map_or("-".to_owned(), |value| indicator_value(indicator, value))
+        };
         let left = standing.budget_left.filter(|_| !standing.has_few_reads());
         let budget = match left {
             None => "-".to_owned(),

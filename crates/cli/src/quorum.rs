@@ -140,7 +140,8 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
         ),
     ];
     lines.extend(p_stale.map(|max_chance| {
-        let least = p_stale_least.map_or_else(String::new, |it| format!("{} to ", percent(it)));
+        let least = p_stale_least
+            .map_or_else(String::new, |min_chance| format!("{} to ", percent(min_chance)));
         format!("stale right after the write  {least}{} with these delays", percent(max_chance))
     }));
     lines.push(String::new());

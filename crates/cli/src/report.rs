@@ -45,7 +45,7 @@ pub(crate) fn write(arguments: &Report) -> Result<(), Problem> {
     let Report { chosen, other, until, out, base, .. } = arguments;
     let format = out.as_deref().map_or(Ok(ReportFormat::Markdown), format)?;
     let (run, end) = chosen.open(*until)?;
-    let second = second(arguments).map(|it| it.open(*until)).transpose()?;
+    let second = second(arguments).map(|run| run.open(*until)).transpose()?;
     let mut inputs = chosen.inputs();
     inputs.extend(other.as_deref().map(Path::new));
     check_apart(&[("--out", out.as_deref())], &inputs)?;
@@ -98,7 +98,7 @@ fn format(path: &Path) -> Result<ReportFormat, Problem> {
     if input::is_standard(path) {
         return Ok(ReportFormat::Markdown);
     }
-    let ending = path.extension().map(|it| it.to_string_lossy().to_lowercase());
+    let ending = path.extension().map(|extension| extension.to_string_lossy().to_lowercase());
     match ending.as_deref() {
         Some("md" | "markdown") => Ok(ReportFormat::Markdown),
         Some("html" | "htm") => Ok(ReportFormat::Html),

@@ -9,8 +9,9 @@ use ringside_lab::scenario::LONGEST;
 fn whole<T: TryFrom<u64>>(text: &str, least: u64, most: u64) -> Result<T, String> {
     let text = text.trim();
     let digits = text.strip_prefix('+').unwrap_or(text);
-    if digits.is_empty() || !digits.bytes().all(|it| it.is_ascii_digit()) {
-        let is_negative = text.strip_prefix('-').is_some_and(|it| it.parse::<f64>().is_ok());
+    if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        let is_negative =
+            text.strip_prefix('-').is_some_and(|magnitude| magnitude.parse::<f64>().is_ok());
         return Err(if is_negative {
             format!("the minimum is {least}")
         } else {
@@ -67,9 +68,9 @@ pub(crate) fn until(text: &str) -> Result<Duration, String> {
 /// Parses the URL of a web page.
 pub(crate) fn url(text: &str) -> Result<String, String> {
     let text = text.trim();
-    let is_page = ["https://", "http://", "file://"].iter().any(|it| {
-        text.get(..it.len()).is_some_and(|start| start.eq_ignore_ascii_case(it))
-            && text.len() > it.len()
+    let is_page = ["https://", "http://", "file://"].iter().any(|scheme| {
+        text.get(..scheme.len()).is_some_and(|start| start.eq_ignore_ascii_case(scheme))
+            && text.len() > scheme.len()
     });
     if is_page {
         Ok(text.to_owned())

@@ -50,7 +50,8 @@ fn find(name: &str) -> Result<Workload, Problem> {
 
 /// Reads a workload, with the profile that its command names if that is in a folder.
 fn read(name: &str, text: &str, folder: &Path) -> Result<Workload, Problem> {
-    let profile = workload::profile_of(text).map(|it| folder.join(it)).filter(|it| it.is_file());
+    let profile =
+        workload::profile_of(text).map(|path| folder.join(path)).filter(|path| path.is_file());
     let profile = profile.map(|path| input::read(&path)).transpose()?;
     workload::read_with(name, text, profile.as_deref()).map_err(|error| format!("{name}: {error}"))
 }

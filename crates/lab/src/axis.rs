@@ -272,7 +272,7 @@ mod tests {
             let axis = Axis::from_zero("", knee, to);
             let (first, last) = axis.ends();
             let positions: Vec<f64> =
-                axis.ticks.iter().map(|it| axis.scale.transform(it.value)).collect();
+                axis.ticks.iter().map(|tick| axis.scale.transform(tick.value)).collect();
             assert!((3..=10).contains(&positions.len()), "{axis:?}");
             let spaced =
                 positions.windows(2).all(|pair| pair[1] - pair[0] >= (last - first) / 9.0 - 1e-9);

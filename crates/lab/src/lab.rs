@@ -349,9 +349,9 @@ impl Lab {
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
         for entry in journal.since(self.seen) {
-            let is_earlier = |it: &Observation| it.before <= entry.number;
+            let is_earlier = |observation: &Observation| observation.before <= entry.number;
             while observations.as_slice().first().is_some_and(is_earlier) {
-                observations.next().into_iter().for_each(|it| self.record(it));
+                observations.next().into_iter().for_each(|observation| self.record(observation));
             }
             self.checker.observe(entry);
             if has_details {

@@ -128,7 +128,7 @@ impl Plot {
 
     /// Whether there is nothing to draw.
     pub fn is_empty(&self) -> bool {
-        self.points.iter().all(|it| it.points.is_empty())
+        self.points.iter().all(|series| series.points.is_empty())
             && self.lines.iter().all(|line| line.known().next().is_none())
     }
 

@@ -72,8 +72,11 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     // Every replica but the coordinator is cut off, and one of them answers the read alone.
     let focus = Focus { key: Some("colour".to_owned()), operation: None };
     let replicas = timeline.frame(&focus).key.expect("it is selected").replicas;
-    let cut =
-        replicas.iter().map(|it| it.node).find(|node| *node != NodeId(0)).expect("another one");
+    let cut = replicas
+        .iter()
+        .map(|replica| replica.node)
+        .find(|node| *node != NodeId(0))
+        .expect("another one");
     run(&mut timeline, Command::Isolate(cut));
     let two = run(&mut timeline, put("two")).expect("an operation");
     let get = Command::Get { key: "colour".to_owned(), through: Some(cut) };
@@ -93,7 +96,7 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     );
     let found = marks(&timeline, MarkKind::StaleRead);
     assert_eq!(
-        found.iter().map(|it| (it.number, it.request)).collect::<Vec<_>>(),
+        found.iter().map(|mark| (mark.number, mark.request)).collect::<Vec<_>>(),
         [(line.number, Some(read))]
     );
     for write in [one, two] {
@@ -122,7 +125,10 @@ fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
     assert!(line.tone == Tone::Anomaly && line.text.contains("; lost: acknowledged"), "{line:?}");
     let explained = timeline.explain(request).expect("the journal reaches back");
     assert_eq!(explained.title, "this write was acknowledged, and then lost");
-    assert!(explained.sentences.iter().any(|it| it.text.contains("timestamp")), "{explained:#?}");
+    assert!(
+        explained.sentences.iter().any(|sentence| sentence.text.contains("timestamp")),
+        "{explained:#?}"
+    );
     // The mark leads to the moment from which the loss is known.
     assert!(timeline.seek_entry(lost[0].number));
     assert_eq!(operation(&timeline, request).anomalies, [Anomaly::Lost { at }]);
@@ -136,11 +142,14 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     let verdict = late.verdict("cart").expect("the key was used");
     let breach = verdict.broken_by.expect("it is not linearizable");
     let witness = verdict.witness.expect("a contradiction");
-    assert!(witness.operations.iter().any(|it| it.request == breach.request), "{witness:#?}");
+    assert!(
+        witness.operations.iter().any(|operation| operation.request == breach.request),
+        "{witness:#?}"
+    );
     let [mark] = marks(&late, MarkKind::NotLinearizable)[..] else { panic!("one mark") };
     let (at, number, request) = (breach.at, breach.entry, Some(breach.request));
     assert_eq!((mark.at, mark.number, mark.request), (at, number, request));
-    assert!(late.marks().is_sorted_by_key(|it| (it.at, it.number)));
+    assert!(late.marks().is_sorted_by_key(|mark| (mark.at, mark.number)));
 
     // The read through D came after the new value had been read, and returned the old one.
     let read = operation(&late, breach.request);
@@ -150,14 +159,17 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     assert_eq!(end(&late, breach.request).number, number);
     assert!(end(&late, breach.request).text.contains("; not linearizable"));
     let explained = late.explain(breach.request).expect("the journal reaches back");
-    assert!(explained.sentences.iter().any(|it| it.text == witness.why), "{explained:#?}");
+    assert!(
+        explained.sentences.iter().any(|sentence| sentence.text == witness.why),
+        "{explained:#?}"
+    );
 
     // A run that is checked at exactly that entry gets the same verdict. Just before it, the key is linearizable.
     let mut early = open("not-linearizable");
     early.advance_to(at);
     assert!(early.seek_entry(number));
     let same = early.verdict("cart").expect("the key was used");
-    let why = same.witness.map(|it| it.why);
+    let why = same.witness.map(|witness| witness.why);
     assert_eq!((same.broken_by, why), (Some(breach), Some(witness.why)));
     early.seek(Instant::from_us(at.as_us() - 1));
     assert_eq!(early.verdict("cart").expect("the key was used").linearizable, Some(true));
@@ -186,7 +198,7 @@ fn the_slo_status_and_the_alert_marks_change_at_the_same_time() {
                 marks(&timeline, MarkKind::Alert).iter().map(|mark| mark.at).collect();
             assert_eq!(marked, alerts(&timeline), "{name} at {step}");
         }
-        assert!(timeline.marks().is_sorted_by_key(|it| (it.at, it.number)), "{name}");
+        assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.number)), "{name}");
         // Jumps lead to the moment at which the board changes, one after the other, and back.
         let all = marks(&timeline, MarkKind::Alert);
         seen += all.len();
@@ -227,8 +239,8 @@ fn an_alert_has_its_mark_in_time_where_no_client_does_anything() {
     timeline.advance_to(ms(12_000));
     let alert = *marks(&timeline, MarkKind::Alert).first().expect("the write is overdue");
     assert_eq!(marks(&timeline, MarkKind::Alert).len(), alerts(&timeline).len());
-    assert!(marks(&timeline, MarkKind::Fault).last().is_some_and(|it| it.at > alert.at));
-    assert!(timeline.marks().is_sorted_by_key(|it| (it.at, it.number)));
+    assert!(marks(&timeline, MarkKind::Fault).last().is_some_and(|mark| mark.at > alert.at));
+    assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.number)));
     timeline.seek(Instant::from_us(alert.at.as_us() - 1));
     assert_eq!(timeline.next_mark(Some(MarkKind::Alert)), Some(&alert));
 }

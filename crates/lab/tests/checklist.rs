@@ -21,7 +21,7 @@ fn follow(lab: &mut Lab, task: Task, gap_ms: u64) -> usize {
     for act in &acts {
         for command in &act.commands {
             // As in the app, the user is one person at all nodes.
-            let request = command.request().filter(|it| it.client == ClientId::USER);
+            let request = command.request().filter(|request| request.client == ClientId::USER);
             if let Some(UserRequest { operation: Operation::Put, key, client, .. }) = request
                 && lab.can_be_informed(key, client)
             {

@@ -119,7 +119,8 @@ fn describe_answer(outcome: &Outcome) -> String {
         let kinds = ["Stored", "Unavailable", "Silence", "Refused"];
         return kinds.into_iter().filter(|kind| text.contains(kind)).collect();
     };
-    let mut values: Vec<String> = siblings.values().map(|it| it.as_str().to_owned()).collect();
+    let mut values: Vec<String> =
+        siblings.values().map(|value| value.as_str().to_owned()).collect();
     values.sort();
     format!("{values:?}")
 }
@@ -153,12 +154,12 @@ proptest! {
             Some((one.0, *request, one.1 != other.1, one.2 != other.2))
         });
         let both: Vec<_> = both.collect();
-        let first = both.iter().filter(|it| it.2 || it.3).min_by_key(|it| (it.0, it.1));
-        let first_answer = both.iter().filter(|it| it.2).min_by_key(|it| (it.0, it.1));
-        let identify = |it: Option<&Difference>| it.map(|it| (it.invoked, it.request));
-        prop_assert_eq!(identify(twin.first()), first.map(|it| (it.0, it.1)));
-        prop_assert_eq!(identify(twin.first_answer()), first_answer.map(|it| (it.0, it.1)));
-        let different = both.iter().filter(|it| it.2).count();
+        let first = both.iter().filter(|pair| pair.2 || pair.3).min_by_key(|pair| (pair.0, pair.1));
+        let first_answer = both.iter().filter(|pair| pair.2).min_by_key(|pair| (pair.0, pair.1));
+        let identify = |difference: Option<&Difference>| difference.map(|difference| (difference.invoked, difference.request));
+        prop_assert_eq!(identify(twin.first()), first.map(|pair| (pair.0, pair.1)));
+        prop_assert_eq!(identify(twin.first_answer()), first_answer.map(|pair| (pair.0, pair.1)));
+        let different = both.iter().filter(|pair| pair.2).count();
         prop_assert_eq!(twin.compared(), (both.len() as u64, different as u64));
         prop_assert!(twin.until() <= shown.now());
     }

@@ -71,7 +71,7 @@ fn few_links_are_named_and_many_are_counted() {
 fn changes_of_quorum_and_settings_are_listed() {
     let commands = [Command::Quorum { n: 3, r: 1, w: 1 }, Command::Loss(0.25), Command::Chaos(0.5)];
     let [forth, back] = differences(&commands);
-    let has = |parts: &[String], part: &str| parts.iter().any(|it| it == part);
+    let has = |parts: &[String], part: &str| parts.iter().any(|actual| actual == part);
     assert!(has(&forth, "N, R, W are now 3, 1, 1") && has(&back, "N, R, W were 3, 2, 2"));
     assert!(has(&forth, "25% of messages between nodes are lost now"), "{forth:?}");
     assert!(has(&forth, "chaos is now at 0.5") && has(&back, "chaos was off"), "{back:?}");

@@ -58,12 +58,13 @@ fn check(
         prop_assert_eq!(shown.differs(), a != b, "node {}", shown.node);
         prop_assert_eq!(shown.keys, [a.len() as u32, b.len() as u32]);
         prop_assert_eq!(shown.leaves, 1 << below);
-        let parent = trees.nodes.iter().find(|it| it.node == shown.node / 2);
+        let parent = trees.nodes.iter().find(|candidate| candidate.node == shown.node / 2);
         prop_assert!(
             shown.node == 1 || parent.is_some_and(TreeNode::differs),
             "a node below an equal one must be hidden"
         );
-        let children = trees.nodes.iter().filter(|it| it.node / 2 == shown.node && it.node > 1);
+        let children =
+            trees.nodes.iter().filter(|child| child.node / 2 == shown.node && child.node > 1);
         let opened = shown.differs() && shown.level < trees.depth;
         prop_assert_eq!(children.count(), if opened { 2 } else { 0 });
     }
@@ -102,7 +103,7 @@ proptest! {
                 expected.extend(names);
             }
             let Some(frame) = lab.standing_trees(ends, None) else { continue };
-            let mut found: Vec<String> = frame.keys.into_iter().map(|it| it.key).collect();
+            let mut found: Vec<String> = frame.keys.into_iter().map(|differing| differing.key).collect();
             found.sort();
             expected.sort();
             prop_assert_eq!(found, expected);
@@ -133,7 +134,7 @@ proptest! {
                 let written = copy.cluster().journal().written();
                 for entry in copy.journal(seen..written) {
                     for key in differing(&entry.kind, line.exchange) {
-                        let dots = line.ends.map(|end| dots(&held(&copy, end, |it| it == key)));
+                        let dots = line.ends.map(|end| dots(&held(&copy, end, |candidate| candidate == key)));
                         found.push((key.name().to_owned(), dots));
                     }
                     entries.push(entry.clone());
@@ -141,9 +142,9 @@ proptest! {
                 seen = written;
             }
             let shown = copy.exchange(line.exchange, None).expect("it is kept").keys;
-            let shown = shown.iter().map(|it| {
-                let held = it.held.each_ref();
-                (it.key.clone(), held.map(|it| it.iter().map(|it| it.dot.clone()).collect()))
+            let shown = shown.iter().map(|differing| {
+                let held = differing.held.each_ref();
+                (differing.key.clone(), held.map(|versions| versions.iter().map(|version| version.dot.clone()).collect()))
             });
             prop_assert_eq!(shown.collect::<Vec<(String, [Vec<String>; 2])>>(), found);
             check_exchange(&copy, line.exchange, &ranges, &entries)?;
@@ -203,16 +204,17 @@ fn check_exchange(
         }
     }
     for (index, range) in ranges.iter().enumerate() {
-        let trees = lab.exchange(exchange, Some(index)).and_then(|it| it.trees).expect("a range");
-        let shown = trees.nodes.iter().map(|it| (it.node, it.hashes));
+        let trees =
+            lab.exchange(exchange, Some(index)).and_then(|frame| frame.trees).expect("a range");
+        let shown = trees.nodes.iter().map(|node| (node.node, node.hashes));
         let expected = compared.iter().filter(|((end, _), _)| *end == range.end);
         let expected: BTreeMap<u32, [u64; 2]> =
-            expected.map(|((_, node), (it, _))| (*node, *it)).collect();
+            expected.map(|((_, node), (hashes, _))| (*node, *hashes)).collect();
         prop_assert_eq!(shown.collect::<BTreeMap<_, _>>(), expected);
     }
-    let found: Vec<String> = frame.keys.iter().map(|it| it.key.clone()).collect();
+    let found: Vec<String> = frame.keys.iter().map(|differing| differing.key.clone()).collect();
     prop_assert_eq!(found, named);
-    let moved: u64 = frame.messages.iter().map(|it| it.payload.bytes).sum();
+    let moved: u64 = frame.messages.iter().map(|message| message.payload.bytes).sum();
     prop_assert_eq!(frame.bytes.moved, moved);
     prop_assert!(frame.bytes.listed <= frame.bytes.full);
     check_messages(&frame, &compared, &leaves)
@@ -234,7 +236,7 @@ fn check_messages(
                 let in_it =
                     |node: &u32| level.is_some_and(|first| (first..2 * first).contains(node));
                 let of_it = compared.iter().filter(|((_, node), _)| in_it(node));
-                let differ = of_it.filter(|(_, (it, _))| it[0] != it[1]).count();
+                let differ = of_it.filter(|(_, (hashes, _))| hashes[0] != hashes[1]).count();
                 prop_assert_eq!(different as usize, differ);
             }
             MessageKind::TreeKeys => {
@@ -266,7 +268,8 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
         }
         let chosen = frame.trees.expect("a range differs").index;
         assert_eq!(frame.ranges[chosen].differs, Some(true));
-        repaired += frame.keys.iter().flat_map(|it| &it.brought).filter(|it| it.2).count();
+        repaired +=
+            frame.keys.iter().flat_map(|key| &key.brought).filter(|transfer| transfer.2).count();
     }
     assert!(repaired > 3, "C was cut off for six seconds");
     let newest = lab.exchanges().remove(0);
@@ -280,8 +283,11 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
     timeline.search_forward(Landmark::Exchange, 1_000_000);
     let line = timeline.lab().exchanges().remove(0);
     timeline.command(Command::Crash(line.ends[0])).expect("it runs");
-    let broken = timeline.lab().exchange(line.exchange, None).and_then(|it| it.exchange);
-    assert_eq!(broken.and_then(|it| it.ended), Some((timeline.now(), ExchangeEnding::BrokenOff)));
+    let broken = timeline.lab().exchange(line.exchange, None).and_then(|frame| frame.exchange);
+    assert_eq!(
+        broken.and_then(|line| line.ended),
+        Some((timeline.now(), ExchangeEnding::BrokenOff))
+    );
     let from_disk =
         timeline.lab().standing_trees(line.ends, None).expect("the disk is still there");
     timeline.command(Command::Restart(line.ends[0])).expect("it is down");

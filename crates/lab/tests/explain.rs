@@ -47,7 +47,8 @@ fn explain(lab: &Lab, request: RequestId) -> Explanation {
 
 /// Asserts that the sentences contain these parts in this order.
 fn assert_sentences(explanation: &Explanation, title: &str, parts: &[&str]) {
-    let text: Vec<&str> = explanation.sentences.iter().map(|it| it.text.as_str()).collect();
+    let text: Vec<&str> =
+        explanation.sentences.iter().map(|sentence| sentence.text.as_str()).collect();
     let text = text.join("\n");
     assert_eq!(explanation.title, title, "{text}");
     let mut rest = text.as_str();

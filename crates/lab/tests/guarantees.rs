@@ -31,9 +31,9 @@ impl Followed {
     /// Executes a command, which may be refused.
     fn command(&mut self, command: Command) {
         let expected = match command {
-            Command::Quorum { n, r, w } => {
-                ringside_lab::Quorum::new(n, r, w).ok().map(|it| self.lab.guarantee_under(it))
-            }
+            Command::Quorum { n, r, w } => ringside_lab::Quorum::new(n, r, w)
+                .ok()
+                .map(|quorum| self.lab.guarantee_under(quorum)),
             _ => None,
         };
         self.reads.values_mut().for_each(|guarantee| *guarantee = None);
@@ -209,12 +209,17 @@ fn stale_reads_despite_an_overlap_have_a_reason() {
         });
     });
     assert!(
-        fallbacks.iter().any(|it| matches!(it, Exception::Fallbacks(down) if !down.is_empty()))
+        fallbacks
+            .iter()
+            .any(|exception| matches!(exception, Exception::Fallbacks(down) if !down.is_empty()))
     );
     let rings = broken_in("two-views", |_| ());
     assert!(rings.contains(&Exception::TwoRings), "{rings:?}");
     let deletes = broken_in("resurrection", |_| ());
-    assert!(deletes.iter().any(|it| matches!(it, Exception::Tombstones(_))), "{deletes:?}");
+    assert!(
+        deletes.iter().any(|exception| matches!(exception, Exception::Tombstones(_))),
+        "{deletes:?}"
+    );
 }
 
 #[test]
@@ -294,7 +299,7 @@ fn answers(lab: &mut Lab, steps: &[(&str, u16)]) -> Vec<String> {
         let outcome = operation.outcome.expect("an answer");
         assert!(outcome.ok, "{}", outcome.description);
         if value.is_empty() {
-            let values = outcome.versions.iter().filter_map(|it| it.value.clone());
+            let values = outcome.versions.iter().filter_map(|version| version.value.clone());
             answers.push(values.collect::<Vec<_>>().join(" | "));
         }
     }

@@ -29,16 +29,16 @@ fn last_write_rank(version: &Version) -> (u64, Instant, bool, Dot) {
 
 /// Whether a copy has everything of another one: the same versions, or others that replace them.
 fn has(held: &Siblings, other: &Siblings, latest_wins: bool) -> bool {
-    let had = |it: &Version| {
+    let had = |version: &Version| {
         let has = |own: &Version| {
-            let is_ordered = latest_wins || it.rank > 0 && own.rank > 0;
-            own.dot == it.dot
-                || !latest_wins && own.past.contains(it.dot)
-                || is_ordered && last_write_rank(own) > last_write_rank(it)
+            let is_ordered = latest_wins || version.rank > 0 && own.rank > 0;
+            own.dot == version.dot
+                || !latest_wins && own.past.contains(version.dot)
+                || is_ordered && last_write_rank(own) > last_write_rank(version)
         };
         held.iter().any(|own| has(own))
     };
-    other.iter().all(|it| had(it))
+    other.iter().all(|version| had(version))
 }
 
 /// Scans all disks, and returns for each key the agreement of its replicas and the nodes that lack a version.
@@ -78,7 +78,7 @@ fn naive(lab: &Lab) -> BTreeMap<String, (Agreement, Vec<NodeId>)> {
 
 fn listed(frame: &HashRingData) -> BTreeMap<String, (Agreement, Vec<NodeId>)> {
     let keys = frame.keys.iter();
-    keys.map(|it| (it.key.clone(), (it.agreement, it.lacking.clone()))).collect()
+    keys.map(|point| (point.key.clone(), (point.agreement, point.lacking.clone()))).collect()
 }
 
 const SCENARIOS: [&str; 7] =
@@ -101,7 +101,7 @@ proptest! {
             let expected = naive(&lab);
             prop_assert_eq!(&listed(&frame), &expected);
             prop_assert_eq!(frame.held, expected.len() as u64);
-            let apart = expected.values().filter(|it| it.0 != Agreement::Full).count();
+            let apart = expected.values().filter(|state| state.0 != Agreement::Full).count();
             prop_assert_eq!(frame.disagreeing, apart as u64);
             prop_assert!(frame.keys.is_sorted_by(|a, b| a.position <= b.position));
             let backlog: u64 = frame.nodes.iter().map(|node| u64::from(node.backlog)).sum();
@@ -109,7 +109,7 @@ proptest! {
             prop_assert!(frame.nodes.iter().all(|node| node.overdue <= node.backlog));
             let shares = lab.cluster().ring().shares(lab.cluster().quorum().n());
             for node in &frame.nodes {
-                let share = shares.iter().find(|it| it.0 == node.id).map_or(0.0, |it| it.1);
+                let share = shares.iter().find(|share| share.0 == node.id).map_or(0.0, |share| share.1);
                 prop_assert!((share - node.share).abs() < 1e-12);
             }
         }
@@ -133,11 +133,11 @@ proptest! {
         let (all, some) = (lab.hash_ring_data(usize::MAX), lab.hash_ring_data(most));
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
         prop_assert_eq!((some.held, some.disagreeing), (all.held, all.disagreeing));
-        let worth = |it: &ringside_lab::hash_ring::KeyPoint| (it.agreement != Agreement::Full, it.asked);
+        let worth = |point: &ringside_lab::hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.asked);
         let least = some.keys.iter().map(worth).min();
-        let left: Vec<_> = all.keys.iter().filter(|it| !some.keys.contains(it)).collect();
+        let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
         prop_assert_eq!(left.len() + some.keys.len(), all.keys.len());
-        prop_assert!(least.is_none_or(|least| left.iter().all(|it| worth(it) <= least)));
+        prop_assert!(least.is_none_or(|least| left.iter().all(|point| worth(point) <= least)));
     }
 }
 
@@ -148,7 +148,7 @@ fn the_backlog_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     // B is down: no message is in flight to it, and hints wait for it.
     let frame = lab.hash_ring_data(usize::MAX);
     let lacks = |frame: &HashRingData, node: u16| {
-        frame.keys.iter().filter(|it| it.lacking.contains(&NodeId(node))).count() as u32
+        frame.keys.iter().filter(|point| point.lacking.contains(&NodeId(node))).count() as u32
     };
     let backlog = frame.nodes[1].backlog;
     assert!(backlog > 5, "{backlog}");
@@ -183,7 +183,7 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
         while !lab.advance_with(ms(step * 100), u64::MAX, &mut take) {}
         let frame = lab.hash_ring_data(0);
         let listed: Vec<(NodeId, NodeId)> =
-            frame.fetches.iter().filter_map(|it| Some((it.to, it.from?))).collect();
+            frame.fetches.iter().filter_map(|fetch| Some((fetch.to, fetch.from?))).collect();
         let mut expected: Vec<_> = running.iter().map(|((to, _), from)| (*to, *from)).collect();
         let mut sorted = listed.clone();
         sorted.sort_unstable();
@@ -192,7 +192,7 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
         most = most.max(listed.len());
         let nodes = lab.frame(&Focus::default()).nodes;
         for node in nodes {
-            let own = frame.fetches.iter().filter(|it| it.to == node.id);
+            let own = frame.fetches.iter().filter(|fetch| fetch.to == node.id);
             assert_eq!(own.count(), node.fetching as usize);
         }
         for fetch in &frame.fetches {

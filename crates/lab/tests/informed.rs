@@ -49,7 +49,11 @@ fn writes_on_both_sides_of_a_partition_leave_two_siblings() {
     lab.command(Command::Quorum { n: 3, r: 3, w: 3 }).expect("possible");
     lab.command(Command::Get { key: KEY.into(), through: None }).expect("possible");
     run_for(&mut lab, 600);
-    let outcome = lab.frame(&Focus::default()).operation.and_then(|it| it.outcome).expect("ended");
+    let outcome = lab
+        .frame(&Focus::default())
+        .operation
+        .and_then(|operation| operation.outcome)
+        .expect("ended");
     let mut returned = values(&outcome.versions);
     returned.sort_unstable();
     assert_eq!(returned, ["green", "red"]);

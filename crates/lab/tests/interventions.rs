@@ -63,7 +63,8 @@ fn plans_are_listed_executed_on_time_and_can_be_cancelled() {
 
 #[test]
 fn plans_of_a_scenario_are_listed_and_can_be_cancelled() {
-    let partition = BUILT_IN.iter().find(|it| it.name == "partition").expect("built in");
+    let partition =
+        BUILT_IN.iter().find(|built_in| built_in.name == "partition").expect("built in");
     let mut lab = Lab::open(partition.scenario().expect("built in")).expect("possible");
     lab.advance_to(at_ms(1_000));
     let expected = [

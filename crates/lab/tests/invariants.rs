@@ -14,7 +14,7 @@ fn scenario(name: &str) -> Scenario {
 }
 
 fn status(list: &[InvariantStatus], invariant: Invariant) -> &InvariantStatus {
-    list.iter().find(|it| it.invariant == invariant).expect("it is listed")
+    list.iter().find(|status| status.invariant == invariant).expect("it is listed")
 }
 
 fn evidence(list: &[InvariantStatus], invariant: Invariant) -> Option<&Violation> {
@@ -53,7 +53,8 @@ pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], context: &str) {
         (Invariant::MonotonicReads, sessions.monotonic_reads),
     ];
     let broken = counted.map(|(invariant, count)| {
-        let broken = evidence(&list, invariant).map(|it| (it.at, it.entry, it.request));
+        let broken = evidence(&list, invariant)
+            .map(|evidence| (evidence.at, evidence.entry, evidence.request));
         assert_eq!(broken.is_some(), count > 0, "{context}: {invariant:?}: {count}");
         broken
     });
@@ -73,7 +74,8 @@ pub(crate) fn compare_with_verdict(
     let broken = |invariant| evidence(&list, invariant).is_some();
     assert_eq!(broken(Invariant::Linearizable), verdict.linearizable == Some(false), "{context}");
     for session in &verdict.sessions {
-        let is_it = |it: &Invariant| it.name().eq_ignore_ascii_case(session.guarantee);
+        let is_it =
+            |invariant: &Invariant| invariant.name().eq_ignore_ascii_case(session.guarantee);
         let invariant = Invariant::ALL.into_iter().find(is_it).expect("one of them");
         assert!(session.holds || broken(invariant), "{context}: {}: {invariant:?}", verdict.key);
     }
@@ -98,7 +100,7 @@ fn every_invariant_can_be_kept_and_hold_unpromised_and_all_but_one_can_break() {
         for key in keys.iter().take(5) {
             let verdict = lab.verdict(key).expect("it was used");
             let list = compare_with_verdict(&lab, &verdict, name);
-            shown.extend(list.iter().map(|it| (it.invariant.id(), it.outcome() as u8)));
+            shown.extend(list.iter().map(|status| (status.invariant.id(), status.outcome() as u8)));
         }
     }
     for invariant in Invariant::ALL {
@@ -123,7 +125,7 @@ fn the_list_is_of_the_moment_shown() {
     ] {
         let (lab, keys) = run(scenario(name));
         let mut timeline = Timeline::new(lab);
-        let key = if keys.iter().any(|it| it == key) { key } else { &keys[0] };
+        let key = if keys.iter().any(|candidate| candidate == key) { key } else { &keys[0] };
         let verdict = timeline.verdict(key);
         let last = timeline.lab().invariants(verdict.as_ref());
         for invariant in Invariant::ALL {
@@ -136,8 +138,8 @@ fn the_list_is_of_the_moment_shown() {
             timeline.step_back();
             let verdict = timeline.verdict(key);
             let before = timeline.lab().invariants(verdict.as_ref());
-            let broken = before.iter().find(|it| it.invariant == invariant);
-            let is_broken = broken.is_some_and(|it| it.outcome() == Outcome::Broken);
+            let broken = before.iter().find(|status| status.invariant == invariant);
+            let is_broken = broken.is_some_and(|status| status.outcome() == Outcome::Broken);
             assert!(!is_broken, "{context}: {before:#?}");
             checked += 1;
         }
@@ -233,7 +235,7 @@ fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() 
     let reason = overlap.exception.as_deref().expect("R and W are one");
     assert_eq!(reason, "R + W is 2, which is not above N = 3, so a read can miss the last write.");
     let first = evidence(&before, Invariant::Overlap).cloned();
-    assert!(first.as_ref().is_some_and(|it| it.why.contains("stale by")), "{first:?}");
+    assert!(first.as_ref().is_some_and(|evidence| evidence.why.contains("stale by")), "{first:?}");
     let settings = Settings::default();
     assert_eq!(settings.versions.order, Order::Dotted);
     let quorum = Quorum::new(3, 2, 3).expect("possible");

@@ -79,7 +79,7 @@ proptest! {
             // After going back, only a short part of the journal is kept.
             timeline.seek(ms(stand));
             let here = timeline.here();
-            let last = |numbers: &[u64]| numbers.iter().rev().find(|it| **it < here).copied();
+            let last = |numbers: &[u64]| numbers.iter().rev().find(|number| **number < here).copied();
             let found = last_before(&timeline, Landmark::AnyEnd, here);
             prop_assert_eq!(found, last(&ended));
             let found = last_before(&timeline, Landmark::End(request), here);
@@ -117,9 +117,12 @@ fn the_search_from_a_landmark_finds_the_previous_one() {
     let number = number.expect("operations have begun");
     assert!(timeline.seek_entry(number));
     let earlier = last_before(&timeline, Landmark::AnyEnd, timeline.here());
-    assert!(earlier.is_some_and(|it| it < number), "{earlier:?}");
+    assert!(earlier.is_some_and(|earlier| earlier < number), "{earlier:?}");
     let ahead = timeline.search_forward(Landmark::AnyEnd, 100_000);
-    assert!(matches!(ahead, SearchForward::Found { number: it, .. } if it > number), "{ahead:?}");
+    assert!(
+        matches!(ahead, SearchForward::Found { number: found, .. } if found > number),
+        "{ahead:?}"
+    );
 }
 
 #[test]
@@ -180,7 +183,9 @@ fn a_stale_read_has_the_same_explanation_in_the_present_and_after_a_seek_back() 
     let back = timeline.explain(request).expect("the journal is rebuilt");
     assert_eq!(back.title, "this read was stale");
     assert_eq!(back, forward);
-    for (number, at) in back.sentences.iter().flat_map(|it| it.entries.iter().zip(&it.times)) {
+    for (number, at) in
+        back.sentences.iter().flat_map(|sentence| sentence.entries.iter().zip(&sentence.times))
+    {
         assert!(timeline.seek_entry(*number));
         assert_eq!(timeline.now(), *at);
     }

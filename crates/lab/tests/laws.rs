@@ -45,7 +45,9 @@ impl ByHand {
         let lab = Lab::open(scenario).expect("it can be opened");
         let owners = lab.cluster().preference_list(&Key::new("cart"));
         let mut nodes: Vec<NodeId> = lab.cluster().nodes().map(|node| node.id).collect();
-        nodes.sort_by_key(|node| owners.iter().position(|it| it == node).unwrap_or(usize::MAX));
+        nodes.sort_by_key(|node| {
+            owners.iter().position(|owner| owner == node).unwrap_or(usize::MAX)
+        });
         Self { lab, nodes }
     }
 
@@ -117,7 +119,7 @@ fn an_update_that_a_slow_clock_drops_is_lost_and_missed_by_its_client_alone() {
     assert_eq!(backlog.accrued, 0);
     let verdict = lab.verdict("cart").expect("a client asked for it");
     let broken = verdict.sessions.iter().filter(|session| !session.holds);
-    assert_eq!(broken.map(|it| it.guarantee).collect::<Vec<_>>(), ["read your writes"]);
+    assert_eq!(broken.map(|session| session.guarantee).collect::<Vec<_>>(), ["read your writes"]);
 }
 
 #[test]

@@ -143,8 +143,8 @@ fn votes_from_another_data_centre_are_not_counted() {
     let open = frame(&lab);
     assert_eq!((open.level, open.needed, open.replicas.len()), (Some(Level::LocalQuorum), 2, 6));
     assert_eq!(open.counted_votes.iter().map(|vote| vote.node).collect::<Vec<_>>(), [NodeId(0)]);
-    let far = open.replicas.iter().filter(|it| it.node.0 % 2 == 1);
-    assert!(far.clone().all(|it| matches!(it.vote, Vote::NotNeeded(_))), "{open:#?}");
+    let far = open.replicas.iter().filter(|replica| replica.node.0 % 2 == 1);
+    assert!(far.clone().all(|replica| matches!(replica.vote, Vote::NotNeeded(_))), "{open:#?}");
     assert_eq!(far.count(), 3);
     lab.advance_to(Instant::from_us(2_000_000));
     let ended = frame(&lab);

@@ -48,7 +48,7 @@ fn quorum(lab: &mut Lab, r: u16, w: u16) {
 
 /// Finds a version by its value.
 fn of(lineage: &Lineage, value: &str) -> usize {
-    let found = lineage.versions.iter().position(|it| it.value.as_deref() == Some(value));
+    let found = lineage.versions.iter().position(|version| version.value.as_deref() == Some(value));
     found.unwrap_or_else(|| panic!("no {value} among {:?}", lineage.versions))
 }
 
@@ -89,7 +89,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         let [old, left, right] = ["old", "left", "right"].map(|value| of(&lineage, value));
         let edges: BTreeSet<_> = lineage.edges.iter().copied().collect();
         assert_eq!(edges, BTreeSet::from([(old, left), (old, right)]), "{order:?}");
-        let generations = [old, left, right].map(|it| lineage.versions[it].generation);
+        let generations = [old, left, right].map(|index| lineage.versions[index].generation);
         assert_eq!(generations, [0, 1, 1]);
         assert!(are_concurrent(&lineage, left, right) && lineage.descends(left, old));
         let clock = |version: usize| -> Vec<String> {
@@ -97,8 +97,11 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         };
         assert_eq!(lineage.actors, ["A", "C"]);
         assert_eq!([clock(left), clock(right)], [["2", "0"], ["1", "1"]], "{order:?}");
-        let holds: Vec<(NodeId, BTreeSet<String>)> =
-            lineage.holders.iter().map(|it| (it.node, values(&lineage, &it.holds))).collect();
+        let holds: Vec<(NodeId, BTreeSet<String>)> = lineage
+            .holders
+            .iter()
+            .map(|holder| (holder.node, values(&lineage, &holder.holds)))
+            .collect();
         for (node, held) in holds {
             assert_eq!(held, set(&[if node == C { "right" } else { "left" }]));
         }
@@ -107,7 +110,8 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         assert_eq!(values(&lineage, &lineage.unseen), set(&["right"]));
         assert_eq!(lab.unseen(KEY, ClientId::at(C), &[lineage.versions[left].dot]).len(), 1);
         assert_eq!((lineage.latest.conflicts, lineage.latest.in_force), (1, false));
-        let dropped: Vec<_> = lineage.latest.would_drop.iter().map(|it| &it.value).collect();
+        let dropped: Vec<_> =
+            lineage.latest.would_drop.iter().map(|dropped| &dropped.value).collect();
         assert_eq!(dropped, [&Some("left".to_owned())], "the earlier one");
 
         // A get and then a put resolve the conflict.
@@ -115,7 +119,8 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         quorum(&mut lab, 3, 3);
         get(&mut lab, B);
         pass(&mut lab, 100);
-        let shown: Vec<Dot> = lineage.current.iter().map(|it| lineage.versions[*it].dot).collect();
+        let shown: Vec<Dot> =
+            lineage.current.iter().map(|index| lineage.versions[*index].dot).collect();
         assert_eq!(lab.unseen(KEY, ClientId::at(B), &shown), []);
         assert_eq!(
             lab.unseen(KEY, ClientId::at(A), &shown),
@@ -127,7 +132,11 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         let lineage = lab.lineage(KEY, ClientId::at(B));
         let both = of(&lineage, "both");
         assert_eq!((&lineage.current, &lineage.foremost), (&vec![both], &vec![both]));
-        assert!(lineage.holders.iter().all(|it| it.holds == [both]), "{:?}", lineage.holders);
+        assert!(
+            lineage.holders.iter().all(|holder| holder.holds == [both]),
+            "{:?}",
+            lineage.holders
+        );
         let before = lineage.edges.iter().filter(|edge| edge.1 == both).count();
         assert_eq!((before, lineage.versions[both].generation), (2, 2));
         assert_eq!(lineage.versions[both].ending, WriteEnding::Acknowledged);
@@ -151,8 +160,12 @@ fn dropped_versions_are_counted_under_last_write_wins() {
     put(&mut lab, "last", C);
     pass(&mut lab, 100);
     let lineage = lab.lineage(KEY, ClientId::at(B));
-    let dropped: Vec<_> =
-        lineage.latest.did_drop.iter().map(|it| (it.value.as_deref(), it.acknowledged)).collect();
+    let dropped: Vec<_> = lineage
+        .latest
+        .did_drop
+        .iter()
+        .map(|dropped| (dropped.value.as_deref(), dropped.acknowledged))
+        .collect();
     assert_eq!(dropped, [(Some("left"), true)]);
 }
 
@@ -169,7 +182,8 @@ fn a_write_with_a_clock_that_is_behind_is_dropped_on_arrival() {
     put(&mut lab, "late", C);
     pass(&mut lab, 100);
     let lineage = lab.lineage(KEY, ClientId::at(C));
-    let dropped: Vec<_> = lineage.latest.did_drop.iter().map(|it| it.value.as_deref()).collect();
+    let dropped: Vec<_> =
+        lineage.latest.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
     assert_eq!(dropped, [Some("late")]);
     assert!(lineage.descends(of(&lineage, "late"), of(&lineage, "first")));
 }
@@ -183,7 +197,8 @@ fn a_plain_vector_drops_a_write_that_no_client_had_seen() {
     let [milk, bread] = ["milk", "bread"].map(|value| of(&lineage, value));
     assert_eq!(lineage.current, [bread]);
     assert!(are_concurrent(&lineage, milk, bread));
-    let dropped: Vec<_> = lineage.latest.did_drop.iter().map(|it| it.value.as_deref()).collect();
+    let dropped: Vec<_> =
+        lineage.latest.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
     assert_eq!(dropped, [Some("milk")]);
 }
 
@@ -199,7 +214,7 @@ fn hints_are_listed_among_the_holders() {
     pass(&mut lab, 2_000);
     let lineage = lab.lineage(KEY, ClientId::USER);
     let kept = of(&lineage, "kept");
-    let holder = lineage.holders.iter().find(|it| it.node == A).expect("A is a replica");
+    let holder = lineage.holders.iter().find(|holder| holder.node == A).expect("A is a replica");
     assert_eq!((holder.hints.len(), holder.hints[0].target), (1, C));
     assert_eq!(holder.hints[0].holds, [kept]);
 }
@@ -277,7 +292,8 @@ fn play(lab: &mut Lab, steps: &[Step]) -> Model {
                 pass(lab, 5);
                 let operation = lab.frame(&Focus::default()).operation.expect("it was asked");
                 let outcome = operation.outcome.expect("R is 1, and each node is a replica");
-                model.see(*client, outcome.versions.into_iter().filter_map(|it| it.value));
+                model
+                    .see(*client, outcome.versions.into_iter().filter_map(|version| version.value));
             }
             Step::Isolate(node) => _ = lab.command(Command::Isolate(NodeId(*node))),
             Step::Heal => _ = lab.command(Command::Heal),
@@ -319,13 +335,13 @@ proptest! {
         // nothing.
         if latest {
             let held: BTreeSet<usize> =
-                lineage.holders.iter().flat_map(|it| it.holds.iter().copied()).collect();
+                lineage.holders.iter().flat_map(|holder| holder.holds.iter().copied()).collect();
             let lost: BTreeSet<String> = (model.before.keys())
                 .filter(|value| !held.contains(&of(&lineage, value)))
                 .filter(|value| model.before.values().all(|before| !before.contains(*value)))
                 .cloned()
                 .collect();
-            let dropped = lineage.latest.did_drop.iter().filter_map(|it| it.value.clone());
+            let dropped = lineage.latest.did_drop.iter().filter_map(|dropped| dropped.value.clone());
             prop_assert_eq!(dropped.collect::<BTreeSet<_>>(), lost);
         } else {
             prop_assert!(lineage.latest.did_drop.is_empty());
@@ -347,7 +363,7 @@ proptest! {
         for dropped in &lineage.latest.did_drop {
             let value = dropped.value.clone().unwrap_or_default();
             prop_assert!(model.before.values().all(|before| !before.contains(&value)));
-            prop_assert!(lineage.holders.iter().all(|it| !it.holds.contains(&of(&lineage, &value))));
+            prop_assert!(lineage.holders.iter().all(|holder| !holder.holds.contains(&of(&lineage, &value))));
         }
     }
 }

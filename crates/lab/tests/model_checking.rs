@@ -45,9 +45,13 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
                 ["StaleRead", "BackwardRead", "MissedWrite", "Conflict", "LostUpdate"]
                     .contains(&kind.as_str())
             );
-            let is_asked = |it: &Invariant| Question::of_invariant(*it) == Some(question);
+            let is_asked =
+                |invariant: &Invariant| Question::of_invariant(*invariant) == Some(question);
             assert!(
-                Invariant::ALL.into_iter().filter(is_asked).all(|it| broken(&lab).contains(&it))
+                Invariant::ALL
+                    .into_iter()
+                    .filter(is_asked)
+                    .all(|invariant| broken(&lab).contains(&invariant))
             );
             let timed_story = run.scenario(question).unwrap().tell().unwrap().unwrap();
             assert_eq!(timed_story.steps.len(), moves as usize + 1, "{:?}", run.moves);
@@ -59,7 +63,9 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
 
 fn broken(lab: &Lab) -> BTreeSet<Invariant> {
     let all = lab.invariants_of_all_keys().into_iter();
-    all.filter(|it| matches!(it.finding, Finding::Broken(_))).map(|it| it.invariant).collect()
+    all.filter(|status| matches!(status.finding, Finding::Broken(_)))
+        .map(|status| status.invariant)
+        .collect()
 }
 
 fn all_sizes() -> impl Iterator<Item = [u16; 3]> {
@@ -77,8 +83,8 @@ fn three_replicas_have_the_known_answers() {
         (1, 3, None, Some(3)),
     ];
     for (r, w, stale, backward) in known {
-        let found =
-            [Question::StaleRead, Question::BackwardRead].map(|it| moves([3, r, w], &[], NONE, it));
+        let found = [Question::StaleRead, Question::BackwardRead]
+            .map(|question| moves([3, r, w], &[], NONE, question));
         assert_eq!(found, [stale, backward], "R {r}, W {w}");
     }
 }
@@ -180,7 +186,7 @@ fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
         for status in lab
             .invariants_of_all_keys()
             .into_iter()
-            .filter(|it| it.invariant != Invariant::Agreement)
+            .filter(|status| status.invariant != Invariant::Agreement)
         {
             let breaks = breakable.contains(&status.invariant);
             assert!(
@@ -211,18 +217,19 @@ fn the_guarantees_of_blocking_repair_are_proved() {
 fn the_guarantees_of_the_last_write_are_proved() {
     let unbroken = prove(all_sizes(), &["store.versions.order=last_write_wins"]);
     // With exact clocks and no timeout, reads of all replicas are linearizable.
-    let all_read = all_sizes().filter(|[n, r, _]| n == r).map(|it| format!("{it:?} linearizable"));
+    let all_read =
+        all_sizes().filter(|[n, r, _]| n == r).map(|sizes| format!("{sizes:?} linearizable"));
     assert_eq!(unbroken, all_read.collect::<Vec<_>>());
 }
 
 #[test]
 fn the_guarantees_of_a_register_are_proved() {
     // Two puts on three nodes have more than two million states.
-    let unbroken = prove(all_sizes().filter(|it| it[0] < 3), &["store.quorum.register=true"]);
+    let unbroken = prove(all_sizes().filter(|sizes| sizes[0] < 3), &["store.quorum.register=true"]);
     // Of two writes that miss each other the later one wins. A lower rank for a later write takes a third, as in the case
     // `low-rank` of the command line's tests.
     let with_three_puts = ["durable", "monotonic_writes", "writes_follow_reads"];
-    assert_eq!(unbroken, with_three_puts.map(|it| format!("[2, 1, 1] {it}")));
+    assert_eq!(unbroken, with_three_puts.map(|invariant| format!("[2, 1, 1] {invariant}")));
 }
 
 #[test]

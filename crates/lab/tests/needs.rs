@@ -41,7 +41,7 @@ fn all_needs(lab: &Lab) -> Vec<Need> {
 }
 
 fn need(lab: &Lab, of: Dependent) -> Option<Need> {
-    all_needs(lab).into_iter().find(|it| it.of == of)
+    all_needs(lab).into_iter().find(|need| need.of == of)
 }
 
 /// Applies the remedy of a setting that needs another one.

@@ -43,7 +43,7 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
                 timeline.advance_to(stride.take(timeline.now(), stretch, &mut left_ms));
                 follower.pass(TICK_MS - left_ms);
                 viewing.length_ms += TICK_MS - left_ms;
-                let own = |it: &InFlight| viewing.selected.last() == Some(&it.request);
+                let own = |message: &InFlight| viewing.selected.last() == Some(&message.request);
                 for flight in timeline.lab().in_flight().filter(own) {
                     let now_ms = viewing.length_ms;
                     viewing.messages.entry(flight.id).or_insert((now_ms, now_ms)).1 = now_ms;
@@ -66,7 +66,7 @@ fn a_run_with_a_workload_neither_crawls_nor_skips_important_events() {
         let timeline = viewing.timeline.unwrap();
         // Each kind of anomaly is looked at.
         let kinds = |requests: &dyn Fn(RequestId) -> bool| -> BTreeSet<MarkKind> {
-            let marks = timeline.marks().filter(|it| it.request.is_some_and(requests));
+            let marks = timeline.marks().filter(|mark| mark.request.is_some_and(requests));
             marks.map(|mark| mark.kind).collect()
         };
         let selected = |request: RequestId| viewing.selected.contains(&request);

@@ -36,9 +36,12 @@ fn check(lab: &Lab) -> Result<(), TestCaseError> {
         };
         for (truth, peer_view) in peer_views.truths.iter().zip(row) {
             let known = node.members().find(|member| member.node == truth.node);
-            prop_assert_eq!(peer_view.standing, known.map(|it| it.status));
-            prop_assert_eq!(peer_view.life, known.map(|it| (it.incarnation, it.heartbeat)));
-            let there = known.is_some_and(|it| !it.status.is_gone());
+            prop_assert_eq!(peer_view.standing, known.map(|member| member.status));
+            prop_assert_eq!(
+                peer_view.life,
+                known.map(|member| (member.incarnation, member.heartbeat))
+            );
+            let there = known.is_some_and(|member| !member.status.is_gone());
             prop_assert_eq!(peer_view.suspected, there && !node.believes_up(truth.node));
             if view.id == truth.node {
                 prop_assert_eq!(peer_view.age, None);
@@ -122,7 +125,7 @@ proptest! {
             let fell = phi_trace.beats.iter().any(|(at, _)| *at == now);
             prop_assert!(fell || (shown - phi).abs() < 1e-9, "{now:?}: {shown} and {phi}");
         }
-        prop_assert!(corners.iter().filter_map(|it| it.1).fold(0.0, f64::max) > phi_trace.threshold());
+        prop_assert!(corners.iter().filter_map(|corner| corner.1).fold(0.0, f64::max) > phi_trace.threshold());
         let late = phi_trace.corners(ms(8_000));
         prop_assert!(late.iter().all(|(at, _)| *at >= ms(8_000)));
         let late = at(&late, ms(8_500)).expect("judged");

@@ -26,7 +26,12 @@ fn ring_frame(lab: &Lab) -> RingFrame {
 }
 
 fn marked(frame: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
-    frame.holders.iter().filter(|it| is_marked(it)).map(|it| it.node.to_string()).collect()
+    frame
+        .holders
+        .iter()
+        .filter(|holder| is_marked(holder))
+        .map(|holder| holder.node.to_string())
+        .collect()
 }
 
 /// Plays the opening until this many reads are answered or it ends, and returns the real time in milliseconds.
@@ -67,7 +72,10 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     let stale = ring_frame(&lab);
     assert_eq!(stale.sentence.point, "The read gets blue, a stale value.");
     assert_eq!(stale.sentence.detail, "Nothing is lost: yellow is still on its way to E.");
-    assert_eq!([marked(&stale, |it| it.is_written), marked(&stale, |it| it.is_read)], ["AC", "E"]);
+    assert_eq!(
+        [marked(&stale, |holder| holder.is_written), marked(&stale, |holder| holder.is_read)],
+        ["AC", "E"]
+    );
 
     lab.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
     play(&mut lab, &mut opening, 2);
@@ -99,7 +107,10 @@ fn a_higher_w_leaves_the_marks_where_the_write_is() {
     play(&mut lab, &mut Opening::default(), 1);
     lab.command(Command::Quorum { n: 3, r: 1, w: 3 }).expect("it is possible");
     let frame = ring_frame(&lab);
-    assert_eq!([marked(&frame, |it| it.is_written), marked(&frame, |it| it.is_read)], ["AC", "E"]);
+    assert_eq!(
+        [marked(&frame, |holder| holder.is_written), marked(&frame, |holder| holder.is_read)],
+        ["AC", "E"]
+    );
 }
 
 #[test]
@@ -132,11 +143,11 @@ fn the_line_counts_every_read_and_keeps_the_future_until_it_is_replaced() {
     let line = timeline.line().to_vec();
     assert_eq!(line.len(), 72);
     assert_eq!(
-        line.iter().map(|it| it.reads).sum::<u64>(),
+        line.iter().map(|column| column.reads).sum::<u64>(),
         timeline.lab().summary().report().reads.ok
     );
     assert_eq!(
-        line.iter().map(|it| it.stale).sum::<u64>(),
+        line.iter().map(|column| column.stale).sum::<u64>(),
         timeline.lab().measured().staleness.stale
     );
     timeline.seek(Instant::from_us(1_000_000));

@@ -343,7 +343,7 @@ fn legs_are_a_preset_or_models_and_wan_sets_its_regions() {
     assert_eq!(own.frame(&Focus::default()).regions, Some(Regions { count: 3, apart }));
     let near = with_legs("WAN", r#"{"count": 1, "apart": "0s"}"#);
     assert_eq!(
-        near.frame(&Focus::default()).regions.map(|it| it.count),
+        near.frame(&Focus::default()).regions.map(|regions| regions.count),
         Some(1),
         "the scenario's own count"
     );
@@ -360,7 +360,7 @@ fn regions_that_a_preset_set_are_removed_with_it() {
     lab.command(Command::Legs(Some(Legs::Preset(Preset::Wan)))).expect("possible");
     assert_eq!(regions(&lab), own, "regions set by a command stay");
     lab.command(Command::Regions(None)).expect("possible");
-    assert_eq!(regions(&lab).map(|it| it.count), Some(3), "the regions of WAN");
+    assert_eq!(regions(&lab).map(|regions| regions.count), Some(3), "the regions of WAN");
     lab.command(Command::Legs(None)).expect("possible");
     assert_eq!((regions(&lab), lab.frame(&Focus::default()).legs), (None, None));
 }

@@ -102,7 +102,7 @@ impl Naive {
         if !self.latest_wins {
             return has_seen(held, write);
         }
-        held.iter().any(|it| (it.written, it.dot) >= (write.written, write.dot))
+        held.iter().any(|version| (version.written, version.dot) >= (write.written, write.dot))
     }
 
     /// Looks at every disk, and notes the writes that all replicas now hold.
@@ -114,8 +114,11 @@ impl Naive {
             };
             let replicas = lab.cluster().preference_list(key);
             let held = |node: &NodeId| disks[node.index()].get(key);
-            if replicas.iter().all(|node| held(node).is_some_and(|it| self.has(it, version))) {
-                let seen = |node| held(node).is_some_and(|it| has_seen(it, version));
+            if replicas
+                .iter()
+                .all(|node| held(node).is_some_and(|siblings| self.has(siblings, version)))
+            {
+                let seen = |node| held(node).is_some_and(|siblings| has_seen(siblings, version));
                 let lost = !replicas.iter().all(seen);
                 (self.writes[index].converged, self.writes[index].lost) = (Some(lab.now()), lost);
             }
@@ -125,12 +128,14 @@ impl Naive {
     /// Returns the time from which on clients knew all that a read returned.
     fn known(&self, read: &Read) -> Instant {
         let first = |version: &Arc<Version>| {
-            let wrote = self.writes.iter().filter(|it| it.key == read.key);
-            let wrote = wrote.filter(|it| it.version.dot == version.dot).map(|it| it.at);
-            let shows = |it: &&Read| {
-                it.key == read.key && it.answer.iter().any(|other| other.dot == version.dot)
+            let wrote = self.writes.iter().filter(|write| write.key == read.key);
+            let wrote =
+                wrote.filter(|write| write.version.dot == version.dot).map(|write| write.at);
+            let shows = |other_read: &&Read| {
+                other_read.key == read.key
+                    && other_read.answer.iter().any(|other| other.dot == version.dot)
             };
-            wrote.chain(self.reads.iter().filter(shows).map(|it| it.ended)).min()
+            wrote.chain(self.reads.iter().filter(shows).map(|other_read| other_read.ended)).min()
         };
         let known = read.answer.iter().filter_map(first).max();
         known.map_or(Instant::ZERO, |known| known.min(read.ended))
@@ -143,7 +148,7 @@ impl Naive {
         let highest = earlier.iter().rposition(|write| self.has(&read.answer, &write.version));
         // One that overlapped the answer's own write may have come first.
         let known = self.known(read);
-        let later = earlier[highest.map_or(0, |it| it + 1)..].iter().copied();
+        let later = earlier[highest.map_or(0, |index| index + 1)..].iter().copied();
         later.skip_while(|write| write.began <= known).collect()
     }
 
@@ -157,22 +162,24 @@ impl Naive {
     /// Whether a read and an earlier one of the same client returned two of its own latest eight writes that overlapped,
     /// each after the other one had been acknowledged.
     fn contradicts(&self, read: &Read) -> bool {
-        let is_own = |it: &&Acknowledged| {
-            it.key == read.key && it.client == read.client && it.at <= read.ended
+        let is_own = |write: &&Acknowledged| {
+            write.key == read.key && write.client == read.client && write.at <= read.ended
         };
         let own: Vec<&Acknowledged> = self.writes.iter().filter(is_own).rev().take(8).collect();
         let alone = |read: &Read| {
             let version = read.answer.iter().next().filter(|_| read.answer.len() == 1)?;
-            own.iter().find(|it| it.at <= read.ended && it.version.dot == version.dot)
+            own.iter().find(|write| write.at <= read.ended && write.version.dot == version.dot)
         };
         let Some(shown) = alone(read) else { return false };
-        let earlier = self.reads.iter().take_while(|it| !std::ptr::eq(*it, read));
-        earlier.filter(|it| it.key == read.key && it.client == read.client).any(|earlier| {
-            let other = alone(earlier).filter(|it| it.version.dot != shown.version.dot);
-            other.is_some_and(|it| {
-                it.at < read.began && shown.at < earlier.began && shown.began < it.at
-            })
-        })
+        let earlier = self.reads.iter().take_while(|other| !std::ptr::eq(*other, read));
+        earlier.filter(|other| other.key == read.key && other.client == read.client).any(
+            |earlier| {
+                let other = alone(earlier).filter(|write| write.version.dot != shown.version.dot);
+                other.is_some_and(|write| {
+                    write.at < read.began && shown.at < earlier.began && shown.began < write.at
+                })
+            },
+        )
     }
 
     fn went_back(&self, read: &Read) -> bool {
@@ -181,7 +188,8 @@ impl Naive {
             .filter(|earlier| earlier.key == read.key && earlier.client == read.client);
         let known = self.known(read);
         earlier.any(|earlier| {
-            known < earlier.began && earlier.answer.iter().any(|it| !self.has(&read.answer, it))
+            known < earlier.began
+                && earlier.answer.iter().any(|version| !self.has(&read.answer, version))
         })
     }
 
@@ -193,13 +201,15 @@ impl Naive {
             let mut others = self
                 .writes
                 .iter()
-                .filter(|it| it.key == write.key && it.version.dot != write.version.dot);
-            if others.any(|it| self.has(&Siblings::of(Arc::clone(&it.version)), &write.version)) {
+                .filter(|other| other.key == write.key && other.version.dot != write.version.dot);
+            if others
+                .any(|other| self.has(&Siblings::of(Arc::clone(&other.version)), &write.version))
+            {
                 continue;
             }
             for node in &lab.cluster().preference_list(&write.key) {
                 let held = disks[node.index()].get(&write.key);
-                if !held.is_some_and(|it| self.has(it, &write.version)) {
+                if !held.is_some_and(|siblings| self.has(siblings, &write.version)) {
                     pairs.insert((write.key.clone(), *node));
                 }
             }
@@ -295,12 +305,12 @@ proptest! {
         let (converged, pending): (Vec<_>, Vec<_>) =
             naive.writes.iter().partition(|write| write.converged.is_some());
         let convergence = &measured.convergence_ms;
-        let (lost, converged): (Vec<_>, Vec<_>) = converged.into_iter().partition(|it| it.lost);
+        let (lost, converged): (Vec<_>, Vec<_>) = converged.into_iter().partition(|write| write.lost);
         prop_assert_eq!(convergence.writes, converged.len() as u64);
         prop_assert_eq!(convergence.pending, pending.len() as u64);
         prop_assert_eq!(convergence.lost, lost.len() as u64);
         prop_assert!(latest_wins || lost.is_empty());
-        let slowest = converged.iter().filter_map(|it| Some(it.converged?.since(it.at).as_us())).max();
+        let slowest = converged.iter().filter_map(|write| Some(write.converged?.since(write.at).as_us())).max();
         prop_assert_eq!(us(convergence.max), slowest.unwrap_or(0));
 
         let conflicts = naive.reads.iter().filter(|read| read.answer.len() > 1).count();
@@ -309,7 +319,7 @@ proptest! {
         let backlog = &measured.debt;
         prop_assert_eq!(backlog.accrued, backlog.paid + backlog.written_off + backlog.pairs);
         let sessions = &measured.sessions;
-        let count = |broken: &dyn Fn(&Read) -> bool| naive.reads.iter().filter(|it| broken(it)).count() as u64;
+        let count = |broken: &dyn Fn(&Read) -> bool| naive.reads.iter().filter(|read| broken(read)).count() as u64;
         // Of the reads that contradict each other, the oracle counts only those of the write that was read less often.
         let certain = count(&|read| naive.missed_own(read));
         let possible = count(&|read| naive.missed_own(read) || naive.contradicts(read));
@@ -341,7 +351,7 @@ fn metrics_do_not_depend_on_time_slices() {
             ringside_lab::staleness::Timescale::Full,
             ringside_lab::staleness::Timescale::Compressed,
         ]
-        .map(|it| lab.slo_status(it));
+        .map(|timescale| lab.slo_status(timescale));
         (lab.measured(), lab.series(), slo_statuses, lab.curve(), lab.by_quorum())
     };
     let whole = run(u64::MAX);

@@ -37,10 +37,14 @@ fn a_message_of_a_followed_operation_can_be_followed_by_eye() {
         timed_story.rehearse_with(&mut lab, &mut |lab, real_ms| {
             let now = lab.now();
             let next = timed_story.steps.iter().find(|step| step.at >= now && step.from <= now);
-            let Some((next, request)) = next.and_then(|it| Some((it, it.request?))) else { return };
+            let Some((next, request)) = next.and_then(|step| Some((step, step.request?))) else {
+                return;
+            };
             // The operation is followed from here to the step's moment.
-            let own = |it: &InFlight| {
-                it.request == request && it.sent >= next.from && it.arrives <= next.at
+            let own = |message: &InFlight| {
+                message.request == request
+                    && message.sent >= next.from
+                    && message.arrives <= next.at
             };
             for flight in lab.in_flight().filter(own) {
                 let (_, last) = seen.entry(flight.id).or_insert((real_ms, real_ms));

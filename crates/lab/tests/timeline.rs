@@ -78,7 +78,7 @@ proptest! {
                 }
                 Move::Entry(number) => {
                     if timeline.seek_entry(number) {
-                        let found = timeline.lab().journal(number..number + 1).next().map(|it| it.at);
+                        let found = timeline.lab().journal(number..number + 1).next().map(|entry| entry.at);
                         prop_assert_eq!(found, Some(timeline.now()));
                     }
                 }
@@ -112,7 +112,7 @@ fn marks_are_found_once_in_both_directions() {
     }
     timeline.advance_to(ms(30_000));
     let faults = |timeline: &Timeline| -> Vec<Instant> {
-        timeline.marks().filter(|it| it.kind == MarkKind::Fault).map(|it| it.at).collect()
+        timeline.marks().filter(|mark| mark.kind == MarkKind::Fault).map(|mark| mark.at).collect()
     };
     let all: Vec<Mark> = timeline.marks().copied().collect();
     let times = faults(&timeline);

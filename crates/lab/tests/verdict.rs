@@ -107,7 +107,10 @@ fn text(datum: &Datum) -> String {
 
 /// Counts the operations on a key that clients requested.
 fn asked(history: &History<Datum, Datum>, key: &Datum) -> u64 {
-    let of = history.operations().iter().filter(|it| it.key == *key && it.process < 1 << 16);
+    let of = history
+        .operations()
+        .iter()
+        .filter(|operation| operation.key == *key && operation.process < 1 << 16);
     of.count() as u64
 }
 
@@ -182,15 +185,17 @@ fn had(entries: &[Entry]) -> BTreeMap<String, Vec<Had>> {
 
 /// Whether the first set of versions includes the second, by the contexts of the writers.
 fn causally(newer: &Siblings, older: &Siblings) -> bool {
-    let has = |dot: Dot| newer.iter().any(|it| it.dot == dot || it.past.contains(dot));
+    let has =
+        |dot: Dot| newer.iter().any(|version| version.dot == dot || version.past.contains(dot));
     older.iter().all(|version| has(version.dot))
 }
 
 /// Whether the first set includes the second, where the highest rank wins, then the latest stamp, then a
 /// delete: all clocks are right here.
 fn by_stamp(newer: &Siblings, older: &Siblings) -> bool {
-    let standing = |it: &Version| (it.rank, it.written, it.is_tombstone(), it.dot);
-    let latest = |set: &Siblings| set.iter().map(|it| standing(it)).max();
+    let standing =
+        |version: &Version| (version.rank, version.written, version.is_tombstone(), version.dot);
+    let latest = |set: &Siblings| set.iter().map(|version| standing(version)).max();
     latest(newer) >= latest(older)
 }
 
@@ -278,7 +283,7 @@ proptest! {
         let broken = run.broken();
         for (key, list) in had(&run.entries) {
             let verdict = run.lab.verdict(&key).expect("a client asked for the key");
-            let found: Vec<bool> = verdict.sessions.iter().map(|it| it.holds).collect();
+            let found: Vec<bool> = verdict.sessions.iter().map(|session| session.holds).collect();
             let broken = broken.get(&key).copied().unwrap_or_default();
             // Writes whose clients received no answer may break more guarantees.
             let known = guarantees_hold(&list, includes);
@@ -373,7 +378,7 @@ fn keys_with_stale_reads_by_the_oracle_are_not_linearizable() {
             }
         }
         let verdicts = run.verdicts();
-        let broken = |index: usize| verdicts.values().any(|it| !it.sessions[index].holds);
+        let broken = |index: usize| verdicts.values().any(|verdict| !verdict.sessions[index].holds);
         let sessions = run.lab.measured().sessions;
         assert!(broken(0) || sessions.read_your_writes == 0, "seed {seed}: {sessions:?}");
         assert_eq!(broken(1), sessions.monotonic_reads > 0, "seed {seed}: {sessions:?}");
@@ -419,16 +424,18 @@ fn a_failed_write_is_never_read() {
         agree(&run, "a run with faults");
         let record = run.record();
         let operations = record.history.operations();
-        let values = operations.iter().filter(|it| matches!(it.end, Completion::Ok(_)));
-        let values: Vec<(&Datum, &Datum)> =
-            values.filter_map(|it| Some((&it.key, it.call.observed()?))).collect();
+        let values =
+            operations.iter().filter(|operation| matches!(operation.end, Completion::Ok(_)));
+        let values: Vec<(&Datum, &Datum)> = values
+            .filter_map(|operation| Some((&operation.key, operation.call.observed()?)))
+            .collect();
         for operation in operations {
             let Call::Write(value) = &operation.call else { continue };
             let is_in = |found: &Datum| match found {
                 Datum::List(siblings) => siblings.contains(value),
                 one => one == value,
             };
-            let is_seen = values.iter().any(|(key, it)| **key == operation.key && is_in(it));
+            let is_seen = values.iter().any(|(key, found)| **key == operation.key && is_in(found));
             match operation.end {
                 Completion::Fail(_) => {
                     assert!(!is_seen, "seed {seed}: {operation:?}");
@@ -462,7 +469,10 @@ fn a_write_that_completes_after_its_client_gave_up_is_linearizable() {
     agree(&run, "a paused node");
     let verdict = run.lab.verdict("cart").expect("a client asked for the key");
     assert_eq!(verdict.linearizable, Some(true), "{verdict:#?}");
-    let seen = had(&run.entries)["cart"].iter().map(|it| it.versions.len()).collect::<Vec<_>>();
+    let seen = had(&run.entries)["cart"]
+        .iter()
+        .map(|operation| operation.versions.len())
+        .collect::<Vec<_>>();
     assert_eq!(seen, [0, 1], "the second read found it");
 }
 
@@ -487,8 +497,11 @@ fn dropped_tombstones_break_no_session() {
             assert!(ryw.holds, "seed {seed} {key}: {ryw:#?}");
             let list = &had[&key];
             let is_later = |a: &Had, b: &Had| a.client == b.client && a.ended < b.began;
-            let nothing = list.iter().filter(|it| !it.is_write && it.versions.is_empty());
-            let after = nothing.filter(|it| list.iter().any(|a| a.is_write && is_later(a, it)));
+            let nothing = list
+                .iter()
+                .filter(|operation| !operation.is_write && operation.versions.is_empty());
+            let after = nothing
+                .filter(|operation| list.iter().any(|a| a.is_write && is_later(a, operation)));
             nothing_after_something += after.count();
         }
     }
@@ -515,12 +528,14 @@ fn a_read_of_nothing_without_deletes_breaks_read_your_writes() {
         let broken = run.broken();
         for (key, list) in &had(&run.entries) {
             let verdict = run.lab.verdict(key).expect("a client asked for the key");
-            let is_broken = broken.get(key).is_some_and(|it| it[0]);
+            let is_broken = broken.get(key).is_some_and(|violations| violations[0]);
             assert_eq!(verdict.sessions[0].holds, !is_broken, "seed {seed} {key}");
             assert!(!is_broken || !guarantees_hold(list, causally)[0], "seed {seed} {key}");
             let witness = verdict.sessions[0].witness.as_ref();
             let read = witness.and_then(|witness| witness.operations.last());
-            found += u32::from(read.is_some_and(|it| it.description.ends_with("read of nothing")));
+            found += u32::from(
+                read.is_some_and(|operation| operation.description.ends_with("read of nothing")),
+            );
         }
     }
     assert!(found > 3, "{found}");

@@ -46,7 +46,7 @@ fn operation(lab: &Lab, request: RequestId) -> OperationFrame {
 }
 
 fn vote(frame: &OperationFrame, node: NodeId) -> Vote {
-    frame.replicas.iter().find(|it| it.node == node).expect("it was asked").vote
+    frame.replicas.iter().find(|replica| replica.node == node).expect("it was asked").vote
 }
 
 #[test]
@@ -74,13 +74,12 @@ fn votes_of_stopped_replicas_are_lost_or_never_come() {
     let frame = operation(&lab, request);
     assert!(frame.outcome.as_ref().is_some_and(|outcome| !outcome.ok), "{frame:?}");
     assert!(
-        frame
-            .replicas
-            .iter()
-            .filter(|it| !it.local)
-            .all(|it| !matches!(it.vote, Vote::Waiting | Vote::Counted(_) | Vote::Late(_)))
+        frame.replicas.iter().filter(|replica| !replica.local).all(|replica| !matches!(
+            replica.vote,
+            Vote::Waiting | Vote::Counted(_) | Vote::Late(_)
+        ))
     );
-    assert!(frame.replicas.iter().all(|it| it.local || it.asked.is_some()));
+    assert!(frame.replicas.iter().all(|replica| replica.local || replica.asked.is_some()));
 }
 
 #[test]
@@ -94,10 +93,15 @@ fn digest_requests_differ_from_full_reads() {
     let request = get(&mut lab);
     pass(&mut lab, 100);
     let frame = operation(&lab, request);
-    let asks: Vec<Ask> = frame.replicas.iter().map(|it| it.ask).collect();
+    let asks: Vec<Ask> = frame.replicas.iter().map(|replica| replica.ask).collect();
     assert_eq!(asks.iter().filter(|ask| **ask == Ask::Digest).count(), 2, "{asks:?}");
     assert_eq!(asks.iter().filter(|ask| **ask == Ask::Versions).count(), 1);
-    assert!(frame.replicas.iter().all(|it| it.digest.is_some() == (it.ask == Ask::Digest)));
+    assert!(
+        frame
+            .replicas
+            .iter()
+            .all(|replica| replica.digest.is_some() == (replica.ask == Ask::Digest))
+    );
     assert!(frame.repairs.is_empty());
 
     // C misses a write: its digest differs, and it is asked for all versions.
@@ -110,7 +114,7 @@ fn digest_requests_differ_from_full_reads() {
     let request = get(&mut lab);
     pass(&mut lab, 500);
     let frame = operation(&lab, request);
-    let of_c = frame.replicas.iter().find(|it| it.node == C).expect("it was asked");
+    let of_c = frame.replicas.iter().find(|replica| replica.node == C).expect("it was asked");
     assert_eq!(of_c.ask, Ask::Both);
     let [repair] = frame.repairs.as_slice() else { panic!("one repair: {:?}", frame.repairs) };
     assert_eq!((repair.replica, repair.changed, repair.before_reply), (C, true, false));
@@ -163,7 +167,8 @@ fn the_neighbours_of_a_workload_operation_come_from_all_clients() {
     scenario.workload.rate = 50.0;
     let mut lab = Lab::open(scenario).expect("it can be opened");
     lab.advance_to(Instant::ZERO + Duration::from_ms(2_000));
-    let mut begun: Vec<RequestId> = lab.log(400).into_iter().filter_map(|it| it.request).collect();
+    let mut begun: Vec<RequestId> =
+        lab.log(400).into_iter().filter_map(|line| line.request).collect();
     begun.dedup();
     let middle = operation(&lab, begun[begun.len() / 2]);
     let [before, after] = middle.neighbours;
@@ -207,5 +212,8 @@ fn an_operation_in_progress_names_who_gives_it_up_and_when() {
     assert_eq!(operation(&lab, request).outcome, None, "the answer is on its way");
     pass(&mut lab, 1);
     let ended = operation(&lab, request);
-    assert_eq!((ended.outcome.map(|it| it.at), ended.time_limit), (Some(lab.now()), None));
+    assert_eq!(
+        (ended.outcome.map(|outcome| outcome.at), ended.time_limit),
+        (Some(lab.now()), None)
+    );
 }

@@ -50,7 +50,9 @@ impl Entry {
     /// Returns the key of the text in the translation files.
     fn key(&self) -> String {
         let text = self.english.value();
-        self.context.as_ref().map_or_else(|| text.clone(), |it| format!("{text} [{}]", it.value()))
+        self.context
+            .as_ref()
+            .map_or_else(|| text.clone(), |context| format!("{text} [{}]", context.value()))
     }
 }
 
@@ -171,7 +173,7 @@ impl Arguments {
                     let given = self
                         .given
                         .iter()
-                        .find(|(name, _)| name.as_ref().is_some_and(|it| it == wanted));
+                        .find(|(name, _)| name.as_ref().is_some_and(|name| name == wanted));
                     let captured = format_ident!("{wanted}", span = text.span());
                     given.map_or_else(|| quote!(#captured), |(_, value)| quote!((#value)))
                 }
@@ -189,7 +191,9 @@ impl Arguments {
             return Err(syn::Error::new_spanned(surplus, "the text has no place for this value"));
         }
         let is_used = |name: &Ident| {
-            placeholders.iter().any(|it| matches!(&it.name, Name::Named(used) if name == used))
+            placeholders
+                .iter()
+                .any(|placeholder| matches!(&placeholder.name, Name::Named(used) if name == used))
         };
         match self.given.iter().filter_map(|(name, _)| name.as_ref()).find(|name| !is_used(name)) {
             Some(name) => Err(syn::Error::new(name.span(), "the text has no place of this name")),

@@ -126,11 +126,11 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
             unnamed += 1;
             names(english)
                 .enumerate()
-                .filter(|(_, it)| it.is_empty())
+                .filter(|(_, name)| name.is_empty())
                 .nth(unnamed - 1)
                 .map(|(index, _)| index)
         } else {
-            names(english).position(|it| it == name)
+            names(english).position(|english_name| english_name == name)
         };
         text.push_str(before);
         if let Some(value) = index.and_then(|index| values.get(index)) {

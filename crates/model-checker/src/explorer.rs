@@ -152,17 +152,18 @@ impl Explorer {
         let mut tried: SmallVec<[u32; 8]> = sleeping_messages.map(|(letter, _)| *letter).collect();
         for step in self.space.steps(&state) {
             let letter = if let Step::Deliver(letter) = step { Some(letter) } else { None };
-            if letter.is_some_and(|it| tried.contains(&it)) {
+            if letter.is_some_and(|message| tried.contains(&message)) {
                 continue;
             }
             let next = self.space.after(&state, step);
             let unnoticed =
                 letter.filter(|_| (next.history, next.time) == (state.history, state.time));
             let asleep = unnoticed.map_or(0, |letter| {
-                let commutes =
-                    |it: u32| tried.contains(&it) && self.receiver(it) != self.receiver(letter);
+                let commutes = |other: u32| {
+                    tried.contains(&other) && self.receiver(other) != self.receiver(letter)
+                };
                 let commuting_messages =
-                    next.letters.iter().zip(0..32).filter(|(it, _)| commutes(**it));
+                    next.letters.iter().zip(0..32).filter(|(other, _)| commutes(**other));
                 commuting_messages.fold(0, |set, (_, index)| set | 1 << index)
             });
             tried.extend(unnoticed);
@@ -228,7 +229,7 @@ impl Explorer {
         let mut messages: Vec<(Option<u32>, Sent)> = Vec::new();
         for (parent, step) in way.into_iter().rev() {
             let mut find = |letter: u32, stays: bool| {
-                let (number, sent) = messages.iter_mut().find(|it| it.0 == Some(letter))?;
+                let (number, sent) = messages.iter_mut().find(|entry| entry.0 == Some(letter))?;
                 *number = number.filter(|_| stays);
                 Some(*sent)
             };
@@ -250,7 +251,7 @@ impl Explorer {
                 let (kind, operation) = (message.kind(), operation_of(message.cause()).into());
                 let sent = Sent { from: *from, to: *to, kind, operation, earlier: 0 };
                 let earlier =
-                    messages.iter().filter(|it| Sent { earlier: 0, ..it.1 } == sent).count();
+                    messages.iter().filter(|entry| Sent { earlier: 0, ..entry.1 } == sent).count();
                 messages.push((Some(letter), Sent { earlier, ..sent }));
             }
         }

@@ -93,9 +93,10 @@ impl Parts {
         if let Some(known) = self.nodes.get_index_of(&print) {
             return known as u32;
         }
-        let coordinates = |it: &u8| node.is_coordinating(request_of(*it));
-        let open =
-            (0..plan.operations.len() as u8).filter(coordinates).fold(0, |set, it| set | 1 << it);
+        let coordinates = |operation: &u8| node.is_coordinating(request_of(*operation));
+        let open = (0..plan.operations.len() as u8)
+            .filter(coordinates)
+            .fold(0, |set, operation| set | 1 << operation);
         let mut held = Fingerprint::default();
         node.disk().get(&plan.key).hash(&mut held);
         node.disk().hints().of_key(&plan.key).for_each(|(_, hint, _)| hint.hash(&mut held));

@@ -69,7 +69,9 @@ impl Space {
         if clients.ended.count_ones() as usize == plan.operations.len() && !plan.watches_disks {
             return steps;
         }
-        for operation in (0..plan.operations.len()).filter(|it| clients.begun >> it & 1 == 0) {
+        for operation in
+            (0..plan.operations.len()).filter(|operation| clients.begun >> operation & 1 == 0)
+        {
             if plan.before(operation) & !clients.ended == 0 {
                 let nodes = plan.coordinators(operation, state.used);
                 steps.extend(nodes.map(|node| Step::Begin(operation as u8, node)));
@@ -85,7 +87,8 @@ impl Space {
             steps.extend(plan.watches_disks.then_some(Step::Crash(node, true)));
         }
         let is_open = || {
-            clients.begun != clients.ended || state.nodes.iter().any(|it| self.parts.is_busy(*it))
+            clients.begun != clients.ended
+                || state.nodes.iter().any(|node| self.parts.is_busy(*node))
         };
         steps.extend((timeouts > 0 && is_open()).then_some(Step::Timeout));
         steps
@@ -130,7 +133,7 @@ impl Space {
         }
         let clients = self.histories.clients(state.history);
         let open = clients.begun & !clients.ended;
-        for operation in (0..8).filter(|it| open >> it & 1 == 1) {
+        for operation in (0..8).filter(|operation| open >> operation & 1 == 1) {
             let failed = Some(&Answer::Failed);
             state.history = self.histories.after(&self.plan, state.history, operation, failed);
         }
@@ -144,7 +147,7 @@ impl Space {
         state.nodes[node.index()] = effect.node;
         state.time += u64::from(effect.takes_time);
         for &letter in &effect.sent {
-            state.letters.insert(state.letters.partition_point(|it| *it < letter), letter);
+            state.letters.insert(state.letters.partition_point(|other| *other < letter), letter);
             self.sent.push(letter);
         }
         for (operation, answer) in &effect.answers {

@@ -65,7 +65,7 @@ fn explored(plan: &Plan) -> Outcomes {
             Progress::Searching => {}
             Progress::Outcome(run) => {
                 let end =
-                    run.moves.iter().fold(Naive::new(plan), |state, it| state.after(plan, *it));
+                    run.moves.iter().fold(Naive::new(plan), |state, step| state.after(plan, *step));
                 assert_eq!(end.answers, run.answers, "{run:?}");
                 outcomes.entry(end.outcome(plan)).or_insert(run.moves.len());
             }
@@ -89,7 +89,7 @@ fn quorums(most: u16) -> impl Iterator<Item = Quorum> {
 
 /// Compares the two explorers for every N, R and W up to a maximum N, with and without a lost message.
 fn agree_up_to(n: u16, operations: &[&str], watches_disks: bool) {
-    for (quorum, losses) in quorums(n).flat_map(|it| [(it, 0), (it, 1)]) {
+    for (quorum, losses) in quorums(n).flat_map(|quorum| [(quorum, 0), (quorum, 1)]) {
         let plan =
             plan(quorum, &Settings::default(), operations, Faults { losses, ..Faults::default() });
         agree(&Plan { watches_disks, ..plan }, &format!("{quorum:?}, {losses} lost"));
@@ -121,19 +121,20 @@ fn three_operations_on_three_nodes_have_the_same_outcomes_without_any_saving() {
 #[test]
 fn other_mechanisms_and_faults_have_the_same_outcomes_without_any_saving() {
     let changes: [fn(&mut Settings); 6] = [
-        |it| it.read_repair = ReadRepair::Blocking,
-        |it| it.versions.order = Order::LastWriteWins,
-        |it| it.versions.order = Order::Plain,
-        |it| it.quorum.register = true,
-        |it| it.quorum.digests = true,
-        |it| it.quorum.ask = Ask::Quorum,
+        |settings| settings.read_repair = ReadRepair::Blocking,
+        |settings| settings.versions.order = Order::LastWriteWins,
+        |settings| settings.versions.order = Order::Plain,
+        |settings| settings.quorum.register = true,
+        |settings| settings.quorum.digests = true,
+        |settings| settings.quorum.ask = Ask::Quorum,
     ];
     let none = Faults::default();
     let faults = [Faults { duplicates: 1, ..none }, Faults { crashes: 1, timeouts: 1, ..none }];
-    for (change, faults) in changes.iter().flat_map(|it| faults.map(|faults| (it, faults))) {
+    for (change, faults) in changes.iter().flat_map(|change| faults.map(|faults| (change, faults)))
+    {
         let mut settings = Settings::default();
         change(&mut settings);
-        for quorum in quorums(2).filter(|it| it.r() == it.w()) {
+        for quorum in quorums(2).filter(|quorum| quorum.r() == quorum.w()) {
             let plan = plan(quorum, &settings, &TWO_PUTS, faults);
             agree(&plan, &format!("{quorum:?}, {faults:?}, {settings:?}"));
         }
@@ -169,7 +170,7 @@ fn a_search_that_reaches_its_limit_has_returned_all_outcomes_up_to_its_depth() {
         let (some, Progress::Stopped(depth)) = lengths(limits) else {
             panic!("{limits:?} is no limit")
         };
-        let short = |it: &[u32]| it.iter().filter(|length| **length <= depth).count();
+        let short = |lengths: &[u32]| lengths.iter().filter(|length| **length <= depth).count();
         assert!(depth >= 3 && short(&some) == short(&all), "{depth}: {some:?}, {all:?}");
     }
 }

@@ -43,14 +43,15 @@ impl Naive {
         let (mut moves, nodes) = (Vec::new(), (0..self.nodes.len() as u16).map(NodeId));
         for (operation, own) in plan.operations.iter().enumerate() {
             let mut earlier = plan.operations[..operation].iter().zip(&self.answers);
-            let waits = earlier
-                .any(|(it, answer)| answer.is_none() && (own.waits || it.client == own.client));
+            let waits = earlier.any(|(other, answer)| {
+                answer.is_none() && (own.waits || other.client == own.client)
+            });
             if !waits && !self.events.contains(&operation) {
                 moves.extend(nodes.clone().map(|through| Move::Begin { operation, through }));
             }
         }
         let [losses, duplicates, crashes, timeouts] = self.faults;
-        for (sent, _) in self.messages.iter().filter(|it| it.1.is_some()) {
+        for (sent, _) in self.messages.iter().filter(|message| message.1.is_some()) {
             moves.push(Move::Deliver(*sent));
             moves.extend((losses < plan.faults.losses).then_some(Move::Lose(*sent)));
             moves.extend((duplicates < plan.faults.duplicates).then_some(Move::Duplicate(*sent)));
@@ -72,7 +73,8 @@ impl Naive {
                 next.drive(plan, through, |node, now| node.handle_request(now, id, request));
             }
             Move::Deliver(sent) | Move::Duplicate(sent) | Move::Lose(sent) => {
-                let slot = &mut next.messages.iter_mut().find(|it| it.0 == sent).unwrap().1;
+                let slot =
+                    &mut next.messages.iter_mut().find(|message| message.0 == sent).unwrap().1;
                 let stays = chosen == Move::Duplicate(sent);
                 let message = (*if stays { slot.clone() } else { slot.take() }.unwrap()).clone();
                 next.faults[1] += u8::from(stays);
@@ -94,13 +96,15 @@ impl Naive {
                 for node in (0..self.nodes.len() as u16).map(NodeId) {
                     next.drive(plan, node, Node::handle_timeout);
                 }
-                for operation in (0..self.answers.len()).filter(|it| self.events.contains(it)) {
+                for operation in
+                    (0..self.answers.len()).filter(|operation| self.events.contains(operation))
+                {
                     next.answers[operation].get_or_insert(Answer::Failed);
                 }
                 // Which of them is first says nothing.
                 next.events.truncate(self.events.len());
-                let ended =
-                    (0..self.answers.len()).filter(|it| self.answers[*it] != next.answers[*it]);
+                let ended = (0..self.answers.len())
+                    .filter(|operation| self.answers[*operation] != next.answers[*operation]);
                 next.events.extend(ended);
             }
         }
@@ -118,7 +122,7 @@ impl Naive {
                     let earlier = self
                         .messages
                         .iter()
-                        .filter(|it| Sent { earlier: 0, ..it.0 } == sent)
+                        .filter(|message| Sent { earlier: 0, ..message.0 } == sent)
                         .count();
                     self.messages.push((Sent { earlier, ..sent }, Some(Rc::new(message))));
                 }
@@ -142,14 +146,17 @@ impl Naive {
     }
 
     pub(crate) fn outcome(&self, plan: &Plan) -> String {
-        let values =
-            |it: &Siblings| it.values().map(|it| it.as_str().to_owned()).collect::<BTreeSet<_>>();
-        let answer =
-            |it: &Answer| if let Answer::Versions(it) = it { Some(values(it)) } else { None };
-        let answers: Vec<_> = self.answers.iter().map(|it| it.as_ref().map(answer)).collect();
+        let values = |siblings: &Siblings| {
+            siblings.values().map(|value| value.as_str().to_owned()).collect::<BTreeSet<_>>()
+        };
+        let answer = |answer: &Answer| {
+            if let Answer::Versions(siblings) = answer { Some(values(siblings)) } else { None }
+        };
+        let answers: Vec<_> =
+            self.answers.iter().map(|result| result.as_ref().map(answer)).collect();
         let disks = self.nodes.iter().filter(|_| plan.watches_disks);
         let disk_contents: BTreeSet<_> =
-            disks.map(|it| it.disk().get(&plan.key).map(values)).collect();
+            disks.map(|node| node.disk().get(&plan.key).map(values)).collect();
         format!("{:?} {answers:?} {disk_contents:?}", self.events)
     }
 

@@ -104,7 +104,7 @@ fn the_range_of_two_measurements_holds_both_and_the_worse_one_decides() {
         .map(|preset| advice(preset.legs(), "write p99 <= 2ms", 2, 0, 4_000));
     for sizes in [(2, 1, 1), (2, 2, 1)] {
         let [one, other] =
-            [&ssd, &disk].map(|it| row(it, sizes).whole.write_ms.p99.expect("known").low);
+            [&ssd, &disk].map(|advice| row(advice, sizes).whole.write_ms.p99.expect("known").low);
         let range = row(&both, sizes).whole.write_ms.p99.expect("known");
         assert_eq!((range.low.to_bits(), range.high.to_bits()), (one.to_bits(), other.to_bits()));
         assert!(row(&ssd, sizes).meets() && !row(&both, sizes).meets());
@@ -125,7 +125,9 @@ fn measured(text: &str, setup: Setup, slo: &str, down: u16) -> Advice {
 }
 
 fn is_within(band: Option<Band>, [low, high]: [f64; 2]) -> bool {
-    band.is_some_and(|it| (it.low / low - 1.0).abs() < 0.02 && (it.high / high - 1.0).abs() < 0.02)
+    band.is_some_and(|band| {
+        (band.low / low - 1.0).abs() < 0.02 && (band.high / high - 1.0).abs() < 0.02
+    })
 }
 
 #[test]
@@ -187,7 +189,7 @@ fn the_range_of_a_percentile_is_that_of_its_own_bucket() {
     let advice = measured(&text, Setup::default(), "stale <= 1%", 0);
     let reads = row(&advice, (1, 1, 1)).whole.read_ms;
     assert!(
-        is_within(reads.p99, [4.0, 5.0]) && reads.p50.is_some_and(|it| it.high < 1.02),
+        is_within(reads.p99, [4.0, 5.0]) && reads.p50.is_some_and(|band| band.high < 1.02),
         "{reads:?}"
     );
 }
@@ -197,7 +199,11 @@ fn the_default_slo_requires_two_replicas() {
     let advice = advice(Preset::LnkdSsd.legs(), &AdvisorSlo::default().to_string(), 4, 1, 4_000);
     assert!(
         advice.met() > 0
-            && advice.rows.iter().filter(|it| it.meets()).all(|it| it.guaranteed_replicas() >= 2)
+            && advice
+                .rows
+                .iter()
+                .filter(|row| row.meets())
+                .all(|row| row.guaranteed_replicas() >= 2)
     );
     assert_eq!(row(&advice, (2, 1, 1)).reasons(), ["replicas >= 2: 1"]);
 }
@@ -240,7 +246,7 @@ fn a_run_of_a_row_measures_what_the_row_predicts() {
         let end = Instant::ZERO + scenario.duration;
         let mut lab = Lab::open(scenario).expect("a run");
         assert_eq!(
-            lab.model_parameters().map(|it| it.wars.legs().clone()),
+            lab.model_parameters().map(|parameters| parameters.wars.legs().clone()),
             Ok(Preset::LnkdDisk.legs())
         );
         lab.advance_to(end);
@@ -292,7 +298,7 @@ fn a_client_that_always_asks_one_replica_has_monotonic_reads_where_a_row_says_so
 
 #[test]
 fn remote_replicas_and_measured_delays_have_a_run() {
-    let measured: Vec<f64> = (1..=200).map(|it| f64::from(it) / 10.0).collect();
+    let measured: Vec<f64> = (1..=200).map(|tenths| f64::from(tenths) / 10.0).collect();
     let table = Legs { remote_ms: 30.0, ..Legs::all(Delay::Table(measured)) };
     for (legs, n) in [(Preset::Wan.legs(), 5), (table, 3), (Preset::Wan.legs(), 1)] {
         let mut advisor = advisor(Deployment::new(legs.clone()), "stale <= 50%", n, 0);
@@ -326,7 +332,8 @@ fn exported_advice_has_every_choice() {
     }
     assert!(rows[0]["read_ms"]["p99.9"]["low"].as_f64().is_some_and(|ms| ms > 0.0));
     let csv = advice.csv();
-    let commas = |line: &str| line.split('"').step_by(2).map(|it| it.matches(',').count()).sum();
+    let commas =
+        |line: &str| line.split('"').step_by(2).map(|piece| piece.matches(',').count()).sum();
     let columns: Vec<usize> = csv.lines().map(commas).collect();
     assert_eq!(columns.len(), 15);
     assert!(columns.iter().all(|count| *count == columns[0]), "{csv}");
@@ -346,14 +353,17 @@ fn impossible_questions_are_refused_with_the_field() {
     };
     assert_eq!(error(&|_| (), 0..=3), "n: 0 is out of bounds: use 1 to 12");
     assert_eq!(error(&|_| (), 3..=13), "n: 13 is out of bounds: use 3 to 12");
-    assert_eq!(error(&|it| it.nodes = Some(4), 3..=5), "n: n is 5, but there are only 4 nodes");
     assert_eq!(
-        error(&|it| it.write_every = Duration::ZERO, 3..=3),
+        error(&|deployment| deployment.nodes = Some(4), 3..=5),
+        "n: n is 5, but there are only 4 nodes"
+    );
+    assert_eq!(
+        error(&|deployment| deployment.write_every = Duration::ZERO, 3..=3),
         "write_every: 0s is out of bounds: use 1ms to 1000d"
     );
     let negative = Legs { r: Delay::Constant { ms: -1.0 }, ..Preset::LnkdSsd.legs() };
     assert!(
-        error(&|it| it.models[0].legs = negative.clone(), 3..=3)
+        error(&|deployment| deployment.models[0].legs = negative.clone(), 3..=3)
             .starts_with("r: the delay is -1 ms")
     );
 }

@@ -74,7 +74,8 @@ fn the_language_changes_the_texts_of_a_run_and_not_the_run() {
         texts.extend(lab.invariants_of_all_keys().iter().map(InvariantStatus::describe_finding));
         if let Some(operation) = frame.operation {
             texts.extend(operation.outcome.map(|outcome| outcome.description));
-            let explanation = lab.explain(operation.request).map(|it| format!("{it:?}"));
+            let explanation =
+                lab.explain(operation.request).map(|explanation| format!("{explanation:?}"));
             texts.extend(explanation);
         }
         left.extend(texts.into_iter().filter(|text| is_english(text)));
@@ -82,18 +83,21 @@ fn the_language_changes_the_texts_of_a_run_and_not_the_run() {
     // A text without a translation may be shown in English.
     let mut translated: Vec<String> = german().into_keys().collect();
     translated.retain(|text| text.matches(char::is_alphabetic).count() > 8);
-    left.retain(|text| translated.iter().any(|it| contains(text, it)));
+    left.retain(|text| translated.iter().any(|template| contains(text, template)));
     // Names of values in the built-in scenarios.
     left.retain(|text| !text.contains("= at "));
     left.sort();
-    left.dedup_by_key(|text| text.chars().filter(|it| it.is_lowercase()).collect::<String>());
+    left.dedup_by_key(|text| {
+        text.chars().filter(|character| character.is_lowercase()).collect::<String>()
+    });
     assert!(left.is_empty(), "{} texts are English: {left:#?}", left.len());
 }
 
 #[test]
 fn a_run_from_a_link_has_its_texts_in_the_same_language() {
     speak_german();
-    let built_in = BUILT_IN.into_iter().find(|it| it.name == "crash").expect("it is built in");
+    let built_in =
+        BUILT_IN.into_iter().find(|built_in| built_in.name == "crash").expect("it is built in");
     let mut lab = run(built_in.scenario().expect("a scenario"));
     let (mut again, moment) = Lab::open_link(&lab.link()).expect("its own link");
     again.advance_to(moment);
@@ -106,8 +110,9 @@ fn a_report_is_english_in_every_language() {
     speak_german();
     let write = || {
         let open = |r| {
-            let built_in = BUILT_IN.into_iter().find(|it| it.name == "crash");
-            let mut scenario = built_in.and_then(|it| it.scenario().ok()).expect("a scenario");
+            let built_in = BUILT_IN.into_iter().find(|built_in| built_in.name == "crash");
+            let mut scenario =
+                built_in.and_then(|built_in| built_in.scenario().ok()).expect("a scenario");
             scenario.cluster.r = r;
             Lab::open(scenario).expect("possible")
         };

@@ -54,8 +54,9 @@ fn a_row_combines_the_counts_of_its_runs() {
     for (row, (r, rate)) in [(1, 50), (1, 200), (2, 50), (2, 200)].into_iter().enumerate() {
         let (mut reads, mut waited_us) = (0, Vec::new());
         for seed in 1..=3 {
-            let mut scenario =
-                BuiltIn::find("healthy").and_then(|it| it.scenario().ok()).expect("built in");
+            let mut scenario = BuiltIn::find("healthy")
+                .and_then(|built_in| built_in.scenario().ok())
+                .expect("built in");
             scenario.seed = seed;
             scenario.cluster.r = r;
             scenario.workload.rate = f64::from(rate);
@@ -198,7 +199,7 @@ proptest! {
     #[test]
     fn each_cell_belongs_to_one_shard(of in 1..20_u32, cell: u64) {
         let shard = |part: u32| format!("{part}/{of}").parse::<Shard>().expect("a part");
-        let holding: Vec<Shard> = (1..=of).map(shard).filter(|it| it.holds(cell)).collect();
+        let holding: Vec<Shard> = (1..=of).map(shard).filter(|shard| shard.holds(cell)).collect();
         prop_assert_eq!(holding, [shard(1).holding(cell)]);
     }
 }

@@ -155,7 +155,7 @@ fn a_command_with_ratios_goes_before_a_plain_one_wherever_that_stands() {
     let fill = "# To fill the table: cassandra-stress write n=1000";
     let read_share = |text: &str| figures(&workload::read("a file", text).expect(text)).0;
     let texts = [format!("{fill}\n{mixed}"), format!("{mixed}\n{fill}"), fill.to_owned()];
-    assert_eq!(texts.map(|it| read_share(&it).to_string()), ["0.75", "0.75", "0"]);
+    assert_eq!(texts.map(|text| read_share(&text).to_string()), ["0.75", "0.75", "0"]);
 }
 
 #[test]
@@ -186,7 +186,7 @@ fn a_command_of_cassandra_stress_needs_a_profile_only_for_its_own_queries() {
     {
         let read = workload::read("x", &format!("$ cassandra-stress {verb} n=100 -rate threads=4"));
         assert_eq!(
-            read.map(|it| (it.settings.read_share, it.settings.clients)),
+            read.map(|workload| (workload.settings.read_share, workload.settings.clients)),
             Ok((share, 4)),
             "{verb}"
         );
@@ -194,7 +194,7 @@ fn a_command_of_cassandra_stress_needs_a_profile_only_for_its_own_queries() {
     let command = "cassandra-stress user profile=a.yaml 'ops(insert=1,latest=3)'";
     assert_eq!(workload::profile_of(command).as_deref(), Some("a.yaml"));
     let read = workload::read_with("x", command, Some("queries:\n  latest:\n    cql: SELECT 1"));
-    assert_eq!(read.map(|it| it.settings.read_share), Ok(0.75));
+    assert_eq!(read.map(|workload| workload.settings.read_share), Ok(0.75));
 }
 
 #[test]

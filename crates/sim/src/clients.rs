@@ -196,7 +196,7 @@ impl Clients {
     /// Returns the time at which the client gives up an operation, or `None` if the operation has ended.
     pub(crate) fn deadline(&self, id: RequestId) -> Option<Instant> {
         self.pending.get(&id)?;
-        self.deadlines.iter().find(|(_, it)| *it == id).map(|(at, _)| *at)
+        self.deadlines.iter().find(|(_, request)| *request == id).map(|(at, _)| *at)
     }
 
     /// Takes the earliest deadline, if it is not after `now`, and returns its operation.

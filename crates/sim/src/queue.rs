@@ -89,7 +89,11 @@ impl<T> Queue<T> {
     /// Returns the instant of the first event.
     pub(crate) fn next(&self) -> Option<Instant> {
         let next = || {
-            self.buckets.get(self.occupied.trailing_zeros() as usize)?.iter().map(|it| it.at).min()
+            self.buckets
+                .get(self.occupied.trailing_zeros() as usize)?
+                .iter()
+                .map(|key| key.at)
+                .min()
         };
         self.sorted.last().map(|due| due.at).or_else(next).map(Instant::from_us)
     }

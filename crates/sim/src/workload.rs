@@ -472,8 +472,11 @@ mod tests {
                 open.push((ordinal + 7, request, key));
                 continue;
             }
-            let age =
-                known.iter().rev().position(|it| *it == key).expect("only known keys are read");
+            let age = known
+                .iter()
+                .rev()
+                .position(|candidate| *candidate == key)
+                .expect("only known keys are read");
             reads += 1;
             let weight = |rank: usize| libm::pow(rank as f64, -0.99);
             let total: f64 = (1..=known.len()).map(weight).sum();

@@ -216,7 +216,7 @@ mod tests {
             written: bool,
         ) {
             let part = |index: &usize| {
-                let tallies = of(events.iter().filter(|(_, part)| part == index).map(|(it, _)| it));
+                let tallies = of(events.iter().filter(|(_, part)| part == index).map(|(event, _)| event));
                 if !written {
                     return tallies;
                 }

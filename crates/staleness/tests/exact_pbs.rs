@@ -74,7 +74,7 @@ fn exceeds(delay: &Delay, x: f64) -> f64 {
         _ if x <= 0.0 => 1.0,
         Delay::Exponential { mean_ms } => libm::exp(-x / mean_ms),
         Delay::Pareto { scale_ms, shape } => libm::pow((scale_ms / x).min(1.0), *shape),
-        Delay::Mixture(parts) => parts.iter().map(|(share, it)| share * exceeds(it, x)).sum(),
+        Delay::Mixture(parts) => parts.iter().map(|(share, part)| share * exceeds(part, x)).sum(),
         _ => panic!("no part of the paper's fits"),
     }
 }
@@ -104,7 +104,7 @@ impl Grid {
     fn new(legs: &Legs, others: f64) -> Self {
         let count = 400;
         let both = |first: &[f64], second: &Delay, x: f64| {
-            let sum: f64 = first.iter().map(|it| exceeds(second, x - it)).sum();
+            let sum: f64 = first.iter().map(|first_ms| exceeds(second, x - first_ms)).sum();
             sum / first.len() as f64
         };
         let (ways, writes) = (slices(&legs.r, count), slices(&legs.w, count));
@@ -249,7 +249,9 @@ impl Naive {
         } as usize;
         let replicas = 0..self.sizes.0;
         let near = match regions {
-            Some(regions) => replicas.filter(|&it| regions[it] == regions[chosen]).collect(),
+            Some(regions) => {
+                replicas.filter(|&replica| regions[replica] == regions[chosen]).collect()
+            }
             None if chosen < self.sizes.0 => vec![chosen],
             None => vec![draws.below(n) as usize],
         };
@@ -271,7 +273,8 @@ impl Naive {
                 _ => ms + self.remote_ms,
             }
         };
-        let sent: Vec<[f64; 2]> = (0..n).map(|it| [(); 2].map(|()| leg(it, &writer))).collect();
+        let sent: Vec<[f64; 2]> =
+            (0..n).map(|replica| [(); 2].map(|()| leg(replica, &writer))).collect();
         let mut acks: Vec<f64> = sent.iter().map(|[w, a]| w + a).collect();
         acks.sort_by(f64::total_cmp);
         let write_ms = acks[w - 1];

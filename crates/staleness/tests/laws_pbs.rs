@@ -55,7 +55,7 @@ proptest! {
             let more = run_prediction((n, r, w + 1), reads_to, preset.legs());
             prop_assert!(is_nowhere_below(&shares(&more), &shares(&here)), "W");
             let (slow, quick) = (more.write_latency(0.5), here.write_latency(0.5));
-            prop_assert!(slow.map(|it| it.value_ms) >= quick.map(|it| it.value_ms));
+            prop_assert!(slow.map(|quantile| quantile.value_ms) >= quick.map(|quantile| quantile.value_ms));
         }
         if r < n {
             let more = run_prediction((n, r + 1, w), reads_to, preset.legs());
@@ -162,7 +162,7 @@ fn a_read_at_its_threshold_is_fresh() {
 fn a_read_sent_to_r_replicas_waits_for_the_slowest_of_them() {
     let [all, some] = [ReadsTo::All, ReadsTo::Quorum]
         .map(|reads_to| run_prediction((3, 2, 1), reads_to, Preset::LnkdSsd.legs()));
-    let read_ms = |it: &Prediction| it.read_latency(0.9).expect("trials").value_ms;
+    let read_ms = |prediction: &Prediction| prediction.read_latency(0.9).expect("trials").value_ms;
     assert!(read_ms(&some) > read_ms(&all));
     // At R = N there is no difference at all.
     let [all, some] = [ReadsTo::All, ReadsTo::Quorum]
@@ -195,7 +195,7 @@ fn a_single_replica_as_coordinator_is_fresh_and_takes_no_time() {
     prediction.run(0..1_000);
     let report = prediction.report();
     assert!(report.p_consistent[0].share.value >= 1.0);
-    assert!(report.read_ms.iter().chain(&report.write_ms).all(|it| it.value_ms <= 0.0));
+    assert!(report.read_ms.iter().chain(&report.write_ms).all(|quantile| quantile.value_ms <= 0.0));
 }
 
 #[test]

@@ -111,7 +111,8 @@ fn a_data_centre_alone_has_the_papers_numbers() {
     let report = run(wars, &[0.0, 10.0], 100_000).report();
     let [at_once, later] = [0, 1].map(|point| report.p_consistent[point].share.value);
     assert!((at_once - 0.439).abs() < 0.01 && (later - 0.925).abs() < 0.01, "{report:?}");
-    let [read_ms, write_ms] = [&report.read_ms, &report.write_ms].map(|it| it[2].value_ms);
+    let [read_ms, write_ms] =
+        [&report.read_ms, &report.write_ms].map(|quantiles| quantiles[2].value_ms);
     assert!((read_ms / 0.66 - 1.0).abs() < 0.05, "{report:?}");
     assert!((write_ms / 10.99 - 1.0).abs() < 0.05, "{report:?}");
 }

@@ -169,7 +169,7 @@ fn check_measured(measured: &Measured, events: &Events, now_us: u64) {
     let count = |is_it: fn(&Finding) -> bool| naive::count(events, is_it);
     let total = |of: fn(&Read) -> u64| reads(events, of).iter().sum::<u64>();
     let staleness = &measured.staleness;
-    assert_eq!(staleness.reads, count(|it| matches!(it, Finding::Read(_))));
+    assert_eq!(staleness.reads, count(|finding| matches!(finding, Finding::Read(_))));
     assert_eq!(staleness.stale, total(|read| u64::from(read.lag > 0)));
     let per_read = |sum: u64| (staleness.reads > 0).then(|| sum as f64 / staleness.reads as f64);
     assert_eq!(staleness.stale_rate, per_read(staleness.stale));
@@ -195,9 +195,12 @@ fn check_measured(measured: &Measured, events: &Events, now_us: u64) {
     }
     assert_eq!((seen.writes, seen.max), (took.len() as u64, exact(1_000)));
     assert_eq!((seen.pending, seen.oldest_pending), (now.pending, since(now.oldest_pending)));
-    assert_eq!((seen.lost, seen.given_up), (count(|it| matches!(it, Finding::Lost { .. })), 5));
+    assert_eq!(
+        (seen.lost, seen.given_up),
+        (count(|finding| matches!(finding, Finding::Lost { .. })), 5)
+    );
 
-    let merges = naive::sum(events, |it| match it {
+    let merges = naive::sum(events, |finding| match finding {
         Finding::Merged { branches } | Finding::Read(Read { branches: branches @ 2.., .. }) => {
             (*branches).into()
         }
@@ -205,21 +208,25 @@ fn check_measured(measured: &Measured, events: &Events, now_us: u64) {
     });
     assert_eq!(measured.conflicts.conflict_versions_total, merges);
     assert_eq!(measured.conflicts.reads, total(|read| u64::from(read.branches >= 2)));
-    assert_eq!(measured.conflicts.merges, count(|it| matches!(it, Finding::Merged { .. })));
-    let writes = count(|it| matches!(it, Finding::Write(_)));
+    assert_eq!(
+        measured.conflicts.merges,
+        count(|finding| matches!(finding, Finding::Merged { .. }))
+    );
+    let writes = count(|finding| matches!(finding, Finding::Write(_)));
     assert_eq!(measured.quorums.met, staleness.reads + writes);
     assert_eq!(
         measured.quorums.failed_reads,
-        count(|it| *it == Finding::Failed(OperationKind::Read))
+        count(|finding| *finding == Finding::Failed(OperationKind::Read))
     );
     assert_eq!(
         measured.quorums.failed_writes,
-        count(|it| *it == Finding::Failed(OperationKind::Write))
+        count(|finding| *finding == Finding::Failed(OperationKind::Write))
     );
-    assert_eq!(measured.repairs.read_repairs, count(|it| *it == Finding::ReadRepaired));
-    assert_eq!(measured.repairs.merkle_fixed, count(|it| *it == Finding::Fixed));
-    let found =
-        |it: &Finding| if let Finding::Differing { keys } = it { (*keys).into() } else { 0 };
+    assert_eq!(measured.repairs.read_repairs, count(|finding| *finding == Finding::ReadRepaired));
+    assert_eq!(measured.repairs.merkle_fixed, count(|finding| *finding == Finding::Fixed));
+    let found = |finding: &Finding| {
+        if let Finding::Differing { keys } = finding { (*keys).into() } else { 0 }
+    };
     assert_eq!(measured.repairs.merkle_found, naive::sum(events, found));
     check_gauged(measured, events, now_us);
 }
@@ -227,7 +234,7 @@ fn check_measured(measured: &Measured, events: &Events, now_us: u64) {
 /// Checks what depends on the gauges and on the ends of seconds.
 fn check_gauged(measured: &Measured, events: &Events, now_us: u64) {
     let lagging = |lag: usize| {
-        naive::count(events, |it| match it {
+        naive::count(events, |finding| match finding {
             Finding::Write(write) if lag == 7 => write.replica_lag >= 7,
             Finding::Write(write) => usize::from(write.replica_lag) == lag,
             _ => false,
@@ -239,11 +246,9 @@ fn check_gauged(measured: &Measured, events: &Events, now_us: u64) {
     }
     assert_eq!(measured.replica_lag.writes, lags);
     let writes: u64 = lags.iter().sum();
-    let lag =
-        naive::sum(
-            events,
-            |it| if let Finding::Write(it) = it { it.replica_lag.into() } else { 0 },
-        );
+    let lag = naive::sum(events, |finding| {
+        if let Finding::Write(write) = finding { write.replica_lag.into() } else { 0 }
+    });
     let mean = (writes > 0).then(|| lag as f64 / writes as f64);
     assert_eq!(measured.replica_lag.mean, mean);
 
@@ -253,8 +258,11 @@ fn check_gauged(measured: &Measured, events: &Events, now_us: u64) {
     let ends: Vec<u64> = events.iter().map(|(at_us, _)| at_us / SECOND_US + 1).collect();
     let ends = ends.into_iter().chain([1]).filter(|end| *end <= seconds);
     let ends: Vec<_> = ends.map(|end| gauges(before(events, end * SECOND_US))).collect();
-    assert_eq!(measured.debt.most, ends.iter().map(|it| it.debt).fold(now.debt, u64::max));
-    assert_eq!(measured.hint_queue.most, ends.iter().map(|it| it.hints).fold(now.hints, u64::max));
+    assert_eq!(measured.debt.most, ends.iter().map(|gauges| gauges.debt).fold(now.debt, u64::max));
+    assert_eq!(
+        measured.hint_queue.most,
+        ends.iter().map(|gauges| gauges.hints).fold(now.hints, u64::max)
+    );
     assert_eq!(measured.debt.pairs, now.debt);
     assert_eq!(measured.debt.accrued - measured.debt.paid, now.debt);
     let minute =
@@ -298,13 +306,13 @@ fn check_slo_status(slo_status: &SloStatus, exact: &Naive) {
 
 fn check_alerts(seen: &[Alert], exact: &[Alert]) {
     assert_eq!(seen.len(), exact.len().min(100));
-    let in_force = exact.iter().filter(|it| it.until_ms.is_none()).count();
-    assert!(seen[..in_force].iter().all(|it| it.until_ms.is_none()));
+    let in_force = exact.iter().filter(|alert| alert.until_ms.is_none()).count();
+    assert!(seen[..in_force].iter().all(|alert| alert.until_ms.is_none()));
     assert!(seen[..in_force].is_sorted_by(|a, b| a.since_ms >= b.since_ms));
     assert!(seen[in_force..].is_sorted_by(|a, b| a.until_ms >= b.until_ms));
     for seen in seen {
-        let is_it = |it: &&Alert| {
-            (it.objective, it.severity, it.since_ms)
+        let is_it = |candidate: &&Alert| {
+            (candidate.objective, candidate.severity, candidate.since_ms)
                 == (seen.objective, seen.severity, seen.since_ms)
         };
         let exact = exact.iter().find(is_it).expect("an alert that exists");
@@ -317,11 +325,11 @@ fn check_alerts(seen: &[Alert], exact: &[Alert]) {
 
 fn check_curve(meters: &Meters, events: &Events) {
     let points = meters.curve();
-    let since = |it: &Finding| match it {
+    let since = |finding: &Finding| match finding {
         Finding::Read(Read { since_commit_us: Some(us), lag, .. }) => Some((*us, *lag == 0)),
         _ => None,
     };
-    let all: Vec<(u64, bool)> = events.iter().filter_map(|(_, it)| since(it)).collect();
+    let all: Vec<(u64, bool)> = events.iter().filter_map(|(_, finding)| since(finding)).collect();
     assert!(points.is_sorted_by(|a, b| a.to_ms <= b.from_ms));
     assert_eq!(points.iter().map(|point| point.reads).sum::<u64>(), all.len() as u64);
     for point in points {
@@ -412,7 +420,11 @@ fn ten_thousand_idle_hours_are_handled() {
         let value = slo_status.objectives[2].value.expect("a write is pending");
         assert!(is_near(value, hours as f64 * 3_600_000.0 - 1_000.0, 1e-9), "{value}");
         let worst = |severity| {
-            slo_status.alerts.iter().find(|it| it.severity == severity).map(|it| it.worst)
+            slo_status
+                .alerts
+                .iter()
+                .find(|alert| alert.severity == severity)
+                .map(|alert| alert.worst)
         };
         assert_eq!((worst(Severity::Page), worst(Severity::Warning)), (Some(value), Some(value)));
     }

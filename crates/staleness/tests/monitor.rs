@@ -47,13 +47,13 @@ proptest! {
             call.make(at, &mut oracle);
         }
         let found: Vec<Finding> = oracle.drain().collect();
-        let count = |kind: fn(&Finding) -> bool| found.iter().filter(|it| kind(it)).count() as u64;
-        let now = run.calls().last().map_or(0, |it| it.0);
+        let count = |kind: fn(&Finding) -> bool| found.iter().filter(|finding| kind(finding)).count() as u64;
+        let now = run.calls().last().map_or(0, |timed_call| timed_call.0);
         let measured = monitor.measured(now);
-        prop_assert_eq!(measured.staleness.reads, count(|it| matches!(it, Finding::Read(_))));
-        prop_assert_eq!(measured.staleness.stale, count(|it| matches!(it, Finding::Read(read) if read.is_stale())));
-        prop_assert_eq!(measured.convergence_ms.writes, count(|it| matches!(it, Finding::Converged { .. })));
-        prop_assert_eq!(measured.convergence_ms.lost, count(|it| matches!(it, Finding::Lost { .. })));
+        prop_assert_eq!(measured.staleness.reads, count(|finding| matches!(finding, Finding::Read(_))));
+        prop_assert_eq!(measured.staleness.stale, count(|finding| matches!(finding, Finding::Read(read) if read.is_stale())));
+        prop_assert_eq!(measured.convergence_ms.writes, count(|finding| matches!(finding, Finding::Converged { .. })));
+        prop_assert_eq!(measured.convergence_ms.lost, count(|finding| matches!(finding, Finding::Lost { .. })));
         prop_assert_eq!(measured.convergence_ms.pending, oracle.gauges().pending);
         prop_assert_eq!(measured.debt.pairs, oracle.gauges().debt);
         prop_assert_eq!(measured.debt.pairs, measured.debt.accrued - measured.debt.paid - measured.debt.written_off);

@@ -321,7 +321,7 @@ fn a_read_goes_back_only_behind_answers_from_before_it_began() {
     assert!(scenario.read(52, 9, &v[0]).missed_own);
     let sessions = scenario.oracle.sessions();
     assert_eq!((sessions.monotonic_reads, sessions.read_your_writes), (1, 1));
-    let clients: Vec<u64> = sessions.clients.iter().map(|it| it.client).collect();
+    let clients: Vec<u64> = sessions.clients.iter().map(|sessions| sessions.client).collect();
     assert_eq!(clients, [1, 9]);
 }
 
@@ -344,7 +344,10 @@ fn an_answer_older_than_all_remembered_writes_is_behind_by_those_since_its_first
     assert_eq!((scenario.oracle.gauges().pending, scenario.oracle.given_up()), (4, 98));
     assert_eq!(scenario.oracle.gauges().oldest_pending, Some(990));
     let found = scenario.hold(3_000, C, &v[101]);
-    assert_eq!(found.iter().filter(|it| matches!(it, Finding::Converged { .. })).count(), 4);
+    assert_eq!(
+        found.iter().filter(|finding| matches!(finding, Finding::Converged { .. })).count(),
+        4
+    );
 }
 
 #[test]

@@ -14,7 +14,8 @@ use crate::toy::{Call, Toy, Versions};
 
 /// Sorts findings by their text, because within one call their order has no meaning.
 fn sorted(findings: impl IntoIterator<Item = Finding>) -> Vec<String> {
-    let mut texts: Vec<String> = findings.into_iter().map(|it| format!("{it:?}")).collect();
+    let mut texts: Vec<String> =
+        findings.into_iter().map(|finding| format!("{finding:?}")).collect();
     texts.sort();
     texts
 }
@@ -52,7 +53,7 @@ fn count_violations(
 ) {
     let Call::Read { request, .. } = call else { return };
     let client = run.calls().iter().find_map(|(_, call)| match call {
-        Call::Invoked { request: it, client, .. } if it == request => Some(*client),
+        Call::Invoked { request: invoked, client, .. } if invoked == request => Some(*client),
         _ => None,
     });
     for finding in found {
@@ -71,17 +72,25 @@ fn check_sessions(
     let reported: BTreeMap<u64, [u64; 2]> = sessions
         .clients
         .iter()
-        .map(|it| (it.client, [it.monotonic_reads, it.read_your_writes]))
+        .map(|sessions| (sessions.client, [sessions.monotonic_reads, sessions.read_your_writes]))
         .collect();
-    let counted = violations.iter().filter(|(_, it)| **it != [0, 0]);
+    let counted = violations.iter().filter(|(_, counts)| **counts != [0, 0]);
     prop_assert_eq!(
         reported,
-        counted.map(|(client, it)| (u64::from(*client), *it)).collect::<BTreeMap<_, _>>()
+        counted.map(|(client, counts)| (u64::from(*client), *counts)).collect::<BTreeMap<_, _>>()
     );
-    prop_assert_eq!(sessions.monotonic_reads, violations.values().map(|it| it[0]).sum::<u64>());
-    prop_assert_eq!(sessions.read_your_writes, violations.values().map(|it| it[1]).sum::<u64>());
-    let most = |it: &[ringside_staleness::ClientSessions]| {
-        it.is_sorted_by_key(|it| std::cmp::Reverse(it.monotonic_reads + it.read_your_writes))
+    prop_assert_eq!(
+        sessions.monotonic_reads,
+        violations.values().map(|counts| counts[0]).sum::<u64>()
+    );
+    prop_assert_eq!(
+        sessions.read_your_writes,
+        violations.values().map(|counts| counts[1]).sum::<u64>()
+    );
+    let most = |clients: &[ringside_staleness::ClientSessions]| {
+        clients.is_sorted_by_key(|sessions| {
+            std::cmp::Reverse(sessions.monotonic_reads + sessions.read_your_writes)
+        })
     };
     prop_assert!(most(&sessions.clients));
     Ok(())
@@ -122,15 +131,18 @@ fn compare_deep(late: &[u8], reads: &[(u16, u8, u8)]) -> Result<(), TestCaseErro
     let mut known: BTreeMap<usize, usize> = BTreeMap::new();
     for (at, write) in order.iter().enumerate() {
         let starting =
-            reads.iter().enumerate().filter(|(_, it)| usize::from(it.0) % order.len() == at);
+            reads.iter().enumerate().filter(|(_, read)| usize::from(read.0) % order.len() == at);
         for (request, (_, version, lasts)) in starting {
             oracle.invoked(at as u64, request as u32, 1, &0, OperationKind::Read, false);
             open.push((at + usize::from(*lasts), request as u32, usize::from(*version)));
         }
-        for (_, request, version) in open.extract_if(.., |it| it.0 <= at) {
+        for (_, request, version) in open.extract_if(.., |read| read.0 <= at) {
             let began = usize::from(reads[request as usize].0) % order.len();
             oracle.read(at as u64, request, &Versions::of(version as u32, 0..version as u32));
-            let had = order[..began].iter().rposition(|it| *it <= version).map_or(0, |it| it + 1);
+            let had = order[..began]
+                .iter()
+                .rposition(|written| *written <= version)
+                .map_or(0, |index| index + 1);
             let had = had.max(*known.entry(version).or_insert(at) + 1);
             let expected = (had < began).then(|| (began - had, began - had));
             let found: Vec<Finding> = oracle.drain().collect();
@@ -161,30 +173,37 @@ fn compare_within(limits: OracleLimits, run: &Run) -> Result<(), TestCaseError> 
     for (at, call) in &run.calls() {
         call.make(*at, &mut oracle);
         let found: Vec<Finding> = oracle.drain().collect();
-        for (it, exact) in reads(&found).zip(reads(&naive.call(*at, call))) {
-            prop_assert!(it.lag <= exact.lag, "{:?} for {:?}", it, exact);
-            prop_assert!(it.age_us <= exact.age_us, "{:?} for {:?}", it, exact);
-            prop_assert!(it.went_back <= exact.went_back && it.missed_own <= exact.missed_own);
+        for (measured, exact) in reads(&found).zip(reads(&naive.call(*at, call))) {
+            prop_assert!(measured.lag <= exact.lag, "{:?} for {:?}", measured, exact);
+            prop_assert!(measured.age_us <= exact.age_us, "{:?} for {:?}", measured, exact);
+            prop_assert!(
+                measured.went_back <= exact.went_back && measured.missed_own <= exact.missed_own
+            );
             let (lag, age_us) = (exact.lag, exact.age_us);
             let (went_back, missed_own) = (exact.went_back, exact.missed_own);
-            prop_assert_eq!(Read { lag, age_us, went_back, missed_own, ..it }, exact);
+            prop_assert_eq!(Read { lag, age_us, went_back, missed_own, ..measured }, exact);
         }
-        wrote += found.iter().filter(|it| matches!(it, Finding::Write(_))).count() as u64;
-        let over = |it: &&Finding| {
-            matches!(it, Finding::Converged { .. } | Finding::Lost { had_converged: false, .. })
+        wrote += found.iter().filter(|finding| matches!(finding, Finding::Write(_))).count() as u64;
+        let over = |finding: &&Finding| {
+            matches!(
+                finding,
+                Finding::Converged { .. } | Finding::Lost { had_converged: false, .. }
+            )
         };
         ended += found.iter().filter(over).count() as u64;
         let pending = oracle.gauges().pending;
         prop_assert!(pending <= limits.pending as u64);
         prop_assert_eq!(wrote, ended + pending + oracle.given_up());
         let by_second = oracle.pending_by_second().values();
-        prop_assert_eq!(by_second.map(|it| u64::from(*it)).sum::<u64>(), pending);
+        prop_assert_eq!(by_second.map(|count| u64::from(*count)).sum::<u64>(), pending);
     }
     Ok(())
 }
 
 fn reads(found: &[Finding]) -> impl Iterator<Item = Read> {
-    found.iter().filter_map(|it| if let Finding::Read(read) = it { Some(*read) } else { None })
+    found
+        .iter()
+        .filter_map(|finding| if let Finding::Read(read) = finding { Some(*read) } else { None })
 }
 
 /// The random runs produce every kind of finding.
@@ -216,7 +235,10 @@ fn random_runs_reach_every_finding() {
         "paid",
         "written off",
     ] {
-        assert!(seen.get(kind).is_some_and(|it| *it > 20), "too few runs have `{kind}`: {seen:?}");
+        assert!(
+            seen.get(kind).is_some_and(|count| *count > 20),
+            "too few runs have `{kind}`: {seen:?}"
+        );
     }
 }
 

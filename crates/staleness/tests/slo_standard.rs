@@ -61,7 +61,7 @@ impl Run {
     }
 
     fn alert(&self, target_index: usize, severity: Severity) -> Option<Alert> {
-        let is_it = |it: &Alert| (it.objective, it.severity) == (target_index, severity);
+        let is_it = |alert: &Alert| (alert.objective, alert.severity) == (target_index, severity);
         self.slo_status().alerts.into_iter().find(is_it)
     }
 }
@@ -86,7 +86,8 @@ fn is(seen: f64, expected: f64) -> bool {
 fn the_default_slo_has_four_targets() {
     let slo = Slo::default();
     slo.check().expect("the standard SLO is within its bounds");
-    let targets: Vec<_> = slo.objectives.iter().map(|it| (it.indicator, it.target)).collect();
+    let targets: Vec<_> =
+        slo.objectives.iter().map(|slo_target| (slo_target.indicator, slo_target.target)).collect();
     let expected = [
         (Indicator::StalenessAge { quantile: 0.95 }, 500.0),
         (Indicator::StaleReadRate, 0.001),
@@ -94,7 +95,8 @@ fn the_default_slo_has_four_targets() {
         (Indicator::LostWrites, 0.000_1),
     ];
     assert_eq!(targets, expected);
-    let looks = slo.objectives.iter().map(|it| it.look_at.len()).collect::<Vec<_>>();
+    let looks =
+        slo.objectives.iter().map(|slo_target| slo_target.look_at.len()).collect::<Vec<_>>();
     assert_eq!(looks, [4, 4, 4, 2]);
     assert_eq!(slo.objectives[CONVERGENCE].look_at.last(), Some(&RunbookEntry::StuckReplica));
     assert_eq!(Meters::new(slo.clone(), 60.0).slo(), &slo);
@@ -136,7 +138,10 @@ fn more_than_ten_bad_minutes_in_a_row_page() {
     assert!(is(run.standing(AGE).since_ms, 300_000.0));
     let run = run.with_findings(60, &[stale_by(600), fresh()]);
     assert_eq!(run.standing(AGE).state, Severity::Page);
-    assert!(run.alert(AGE, Severity::Warning).is_some_and(|it| it.until_ms.is_none()), "it stays");
+    assert!(
+        run.alert(AGE, Severity::Warning).is_some_and(|alert| alert.until_ms.is_none()),
+        "it stays"
+    );
 
     // A minute that is fine ends the paging alert, and the warning stays.
     let page = run.with_findings(60, &[fresh()]);
@@ -316,8 +321,8 @@ fn at_most_a_hundred_alerts_are_kept() {
     }
     let alerts = run.meters.slo_status(Timescale::Compressed).alerts;
     assert_eq!(alerts.len(), 100);
-    let in_force = alerts.iter().filter(|it| it.until_ms.is_none()).count();
-    assert!(alerts[..in_force].iter().all(|it| it.until_ms.is_none()));
+    let in_force = alerts.iter().filter(|alert| alert.until_ms.is_none()).count();
+    assert!(alerts[..in_force].iter().all(|alert| alert.until_ms.is_none()));
     let latest = alerts[in_force].until_ms.expect("it ended");
     assert!(latest > 119.0 * 13_000.0, "{latest}");
 }

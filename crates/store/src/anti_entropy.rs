@@ -144,7 +144,7 @@ impl Node {
 
     /// Abandons exchanges that make no progress, and begins new ones when they are due.
     pub(crate) fn run_exchanges(&mut self, now: Instant) {
-        let silent = self.exchanges.active.iter().filter(|(_, it)| it.deadline <= now);
+        let silent = self.exchanges.active.iter().filter(|(_, exchange)| exchange.deadline <= now);
         let silent: Vec<RequestId> = silent.map(|(exchange, _)| *exchange).collect();
         silent.into_iter().for_each(|exchange| self.end_exchange(now, exchange, false));
         if self.exchanges.next.is_none_or(|next| now < next) {
@@ -229,7 +229,7 @@ impl Node {
     fn refresh_exchange(&mut self, now: Instant, exchange: RequestId) -> bool {
         let deadline = now + silence_timeout(self.config.request_timeout);
         let active = self.exchanges.active.get_mut(&exchange);
-        active.map(|it| it.deadline = deadline).is_some()
+        active.map(|active| active.deadline = deadline).is_some()
     }
 
     /// Compares a peer's hashes with the node's own. For hashes that differ, answers with their children, or with the
@@ -254,7 +254,7 @@ impl Node {
         let (mut children, mut buckets) = (Trees::new(), Buckets::new());
         for (range, nodes) in theirs {
             let ad_hoc;
-            let kept = self.replica.forest.as_ref().and_then(|it| it.tree(*range));
+            let kept = self.replica.forest.as_ref().and_then(|forest| forest.tree(*range));
             let tree = if let Some(tree) = kept {
                 tree
             } else {
@@ -323,7 +323,8 @@ impl Node {
         let (mut to_send, mut wanted) = (Vec::new(), Vec::new());
         for (bucket, theirs) in buckets {
             let mine: SortedMap<Key, u64> = self.keys_in(*bucket).into_iter().collect();
-            let theirs: SortedMap<&Key, u64> = theirs.iter().map(|(key, it)| (key, *it)).collect();
+            let theirs: SortedMap<&Key, u64> =
+                theirs.iter().map(|(key, digest)| (key, *digest)).collect();
             let differs = |key: &Key| mine.get(key).copied() != theirs.get(key).copied();
             let mut differing: Vec<Key> = mine.keys().filter(|key| differs(key)).cloned().collect();
             to_send.extend(differing.iter().cloned());

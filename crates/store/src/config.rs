@@ -48,7 +48,9 @@ impl Config {
 
     /// Whether two nodes are in one data centre.
     pub(crate) fn share_centre(&self, one: NodeId, other: NodeId) -> bool {
-        self.placement.as_ref().is_none_or(|it| it.centre(one) == it.centre(other))
+        self.placement
+            .as_ref()
+            .is_none_or(|placement| placement.centre(one) == placement.centre(other))
     }
 
     /// Returns the ring of these nodes.

@@ -17,7 +17,7 @@ impl Deadlines {
     pub(crate) fn push(&mut self, at: Instant, request: RequestId) {
         // Nearly always it is the last one, because most requests have the same timeout.
         let deadline = (at, request);
-        let later = self.queue.iter().rev().take_while(|it| **it > deadline).count();
+        let later = self.queue.iter().rev().take_while(|queued| **queued > deadline).count();
         self.queue.insert(self.queue.len() - later, deadline);
     }
 
@@ -28,7 +28,7 @@ impl Deadlines {
 
     /// Returns the deadline of a request, also after it has ended, or `None` if it is no longer kept.
     pub(crate) fn of(&self, request: RequestId) -> Option<Instant> {
-        self.queue.iter().find(|(_, it)| *it == request).map(|(at, _)| *at)
+        self.queue.iter().find(|(_, queued)| *queued == request).map(|(at, _)| *at)
     }
 
     /// Removes and returns the earliest request whose deadline is not after `now`.

@@ -103,10 +103,10 @@ impl Node {
         }
         self.handoffs.next = Some(now + self.config.settings.hints.period);
         let Handoffs { pending, in_flight, .. } = &mut self.handoffs;
-        pending.retain(|_, it| {
-            let waits = now < it.deadline;
+        pending.retain(|_, handoff| {
+            let waits = now < handoff.deadline;
             if !waits {
-                in_flight.remove(&(it.target, it.key.clone()));
+                in_flight.remove(&(handoff.target, handoff.key.clone()));
             }
             waits
         });
@@ -267,7 +267,8 @@ impl Node {
                 return;
             }
         } else {
-            let is_own = self.own_positions().is_some_and(|it| it.contains(key.position()));
+            let is_own =
+                self.own_positions().is_some_and(|positions| positions.contains(key.position()));
             let held = self.replica.disk.get(&key);
             if is_own || held.is_none_or(|held| !siblings.covers(held, order)) {
                 return;

@@ -75,9 +75,9 @@ impl Level {
             Self::All => Needed::Any(all()),
             Self::LocalOne => of_centres(&|centre, _| u16::from(centre == local)),
             Self::LocalQuorum => {
-                of_centres(&|centre, it| if centre == local { majority(it) } else { 0 })
+                of_centres(&|centre, replicas| if centre == local { majority(replicas) } else { 0 })
             }
-            Self::EachQuorum => of_centres(&|_, it| majority(it)),
+            Self::EachQuorum => of_centres(&|_, replicas| majority(replicas)),
         }
     }
 }

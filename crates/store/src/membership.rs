@@ -170,7 +170,8 @@ impl Membership {
     pub(crate) fn agrees_with(&self, heard: &[Member]) -> bool {
         self.members.values().all(|known| {
             let theirs = find(heard, known.node);
-            theirs.is_some_and(|it| (it.epoch, it.status) == (known.epoch, known.status))
+            theirs
+                .is_some_and(|theirs| (theirs.epoch, theirs.status) == (known.epoch, known.status))
         })
     }
 
@@ -227,10 +228,10 @@ mod tests {
         fn a_view_is_the_maximum_of_all_merged_entries(heard in members()) {
             for member in merged(&heard) {
                 let start = (member.node.0 < 2).then_some(Member::new(member.node, Status::Normal));
-                let of_it = heard.iter().copied().filter(|it| it.node == member.node).chain(start);
+                let of_it = heard.iter().copied().filter(|entry| entry.node == member.node).chain(start);
                 let all: Vec<Member> = of_it.collect();
-                let standing = all.iter().map(|it| (it.epoch, it.status)).max();
-                let life = all.iter().map(|it| (it.incarnation, it.heartbeat)).max();
+                let standing = all.iter().map(|entry| (entry.epoch, entry.status)).max();
+                let life = all.iter().map(|entry| (entry.incarnation, entry.heartbeat)).max();
                 prop_assert_eq!(Some((member.epoch, member.status)), standing);
                 prop_assert_eq!(Some((member.incarnation, member.heartbeat)), life);
             }

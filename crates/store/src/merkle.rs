@@ -294,7 +294,7 @@ mod tests {
             prop_assert_eq!(tree.is_leaf(node), leaf);
             prop_assert_eq!(tree.leaf_range(node).is_some(), leaf);
             let ancestors = std::iter::successors(Some(node), |node| Some(node / 2));
-            let above = ancestors.take_while(|&it| it > 0).find(|&it| tree.is_leaf(it));
+            let above = ancestors.take_while(|&ancestor| ancestor > 0).find(|&ancestor| tree.is_leaf(ancestor));
             prop_assert_eq!(tree.leaf_above(node), above);
             if leaf || node >= 2 << depth || node == 0 {
                 prop_assert!(tree.children(node).iter().all(|&(child, hash)| hash == 0 || child == 1));

@@ -165,7 +165,7 @@ mod tests {
                         continue;
                     }
                 };
-                let digest = |storage: &Storage| storage.get(&key).map_or(0, |it| it.digest(order));
+                let digest = |storage: &Storage| storage.get(&key).map_or(0, |siblings| siblings.digest(order));
                 let before = digest(&storage);
                 match step {
                     Step::Write { counter, .. } => _ = storage.merge(&key, &set(counter), order),

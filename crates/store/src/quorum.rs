@@ -153,7 +153,9 @@ impl Needed {
         let given = |(group, needed): (usize, &u16)| {
             let of_group = |list: &[NodeId]| match self {
                 Self::Any(_) => list.len(),
-                Self::OfCentres(_) => list.iter().filter(|it| self.group(**it) == group).count(),
+                Self::OfCentres(_) => {
+                    list.iter().filter(|node| self.group(**node) == group).count()
+                }
             };
             (*needed).min(lists.map(of_group).iter().sum::<usize>() as u16)
         };
@@ -359,7 +361,7 @@ mod tests {
                 prop_assert_eq!(usize::from(tally.asked()), asked.len());
                 let waiting: BTreeSet<NodeId> = tally.waiting().iter().copied().collect();
                 prop_assert_eq!(waiting, &asked - &answered);
-                prop_assert!(asked.iter().all(|it| tally.has_answered(*it) == answered.contains(it)));
+                prop_assert!(asked.iter().all(|node| tally.has_answered(*node) == answered.contains(node)));
                 prop_assert_eq!(tally.state() == QuorumState::Met, answered.len() >= usize::from(needed));
             }
         }
@@ -394,7 +396,7 @@ mod tests {
                     prop_assert_eq!(tally.would_count(NodeId(centre)), of(&answered, centre) < *needed);
                 }
             }
-            let counting: u16 = centres().filter(|it| *it.1 > 0).map(|(centre, _)| of(&asked, centre)).sum();
+            let counting: u16 = centres().filter(|entry| *entry.1 > 0).map(|(centre, _)| of(&asked, centre)).sum();
             prop_assert_eq!(tally.asked(), counting);
         }
 
@@ -404,14 +406,14 @@ mod tests {
             (replicas, one, other) in prop::collection::vec((1..4_u16, 0..4_u16, 0..4_u16), 2..3)
                 .prop_map(|sizes| {
                     let column = |of: fn(&(u16, u16, u16)) -> u16| sizes.iter().map(of).collect::<Vec<u16>>();
-                    (column(|it| it.0), column(|it| it.0.min(it.1)), column(|it| it.0.min(it.2)))
+                    (column(|sizes| sizes.0), column(|sizes| sizes.0.min(sizes.1)), column(|sizes| sizes.0.min(sizes.2)))
                 }),
             any: bool,
         ) {
             prop_assume!(one.iter().sum::<u16>() > 0 && other.iter().sum::<u16>() > 0);
             let (one, other) = (Needed::of_centres(one), Needed::of_centres(other));
             let one = if any { Needed::Any(one.total()) } else { one };
-            let placed = (0..).zip(&replicas).flat_map(|(centre, &count)| (0..count).map(move |it| 2 * it + centre));
+            let placed = (0..).zip(&replicas).flat_map(|(centre, &count)| (0..count).map(move |index| 2 * index + centre));
             let nodes: Vec<NodeId> = placed.map(NodeId).collect();
             let sets = |needed: &Needed| -> Vec<u32> {
                 let chosen = |set: u32| -> Vec<NodeId> {

@@ -75,7 +75,8 @@ impl Replica {
         let changed = match &mut self.forest {
             None => change(&mut self.disk),
             Some(forest) => {
-                let digest = |disk: &Disk| disk.get(key).map_or(0, |it| it.digest(self.order));
+                let digest =
+                    |disk: &Disk| disk.get(key).map_or(0, |siblings| siblings.digest(self.order));
                 let before = digest(&self.disk);
                 let changed = change(&mut self.disk);
                 let after = digest(&self.disk);
@@ -103,8 +104,14 @@ impl Replica {
     }
 
     /// Stores the versions of a read repair.
-    pub(crate) fn repair(&mut self, now: Instant, request: RequestId, key: Key, it: &Siblings) {
-        let Change { changed, siblings } = self.merge(now, &key, it);
+    pub(crate) fn repair(
+        &mut self,
+        now: Instant,
+        request: RequestId,
+        key: Key,
+        versions: &Siblings,
+    ) {
+        let Change { changed, siblings } = self.merge(now, &key, versions);
         self.emit(Event::Repaired { request, key, changed, siblings });
     }
 
@@ -142,7 +149,9 @@ impl Replica {
     /// Whether all versions are tombstones that are at least `grace` old.
     pub(crate) fn all_dead_for(&self, versions: &Siblings, grace: Duration, now: Instant) -> bool {
         let wall = self.wall(now);
-        versions.iter().all(|it| it.dead_since().is_some_and(|since| since + grace <= wall))
+        versions
+            .iter()
+            .all(|version| version.dead_since().is_some_and(|since| since + grace <= wall))
     }
 
     pub(crate) fn send(&mut self, to: NodeId, message: Message) {

@@ -130,7 +130,8 @@ impl Ring {
     ) -> PreferenceList {
         let start = self.token_after(position);
         if let Some(Placed { placement, vacancies }) = &self.placed {
-            let fitting: Vec<NodeId> = self.nodes.iter().copied().filter(|it| fits(*it)).collect();
+            let fitting: Vec<NodeId> =
+                self.nodes.iter().copied().filter(|node| fits(*node)).collect();
             let is_whole = fitting.len() == self.nodes.len();
             let vacancies =
                 if is_whole { vacancies.clone() } else { placement.vacancies(&fitting) };
@@ -394,12 +395,12 @@ mod tests {
                 let mut expected = Vec::new();
                 for (centre, &wanted) in (0..).zip(&placement.replicas) {
                     let own = around.iter().copied().filter(|node| is_up(*node));
-                    let mut left: Vec<NodeId> = own.filter(|it| placement.centre(*it) == centre).collect();
+                    let mut left: Vec<NodeId> = own.filter(|node| placement.centre(*node) == centre).collect();
                     let mut taken: Vec<NodeId> = Vec::new();
                     for new_racks in [true, false] {
                         for node in std::mem::take(&mut left) {
                             let rack = placement.rack(node);
-                            let is_used = rack.is_some() && taken.iter().any(|it| placement.rack(*it) == rack);
+                            let is_used = rack.is_some() && taken.iter().any(|node| placement.rack(*node) == rack);
                             if taken.len() < usize::from(wanted) && !(new_racks && is_used) {
                                 taken.push(node);
                             } else {
@@ -418,7 +419,7 @@ mod tests {
             let is_up = |node: NodeId| up >> node.0 & 1 == 1;
             let walk = ring.walk(position, is_up, usize::from(n));
             prop_assert_eq!(walk.to_vec(), expected(&is_up));
-            prop_assert!(list.iter().all(|it| !is_up(*it) || walk.contains(it)), "no replica is replaced that is up");
+            prop_assert!(list.iter().all(|node| !is_up(*node) || walk.contains(node)), "no replica is replaced that is up");
             prop_assert!(list.starts_with(&ring.preference_list(position, n - 1)));
             let all = ring.preference_list(position, n.max(nodes) + 1);
             prop_assert!(all.starts_with(&list));

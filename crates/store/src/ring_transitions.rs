@@ -127,7 +127,8 @@ impl Node {
         }
         self.streams.next_notice = now + silence_timeout(self.config.request_timeout);
         let changes = self.current_changes().into_iter();
-        let fetched = changes.filter(|it| it.before.contains(&leaver) && it.after.contains(&own));
+        let fetched =
+            changes.filter(|change| change.before.contains(&leaver) && change.after.contains(&own));
         let fetched: Vec<Range> =
             RangeSet::of(fetched.map(|change| change.range)).ranges().collect();
         for range in fetched {
@@ -162,8 +163,9 @@ impl Node {
     /// was removed.
     fn is_fully_fetched(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
-            let has_it =
-                |node: &NodeId| self.streams.fetched.get(node).is_some_and(|it| it.covers(range));
+            let has_it = |node: &NodeId| {
+                self.streams.fetched.get(node).is_some_and(|ranges| ranges.covers(range))
+            };
             // This node cannot leave if no other node would hold the range.
             !before.contains(&self.replica.id) || !after.is_empty() && after.iter().all(has_it)
         })

@@ -187,7 +187,7 @@ impl Storage {
     pub(crate) fn last_write_time(&self, key: &Key, actor: Actor) -> Instant {
         let record = self.records.get(key);
         let note_write_times =
-            record.and_then(|it| it.write_times.iter().find(|(known, _)| *known == actor));
+            record.and_then(|record| record.write_times.iter().find(|(known, _)| *known == actor));
         note_write_times.map_or(Instant::ZERO, |(_, written)| *written)
     }
 
@@ -326,7 +326,7 @@ mod tests {
 
     fn set(write: &Write) -> Siblings {
         let mut past = Context::new();
-        write.replaces.into_iter().for_each(|it| past.insert(dot(it)));
+        write.replaces.into_iter().for_each(|replaced| past.insert(dot(replaced)));
         Siblings::of(Arc::new(Version {
             state: None,
             dot: dot(write.dot),
@@ -349,11 +349,14 @@ mod tests {
         let live = keys().filter(|siblings| siblings.is_live()).count();
         let dead = keys().filter(|siblings| !siblings.is_live()).count();
         prop_assert_eq!((storage.live_keys() as usize, storage.dead_keys() as usize), (live, dead));
-        let expiry = versions().filter(|it| !it.is_tombstone()).filter_map(|it| it.expires).min();
+        let expiry = versions()
+            .filter(|version| !version.is_tombstone())
+            .filter_map(|version| version.expires)
+            .min();
         prop_assert_eq!(storage.next_expiry(), expiry);
         prop_assert_eq!(
             storage.oldest_tombstone(),
-            versions().filter_map(|it| it.dead_since()).min()
+            versions().filter_map(|version| version.dead_since()).min()
         );
         Ok(())
     }

@@ -130,7 +130,7 @@ impl Streams {
             return self.next_check;
         }
         let running = self.jobs.values().filter_map(|job| job.running);
-        let deadline = running.map(|it| it.deadline).min();
+        let deadline = running.map(|stream| stream.deadline).min();
         let throttled = self.throttled.then(|| self.throttle.next(self.now));
         [deadline, throttled, self.next_check].into_iter().flatten().min()
     }
@@ -161,7 +161,7 @@ impl Node {
         let deadline = now + silence_timeout(self.config.request_timeout);
         let mut gave_up = false;
         for (&range, job) in &mut self.streams.jobs {
-            let Some(running) = job.running.as_mut().filter(|it| it.deadline <= now) else {
+            let Some(running) = job.running.as_mut().filter(|stream| stream.deadline <= now) else {
                 continue;
             };
             job.failed += 1;
@@ -222,8 +222,9 @@ impl Node {
         last: bool,
     ) {
         let matches = |job: &FetchJob| {
-            job.running.is_some_and(|it| {
-                (it.stream, it.source) == (stream, from) && (it.first..=it.step).contains(&step)
+            job.running.is_some_and(|running| {
+                (running.stream, running.source) == (stream, from)
+                    && (running.first..=running.step).contains(&step)
             })
         };
         let found = self.streams.jobs.iter_mut().find(|(_, job)| matches(job));
@@ -332,6 +333,10 @@ impl Node {
         let owned = self.replica.disk.owned.as_ref();
         owned.is_none_or(|owned| owned.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)
-            || !self.streams.jobs.keys().any(|it| it.contains(range.end) || range.contains(it.end))
+            || !self
+                .streams
+                .jobs
+                .keys()
+                .any(|fetching| fetching.contains(range.end) || range.contains(fetching.end))
     }
 }

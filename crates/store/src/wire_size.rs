@@ -227,20 +227,20 @@ mod tests {
             let tree = Tree::new(range, depth);
             for leaf in 1 << depth..2_u32 << depth {
                 let bucket = tree.leaf_range(leaf);
-                let inside = |key: &&Key| bucket.is_some_and(|it| it.contains(key.position()));
+                let inside = |key: &&Key| bucket.is_some_and(|bucket| bucket.contains(key.position()));
                 let of_it: Vec<&Key> = disk.iter().map(|(key, _)| key).filter(inside).collect();
-                let found = sizes.iter().filter(|it| it.leaf == leaf);
+                let found = sizes.iter().filter(|size| size.leaf == leaf);
                 let found = found.copied().collect::<Vec<_>>();
                 if of_it.is_empty() {
                     prop_assert_eq!(found, []);
                     continue;
                 }
-                let bytes = of_it.iter().map(|key| disk.get(key).map_or(0, |it| item_size(key, it)));
+                let bytes = of_it.iter().map(|key| disk.get(key).map_or(0, |siblings| item_size(key, siblings)));
                 let (keys, bytes) = (of_it.len() as u32, bytes.sum());
                 let listed_bytes = of_it.iter().map(|key| key.name().len() as u64 + 8).sum();
                 prop_assert_eq!(found, [BucketSize { leaf, keys, listed_bytes, bytes }]);
             }
-            prop_assert!(sizes.is_sorted_by_key(|it| it.leaf));
+            prop_assert!(sizes.is_sorted_by_key(|size| size.leaf));
         }
     }
 }

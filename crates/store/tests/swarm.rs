@@ -286,11 +286,15 @@ impl Swarm {
     fn assert_healed(&self) {
         let nodes = || self.cluster.nodes.values();
         let members: Vec<_> = nodes()
-            .map(|node| node.members().map(|it| (it.node, it.epoch, it.status)).collect::<Vec<_>>())
+            .map(|node| {
+                node.members()
+                    .map(|member| (member.node, member.epoch, member.status))
+                    .collect::<Vec<_>>()
+            })
             .collect();
         assert!(members.windows(2).all(|pair| pair[0] == pair[1]), "views differ: {members:#?}");
         assert!(
-            members[0].iter().all(|it| !it.2.is_moving()),
+            members[0].iter().all(|member| !member.2.is_moving()),
             "a node still joins or leaves: {members:?}"
         );
         let hints: u32 = nodes().map(|node| node.disk().hints().len()).sum();
@@ -324,11 +328,12 @@ impl Swarm {
 /// Whether a set holds a version or one that has replaced it.
 fn keeps(held: &Siblings, version: &Version, order: Order) -> bool {
     // At equal timestamps a delete wins.
-    let is_delete = |it: &Version| it.is_tombstone() && it.expires.is_none();
-    let sort_key = |it: &Version| (it.rank, it.written, is_delete(it), it.dot);
+    let is_delete = |version: &Version| version.is_tombstone() && version.expires.is_none();
+    let sort_key =
+        |version: &Version| (version.rank, version.written, is_delete(version), version.dot);
     match order {
         Order::Dotted => held.context().contains(version.dot),
-        Order::LastWriteWins => held.iter().any(|it| sort_key(it) >= sort_key(version)),
+        Order::LastWriteWins => held.iter().any(|stored| sort_key(stored) >= sort_key(version)),
         // Plain vectors guarantee only that their clock contains the write.
         Order::Plain => held.clock().contains(version.dot),
     }

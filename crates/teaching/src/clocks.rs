@@ -149,7 +149,7 @@ impl Clocks {
         let common = meet(first, second);
         let ahead = [ahead(first, &common), ahead(second, &common)];
         let writes: u64 =
-            counts(&common).chain(ahead.iter().flatten().copied()).map(|it| it.1).sum();
+            counts(&common).chain(ahead.iter().flatten().copied()).map(|entry| entry.1).sum();
         if writes == 0 {
             let reason = text!("both clocks are empty, so there is no write to show");
             return Err(ScenarioError::new("clock", reason));
@@ -165,12 +165,12 @@ impl Clocks {
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
         let mut run = ScheduleBuilder { at: Duration::from_ms(500), events: Vec::new(), values: 0 };
-        let is_conflict = ahead.iter().all(|it| !it.is_empty());
+        let is_conflict = ahead.iter().all(|branch| !branch.is_empty());
         // Without a conflict, the last write that the clocks share is the older of the two versions.
         let common_last = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
         run.write(&counts(&common).collect::<Vec<_>>(), common_last);
         if is_conflict {
-            run.act(Command::Partition(ahead[0].iter().map(|it| it.0).collect()));
+            run.act(Command::Partition(ahead[0].iter().map(|entry| entry.0).collect()));
         }
         for (branch, value) in ahead.iter().zip(VALUES) {
             run.write(branch, Some(value));
@@ -352,7 +352,7 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Str
         if name.is_empty() {
             return Err(text!("\u{201c}{entry}\u{201d} has no name before its counter"));
         }
-        let node = names.iter().position(|it| *it == name).unwrap_or_else(|| {
+        let node = names.iter().position(|known_name| *known_name == name).unwrap_or_else(|| {
             names.push(name.clone());
             names.len() - 1
         });
@@ -419,7 +419,7 @@ mod tests {
             let own = Clocks::parse(past, &format!("{node}:{counter}")).expect("clocks");
             own.merged()
         };
-        let versions = lineage.versions.iter().map(|it| clock(&it.dot, &it.past));
+        let versions = lineage.versions.iter().map(|version| clock(&version.dot, &version.past));
         versions
             .map(|counters| {
                 let mut vector = VersionVector::new();
@@ -447,7 +447,7 @@ mod tests {
                 Relation::Concurrent => vec![one.clone(), other.clone()],
             };
             let mut found = clocks_of(clocks.scenario().expect("a scenario"));
-            found.sort_by_key(|it| *it != left[0]);
+            found.sort_by_key(|clock| *clock != left[0]);
             prop_assert_eq!(found, left);
             let timed_story = clocks.scenario().expect("a scenario").tell().expect("a run").expect("a story");
             prop_assert_eq!(timed_story.unreached, None);

@@ -73,7 +73,7 @@ fn the_manual_lists_each_card_with_its_picture() {
 
     let files = fs::read_dir(root.join("static/gallery")).unwrap();
     let files: BTreeSet<_> =
-        files.map(|it| it.unwrap().file_name().into_string().unwrap()).collect();
+        files.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
     let wanted = cards().into_iter().map(|card| format!("{}.svg", card.scenario)).collect();
     assert_eq!(files, wanted, "`cargo xtask picture` writes them");
 }

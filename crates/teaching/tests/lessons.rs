@@ -24,7 +24,7 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
             "{name}: {story_minutes} min of stories"
         );
         for before in &lesson.after {
-            let position = |it: &str| LESSONS.iter().position(|other| *other == it);
+            let position = |name: &str| LESSONS.iter().position(|other| *other == name);
             assert!(position(before) < position(name), "{before} comes before {name}");
         }
     }
@@ -100,18 +100,18 @@ fn homework_is_graded_by_the_present_criteria() {
     let mut lesson = lesson("quorums");
     let failed = |lesson: &Lesson| {
         let grading = grade(&Arc::new(lesson.clone()), HANDED_IN).expect("it is graded");
-        grading.failed().map(|it| it.description.clone())
+        grading.failed().map(|verdict| verdict.description.clone())
     };
     assert_eq!(failed(&lesson), None);
     let before = challenge(&mut lesson).lasts;
     challenge(&mut lesson).lasts = "600s".parse().expect("a duration");
     assert!(
-        failed(&lesson).is_some_and(|it| it.starts_with("The run lasts")),
+        failed(&lesson).is_some_and(|description| description.starts_with("The run lasts")),
         "it is too short now"
     );
     challenge(&mut lesson).lasts = before;
     challenge(&mut lesson).allowed = vec!["heal".to_owned()];
-    assert!(failed(&lesson).is_some_and(|it| it.contains("not allowed")));
+    assert!(failed(&lesson).is_some_and(|description| description.contains("not allowed")));
     challenge(&mut lesson).allowed.clear();
     let goal = &mut challenge(&mut lesson).goals[0];
     goal.when = Condition::Not(Box::new(goal.when.clone()));
@@ -151,7 +151,7 @@ fn what_is_simplified_can_be_read() {
 #[test]
 fn the_example_of_the_documentation_is_a_lesson_without_flaws() {
     let text = include_str!("../../../docs/writing-lessons.md");
-    let example = text.split("```json").nth(2).and_then(|it| it.split("```").next());
+    let example = text.split("```json").nth(2).and_then(|block| block.split("```").next());
     let lesson = Lesson::parse(example.expect("an example")).expect("a lesson");
     assert_eq!(lesson.examine().expect("it can be run").flaws, []);
 }

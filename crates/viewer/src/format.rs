@@ -52,9 +52,9 @@ pub fn quorum_label(usual: Quorum, quorum: Quorum) -> String {
 /// Formats a position in a list: `1st`.
 pub fn ordinal(number: usize) -> String {
     match (number % 10, number % 100) {
-        (1, it) if it != 11 => text!("{number}st"),
-        (2, it) if it != 12 => text!("{number}nd"),
-        (3, it) if it != 13 => text!("{number}rd"),
+        (1, last_two_digits) if last_two_digits != 11 => text!("{number}st"),
+        (2, last_two_digits) if last_two_digits != 12 => text!("{number}nd"),
+        (3, last_two_digits) if last_two_digits != 13 => text!("{number}rd"),
         _ => text!("{number}th"),
     }
 }

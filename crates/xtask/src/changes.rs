@@ -71,7 +71,9 @@ impl Changes {
         };
         let base = if base.is_empty() {
             let upstream = ["rev-parse", "--verify", "--quiet", "@{upstream}"];
-            git(&upstream).and_then(|it| git(&["merge-base", "HEAD", &it])).unwrap_or("HEAD".into())
+            git(&upstream)
+                .and_then(|upstream| git(&["merge-base", "HEAD", &upstream]))
+                .unwrap_or("HEAD".into())
         } else {
             base.to_owned()
         };
@@ -150,7 +152,7 @@ impl Changes {
 }
 
 fn has_extension(file: &str, extension: &str) -> bool {
-    Path::new(file).extension().is_some_and(|it| it == extension)
+    Path::new(file).extension().is_some_and(|actual| actual == extension)
 }
 
 fn is_at(file: &str, paths: &[&str]) -> bool {

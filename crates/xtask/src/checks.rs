@@ -114,12 +114,12 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
     let has_agreed = programs::install_missing(&context.project, &programs)?;
     // With --fail-fast, the run may stop before it needs the site.
-    if !options.fail_fast && checks.iter().any(|it| it.name == "site") {
+    if !options.fail_fast && checks.iter().any(|check| check.name == "site") {
         context.ahead.replace(Some(Ahead::start(context)?));
     }
     let mut report = Report::default();
     for check in checks {
-        let missing = check.programs.iter().find(|it| !it.is_here(&context.project));
+        let missing = check.programs.iter().find(|program| !program.is_here(&context.project));
         if options.fail_fast && report.has_failure() {
             report.not_run(check.name, "an earlier check failed");
         } else if let Some(need) = check.needs.iter().find(|need| !report.has_passed(need)) {
@@ -141,7 +141,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
 fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     let broken = checks.iter().filter(|check| (check.broken_by)(changes));
     let needed: Vec<&str> =
-        broken.flat_map(|it| it.needs.iter().chain([&it.name])).copied().collect();
+        broken.flat_map(|check| check.needs.iter().chain([&check.name])).copied().collect();
     let (kept, left): (Vec<_>, Vec<_>) =
         checks.into_iter().partition(|check| needed.contains(&check.name));
     let left: Vec<&str> = left.iter().map(|check| check.name).collect();
@@ -162,7 +162,9 @@ fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
             None => wanted.push(name),
         }
     }
-    if let Some(unknown) = wanted.iter().find(|name| CHECKS.iter().all(|it| it.name != **name)) {
+    if let Some(unknown) =
+        wanted.iter().find(|name| CHECKS.iter().all(|check| check.name != **name))
+    {
         let known: Vec<_> = CHECKS.iter().map(|check| check.name).collect();
         let known = known.join(", ");
         bail!("There is no check {unknown}. There are: {known}.");
@@ -219,7 +221,7 @@ fn check_tests(context: &Context) -> Result<()> {
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
 pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
     let page = &context.packages()?.page()?.name;
-    let is_page_alone = context.changes().is_some_and(|it| !it.package_tests());
+    let is_page_alone = context.changes().is_some_and(|changes| !changes.package_tests());
     let targets: &[&str] = if is_page_alone { &["--bin", page] } else { &["--tests"] };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let (test, profile): (&[&str], _) = if has_nextest {
@@ -306,7 +308,7 @@ fn check_site(context: &Context) -> Result<()> {
 
 fn check_browser(context: &Context) -> Result<()> {
     // The content of the app is tested natively, so the smoke test is enough if only a library has changed.
-    let is_below = context.changes().is_some_and(|it| !it.page());
+    let is_below = context.changes().is_some_and(|changes| !changes.page());
     browser::playwright(context, "chromium", |playwright| {
         playwright.args(is_below.then_some("browser/smoke.spec.mjs"))
     })
@@ -348,7 +350,7 @@ mod tests {
     fn every_needed_check_is_an_earlier_one() {
         for (index, check) in CHECKS.iter().enumerate() {
             for need in check.needs {
-                assert!(CHECKS[..index].iter().any(|it| it.name == *need), "{need}");
+                assert!(CHECKS[..index].iter().any(|earlier| earlier.name == *need), "{need}");
             }
         }
     }

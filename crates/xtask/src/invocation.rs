@@ -46,7 +46,8 @@ impl Invocation {
     /// Adds an argument.
     pub(crate) fn arg(mut self, argument: impl AsRef<OsStr>) -> Self {
         let text = argument.as_ref().to_string_lossy();
-        let is_plain = |it: char| it.is_alphanumeric() || "-_=./\\:@,+".contains(it);
+        let is_plain =
+            |character: char| character.is_alphanumeric() || "-_=./\\:@,+".contains(character);
         let quote = if text.chars().all(is_plain) && !text.is_empty() { "" } else { "'" };
         // Writing to a String can't fail.
         let _ = write!(self.command_line, " {quote}{text}{quote}");

@@ -102,10 +102,10 @@ fn notices(project: &Project) -> Result<String> {
 fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
     let packages = metadata["packages"].as_array()?.iter();
     let packages: BTreeMap<&str, &Value> =
-        packages.map(|it| Some((it["id"].as_str()?, it))).collect::<Option<_>>()?;
+        packages.map(|package| Some((package["id"].as_str()?, package))).collect::<Option<_>>()?;
     let nodes = metadata["resolve"]["nodes"].as_array()?.iter();
     let nodes: BTreeMap<&str, &Value> =
-        nodes.map(|it| Some((it["id"].as_str()?, &it["deps"]))).collect::<Option<_>>()?;
+        nodes.map(|node| Some((node["id"].as_str()?, &node["deps"]))).collect::<Option<_>>()?;
     let is_root = |package: &Value| SHIPPED.iter().any(|name| package["name"] == *name);
     let roots = packages.iter().filter(|(_, package)| is_root(package));
     let mut found: BTreeSet<&str> = roots.map(|(id, _)| *id).collect();
@@ -115,7 +115,7 @@ fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
             let id = dependency["pkg"].as_str()?;
             let is_macro = packages.get(id)?["targets"][0]["kind"][0] == "proc-macro";
             let is_linked =
-                dependency["dep_kinds"].as_array()?.iter().any(|it| it["kind"].is_null());
+                dependency["dep_kinds"].as_array()?.iter().any(|kind| kind["kind"].is_null());
             if is_linked && !is_macro && found.insert(id) {
                 open.push(id);
             }
@@ -152,7 +152,7 @@ fn files(package: &Value) -> Result<Vec<String>> {
 fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
     let name = package["name"].as_str().unwrap_or_default();
     let repository = package["repository"].as_str().unwrap_or_default();
-    for other in packages.iter().filter(|it| it["name"] != package["name"]) {
+    for other in packages.iter().filter(|other| other["name"] != package["name"]) {
         let root = other["repository"].as_str().unwrap_or_default();
         if !root.is_empty()
             && repository.starts_with(&format!("{root}/"))
@@ -180,10 +180,15 @@ fn joined(texts: Vec<(String, String)>) -> String {
     for (name, text) in texts {
         let (holders, terms) = text.split_at(text.find(GRANT).unwrap_or_default());
         let flat = without_line_breaks(terms);
-        let index = sections.iter().position(|it| it.flat_terms == flat).unwrap_or_else(|| {
-            sections.push(Section { flat_terms: flat, terms: trimmed(terms), holders: Vec::new() });
-            sections.len() - 1
-        });
+        let index =
+            sections.iter().position(|section| section.flat_terms == flat).unwrap_or_else(|| {
+                sections.push(Section {
+                    flat_terms: flat,
+                    terms: trimmed(terms),
+                    holders: Vec::new(),
+                });
+                sections.len() - 1
+            });
         let known = &mut sections[index].holders;
         match known
             .iter_mut()
@@ -251,7 +256,8 @@ mod tests {
                 { "id": "3", "deps": [] }, { "id": "4", "deps": [] }, { "id": "5", "deps": [] },
             ]},
         });
-        let names: Vec<_> = shipped(&metadata).unwrap().iter().map(|it| &it["name"]).collect();
+        let names: Vec<_> =
+            shipped(&metadata).unwrap().iter().map(|package| &package["name"]).collect();
         assert_eq!(names, ["deeper", "linked"]);
     }
 }

@@ -56,7 +56,8 @@ impl Packages {
             let mut dependencies = package["dependencies"].as_array()?.iter();
             all.push(Package {
                 name: package["name"].as_str()?.to_owned(),
-                has_wasm_tests: dependencies.any(|it| it["name"] == "wasm-bindgen-test"),
+                has_wasm_tests: dependencies
+                    .any(|dependency| dependency["name"] == "wasm-bindgen-test"),
                 folder,
             });
         }

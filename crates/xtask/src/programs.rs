@@ -190,7 +190,7 @@ fn agrees(answer: &str) -> bool {
 /// Replaces a leading `%NAME%` by the value of that environment variable, or returns `None` if it is
 /// unset.
 fn expand(path: &str) -> Option<PathBuf> {
-    let Some((name, rest)) = path.strip_prefix('%').and_then(|it| it.split_once('%')) else {
+    let Some((name, rest)) = path.strip_prefix('%').and_then(|rest| rest.split_once('%')) else {
         return Some(Path::new(path).to_owned());
     };
     let mut value = env::var_os(name)?;
@@ -213,7 +213,7 @@ mod tests {
     fn a_program_is_found_only_with_its_companions() {
         let project = Project::find().unwrap();
         let found = |names, companions| {
-            program(names, companions).find(&project).unwrap().is_some_and(|it| it.is_file())
+            program(names, companions).find(&project).unwrap().is_some_and(|path| path.is_file())
         };
         assert!(found(&["cargo"], &[]));
         assert!(found(&["cargo"], &["cargo"]));

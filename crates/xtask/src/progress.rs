@@ -68,7 +68,7 @@ impl Build {
         let (_, counts) = text.strip_prefix("Building [")?.split_once("] ")?;
         let (counts, names) = counts.split_once(": ").unwrap_or((counts, ""));
         let (done, all) = counts.trim().split_once('/')?;
-        let names = names.split(", ").map(|it| it.trim_end_matches('.').trim().to_owned());
+        let names = names.split(", ").map(|name| name.trim_end_matches('.').trim().to_owned());
         let names = names.filter(|name| !name.is_empty()).collect();
         Some(Self { done: done.parse().ok()?, all: all.parse().ok()?, names })
     }
@@ -88,9 +88,9 @@ fn plain(text: &str) -> String {
 /// The bar of all builds together.
 fn line(builds: &[Build]) -> String {
     let sum = |of: fn(&Build) -> u32| builds.iter().map(of).sum::<u32>();
-    let (done, all) = (sum(|it| it.done), sum(|it| it.all).max(1));
+    let (done, all) = (sum(|build| build.done), sum(|build| build.all).max(1));
     let names: BTreeSet<&str> =
-        builds.iter().flat_map(|it| &it.names).map(String::as_str).collect();
+        builds.iter().flat_map(|build| &build.names).map(String::as_str).collect();
     let names = names.into_iter().collect::<Vec<_>>().join(", ");
     let full = BAR * done.min(all) as usize / all as usize;
     format!("[{}{}] {done} of {all}: {names}", "=".repeat(full), " ".repeat(BAR - full))

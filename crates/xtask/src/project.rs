@@ -104,7 +104,7 @@ impl TextFile {
 
     /// Whether its name ends in this extension.
     pub(crate) fn has_extension(&self, extension: &str) -> bool {
-        Path::new(&self.path).extension().is_some_and(|it| it == extension)
+        Path::new(&self.path).extension().is_some_and(|actual| actual == extension)
     }
 }
 

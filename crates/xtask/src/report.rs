@@ -109,7 +109,7 @@ impl Report {
 
     /// The number of checks that failed or did not run.
     fn failed(&self) -> usize {
-        self.count(|it| matches!(it, CheckOutcome::Failed(_) | CheckOutcome::NotRun(_)))
+        self.count(|outcome| matches!(outcome, CheckOutcome::Failed(_) | CheckOutcome::NotRun(_)))
     }
 
     /// Prints the summary, and returns whether no check failed.
@@ -142,9 +142,9 @@ impl Report {
         for TestTime { name, seconds } in slowest {
             let _ = writeln!(text, "{seconds:>7.1} s  {name}");
         }
-        let passed = self.count(|it| matches!(it, CheckOutcome::Passed));
+        let passed = self.count(|outcome| matches!(outcome, CheckOutcome::Passed));
         let _ = write!(text, "\n{passed} passed, {} failed", self.failed());
-        let skipped = self.count(|it| matches!(it, CheckOutcome::Skipped(_)));
+        let skipped = self.count(|outcome| matches!(outcome, CheckOutcome::Skipped(_)));
         if skipped > 0 {
             let _ = write!(text, ", {skipped} skipped");
         }

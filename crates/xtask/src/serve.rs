@@ -71,7 +71,8 @@ fn answer(folder: &Path, request: Request) -> io::Result<()> {
     // No file of the site has a name that needs encoding, or is above its folder.
     let is_inside = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
     let file = is_inside.then(|| File::open(folder.join(name))).and_then(Result::ok);
-    let Some(file) = file.filter(|file| file.metadata().is_ok_and(|it| it.is_file())) else {
+    let Some(file) = file.filter(|file| file.metadata().is_ok_and(|metadata| metadata.is_file()))
+    else {
         return request
             .respond(Response::from_string("There is no such file.\n").with_status_code(404));
     };

@@ -89,7 +89,7 @@ mod work {
     fn list(folder: &Path) -> Value {
         let run = |seconds: u64, history: Option<&str>| {
             let until = format!("{seconds}s");
-            let settings = SETTINGS.iter().flat_map(|it| ["--set", it]);
+            let settings = SETTINGS.iter().flat_map(|setting| ["--set", setting]);
             let arguments = ["run", SCENARIO, "--until", &until].into_iter().chain(settings);
             let mut arguments: Vec<String> = arguments.map(str::to_owned).collect();
             if let Some(name) = history {
@@ -155,7 +155,7 @@ mod work {
         let legs = Preset::LnkdDisk.legs();
         let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("it is possible");
         let empty = Prediction::new(wars, &TIMES_MS, 1).expect("they are times");
-        let threads = thread::available_parallelism().map_or(1, |it| it.get() as u32);
+        let threads = thread::available_parallelism().map_or(1, |count| count.get() as u32);
         let part = TRIALS.div_ceil(threads);
         let mut whole = empty.clone();
         thread::scope(|scope| {

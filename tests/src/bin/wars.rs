@@ -149,16 +149,17 @@ mod table {
         println!("\n{} {}, {}", setup.preset, sizes(setup), name(setup.coordinator));
         println!("\n| t, ms | measured | predicted |\n|---:|---:|---:|");
         for point in &compared.points {
-            let [measured, predicted] = [point.measured, point.predicted].map(|it| it * 100.0);
+            let [measured, predicted] =
+                [point.measured, point.predicted].map(|share| share * 100.0);
             println!("| {} | {measured:.2}% | {predicted:.2}% |", point.t_ms);
         }
         for (what, latency) in [("reads", &compared.reads), ("writes", &compared.writes)] {
             for share in [0.5, 0.99, 0.999] {
-                let Some(it) = latency.percentile(share) else { continue };
+                let Some(percentile) = latency.percentile(share) else { continue };
                 let percent = (share * 1e3) / 10.0;
                 println!(
                     "| {what} p{percent} | {:.3} ms | {:.3} ms |",
-                    it.measured_ms, it.predicted_ms
+                    percentile.measured_ms, percentile.predicted_ms
                 );
             }
         }

@@ -47,7 +47,7 @@ impl Accounts {
         let sum = |counts: &SortedMap<&str, u64>| counts.values().sum::<u64>();
         let in_flight = lab.in_flight().count() as u64;
         let at_nodes =
-            lab.cluster().nodes().map(|it| u64::from(it.waiting) + u64::from(it.serving));
+            lab.cluster().nodes().map(|node| u64::from(node.waiting) + u64::from(node.serving));
         [
             (
                 "operations",

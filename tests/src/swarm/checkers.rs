@@ -70,9 +70,10 @@ impl Checkers {
         for request in self.ended.iter().rev().take(OPERATIONS_COMPARED) {
             let focus = Focus { key: None, operation: Some(*request) };
             let Some(operation) = page.frame(&focus).operation else { continue };
-            let failure = operation.outcome.filter(|it| !it.ok).map(|_| MarkKind::Failure);
+            let failure =
+                operation.outcome.filter(|outcome| !outcome.ok).map(|_| MarkKind::Failure);
             let shown: Vec<_> =
-                operation.anomalies.iter().map(|it| it.mark()).chain(failure).collect();
+                operation.anomalies.iter().map(|anomaly| anomaly.mark()).chain(failure).collect();
             let marked = marks.iter().filter(|mark| mark.request == Some(*request));
             let marked: Vec<_> = marked.map(|mark| mark.kind).collect();
             if shown != marked {
@@ -101,17 +102,21 @@ impl Checkers {
             (Guarantee::WritesFollowReads, Invariant::WritesFollowReads, None),
         ];
         for (guarantee, invariant, violations) in guarantees {
-            let status = invariants.iter().find(|it| it.invariant == invariant);
+            let status = invariants.iter().find(|status| status.invariant == invariant);
             let verdicts = [
                 ("the counters", violations.map(|count| count == 0)),
-                ("the invariants", status.and_then(|it| is_kept(&it.finding))),
+                ("the invariants", status.and_then(|status| is_kept(&status.finding))),
                 ("the check of the history", checked.is_kept(guarantee)),
             ];
-            let who = |says: bool| verdicts.iter().find(|it| it.1 == Some(says)).map(|it| it.0);
+            let who = |says: bool| {
+                verdicts.iter().find(|verdict| verdict.1 == Some(says)).map(|verdict| verdict.0)
+            };
             if let (Some(kept), Some(broken)) = (who(true), who(false)) {
-                let why = match (checked.of(guarantee), status.map(|it| &it.finding)) {
+                let why = match (checked.of(guarantee), status.map(|status| &status.finding)) {
                     (GuaranteeVerdict::Broken(witness), _) => format!(": {}", witness.why),
-                    (_, Some(Finding::Broken(it))) => format!(" at {}: {}", it.at, it.why),
+                    (_, Some(Finding::Broken(evidence))) => {
+                        format!(" at {}: {}", evidence.at, evidence.why)
+                    }
                     _ => String::new(),
                 };
                 let name = guarantee.name();
@@ -150,7 +155,8 @@ fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(),
         if unexcused.iter().any(|(broken, _)| *broken == invariant) {
             again.advance_to(Instant::from_us(moment));
             let then = again.invariants_of_all_keys();
-            if then.iter().any(|it| it.invariant == invariant && it.exception.is_some()) {
+            if then.iter().any(|status| status.invariant == invariant && status.exception.is_some())
+            {
                 unexcused.retain(|(broken, _)| *broken != invariant);
             }
         }

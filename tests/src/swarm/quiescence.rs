@@ -48,12 +48,15 @@ fn common_ring(nodes: &[NodeView<'_>]) -> Result<Option<Ring>, String> {
             continue;
         }
         // The last member stays in the state of leaving, because there is no other node for its keys.
-        let is_last = |it: &&Member| it.status == Status::Leaving && count == 1;
-        let is_moving = |it: &&Member| matches!(it.status, Status::Joining | Status::Leaving);
-        if let Some(member) = node.members().filter(is_moving).find(|it| !is_last(it)) {
+        let is_last = |member: &&Member| member.status == Status::Leaving && count == 1;
+        let is_moving =
+            |member: &&Member| matches!(member.status, Status::Joining | Status::Leaving);
+        if let Some(member) = node.members().filter(is_moving).find(|member| !is_last(member)) {
             return Err(format!("{} believes {} to be {:?}", view.id, member.node, member.status));
         }
-        let suspect = node.members().find(|it| !it.status.is_gone() && !node.believes_up(it.node));
+        let suspect = node
+            .members()
+            .find(|member| !member.status.is_gone() && !node.believes_up(member.node));
         if let Some(member) = suspect {
             return Err(format!("{} suspects {}", view.id, member.node));
         }

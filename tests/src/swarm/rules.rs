@@ -248,9 +248,9 @@ impl Rules {
             let kept = held.get(key).is_some_and(|siblings| match self.order {
                 Order::Dotted => siblings.context().contains(version.dot),
                 Order::Plain => siblings.clock().contains(version.dot),
-                Order::LastWriteWins => {
-                    siblings.iter().any(|it| it.last_write_rank() >= version.last_write_rank())
-                }
+                Order::LastWriteWins => siblings
+                    .iter()
+                    .any(|sibling| sibling.last_write_rank() >= version.last_write_rank()),
             });
             if !kept {
                 return Err(format!(

@@ -93,7 +93,8 @@ impl Predicted {
     /// `rmse_points` percentage points over the times.
     pub fn trials_for(&self, rmse_points: f64) -> u32 {
         let shares = self.prediction.p_consistent();
-        let variance = shares.iter().map(|it| it.share.value * (1.0 - it.share.value)).sum::<f64>();
+        let variance =
+            shares.iter().map(|point| point.share.value * (1.0 - point.share.value)).sum::<f64>();
         let share = rmse_points / 100.0;
         (variance / shares.len() as f64 / (share * share)).ceil() as u32
     }
@@ -162,7 +163,10 @@ impl Latency {
     pub fn rmse_percent(&self) -> f64 {
         let [first, .., last] = &self.percentiles[..] else { return 0.0 };
         let range = last.predicted_ms - first.predicted_ms;
-        let differences = self.percentiles.iter().map(|it| it.measured_ms - it.predicted_ms);
+        let differences = self
+            .percentiles
+            .iter()
+            .map(|percentile| percentile.measured_ms - percentile.predicted_ms);
         let difference = root_mean_square(differences);
         if difference > 0.0 { difference / range * 100.0 } else { 0.0 }
     }

@@ -243,7 +243,9 @@ fn config(setup: &Setup, seed: u64) -> Config {
     // The store and the predictor have separate types for levels, so match them by name.
     let levels = setup.levels.map(|levels| {
         levels.map(|level| {
-            let named = ringside_store::Level::ALL.into_iter().find(|it| it.name() == level.name());
+            let named = ringside_store::Level::ALL
+                .into_iter()
+                .find(|candidate| candidate.name() == level.name());
             named.expect("both have Cassandra's levels")
         })
     });

@@ -100,8 +100,12 @@ impl AsPublished {
     pub(crate) fn check(&self, times_us: &[u64]) -> Agreement {
         let mut agreement = Agreement::default();
         let is_write = |seen: &&ObservedOperation| seen.operation == Operation::Put;
-        let writes: BTreeMap<&str, &ObservedOperation> =
-            self.operations.values().filter(is_write).map(|it| (it.key.as_str(), it)).collect();
+        let writes: BTreeMap<&str, &ObservedOperation> = self
+            .operations
+            .values()
+            .filter(is_write)
+            .map(|operation| (operation.key.as_str(), operation))
+            .collect();
         for seen in self.operations.values() {
             let met = seen.met.expect("none fails").since(seen.began).as_us();
             assert_eq!(met, seen.trips_us()[seen.needed - 1].0, "{seen:?}");

@@ -23,7 +23,8 @@ pub(crate) fn save(name: &str, blob: &Blob) -> bool {
     let Ok(url) = Url::create_object_url_with_blob(blob) else { return false };
     let document = gloo::utils::document();
     let anchor = document.create_element("a").ok();
-    let Some(anchor) = anchor.and_then(|it| it.dyn_into::<HtmlAnchorElement>().ok()) else {
+    let Some(anchor) = anchor.and_then(|element| element.dyn_into::<HtmlAnchorElement>().ok())
+    else {
         return false;
     };
     anchor.set_href(&url);
@@ -39,10 +40,9 @@ pub(crate) fn save(name: &str, blob: &Blob) -> bool {
 
 /// Names a file after the scenario, such as `ringside-a-healthy-cluster-series.csv`.
 pub(crate) fn name(scenario: &Scenario, what: &str) -> String {
-    let letters = scenario
-        .title
-        .chars()
-        .map(|it| if it.is_ascii_alphanumeric() { it.to_ascii_lowercase() } else { ' ' });
+    let letters = scenario.title.chars().map(|character| {
+        if character.is_ascii_alphanumeric() { character.to_ascii_lowercase() } else { ' ' }
+    });
     let plain_title: String = letters.collect();
     let words: Vec<&str> = plain_title.split_whitespace().take(6).collect();
     let title = words.join("-");

@@ -15,12 +15,12 @@ thread_local! {
 
 /// Adds a stylesheet to the document, unless it was added before.
 pub(crate) fn add(styles: &'static str) {
-    if ADDED.with_borrow(|added| added.iter().any(|it| std::ptr::eq(*it, styles))) {
+    if ADDED.with_borrow(|added| added.iter().any(|sheet| std::ptr::eq(*sheet, styles))) {
         return;
     }
     ADDED.with_borrow_mut(|added| added.push(styles));
     let document: JsValue = gloo::utils::document().into();
-    let adopted = Reflect::get(&document, &ADOPTED.into()).ok().map(|it| Array::from(&it));
+    let adopted = Reflect::get(&document, &ADOPTED.into()).ok().map(|sheets| Array::from(&sheets));
     let (Some(adopted), Ok(sheet)) = (adopted, CssStyleSheet::new()) else { return };
     if sheet.replace_sync(styles).is_ok() {
         adopted.push(&sheet);

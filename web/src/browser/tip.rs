@@ -38,7 +38,8 @@ impl Tip {
         // A popover is drawn in the top layer. Browsers without popovers still show the tip above the other content.
         let _ = shown.set_attribute("popover", "manual");
         around.append_child(&shown).ok()?;
-        let described = focused.map(|it| (it.clone(), it.get_attribute("aria-describedby")));
+        let described =
+            focused.map(|element| (element.clone(), element.get_attribute("aria-describedby")));
         if let Some((focused, before)) = &described {
             let ids = before.iter().map(String::as_str).chain([ID]).collect::<Vec<_>>().join(" ");
             let _ = focused.set_attribute("aria-describedby", &ids);
@@ -46,7 +47,7 @@ impl Tip {
         let mut tip = Self { about, shown, texts: Texts::default(), described };
         tip.write(texts);
         let shown = js_sys::Reflect::get(&tip.shown, &"showPopover".into());
-        if shown.is_ok_and(|it| it.is_function()) {
+        if shown.is_ok_and(|method| method.is_function()) {
             let _ = tip.shown.show_popover();
         }
         tip.update_position();
@@ -63,7 +64,8 @@ impl Tip {
 
     fn write(&mut self, texts: Texts) {
         self.shown.set_text_content(None);
-        for (text, tag) in texts.iter().zip(["strong", "span", "em"]).filter(|it| !it.0.is_empty())
+        for (text, tag) in
+            texts.iter().zip(["strong", "span", "em"]).filter(|part| !part.0.is_empty())
         {
             if let Ok(part) = document().create_element(tag) {
                 part.set_text_content(Some(text));
@@ -85,7 +87,8 @@ impl Tip {
 
     /// Moves the tip below its element or, if there is more room, above it, within the window.
     fn update_position(&self) {
-        let size = |it: Result<wasm_bindgen::JsValue, _>| it.ok().and_then(|it| it.as_f64());
+        let size =
+            |result: Result<wasm_bindgen::JsValue, _>| result.ok().and_then(|value| value.as_f64());
         let (Some(wide), Some(high)) =
             (size(window().inner_width()), size(window().inner_height()))
         else {
@@ -139,8 +142,14 @@ mod tests {
     #[test]
     fn a_tip_is_below_its_element_or_above_it_at_the_lower_edge() {
         let corner = |top: f64| corner([50.0, top, 90.0, top + 20.0], [200.0, 60.0], WINDOW);
-        assert_eq!(corner(20.0).map(f64::round_ties_even).map(|it| it as i32), [50, 46]);
-        assert_eq!(corner(260.0).map(f64::round_ties_even).map(|it| it as i32), [50, 194]);
+        assert_eq!(
+            corner(20.0).map(f64::round_ties_even).map(|coordinate| coordinate as i32),
+            [50, 46]
+        );
+        assert_eq!(
+            corner(260.0).map(f64::round_ties_even).map(|coordinate| coordinate as i32),
+            [50, 194]
+        );
     }
 
     #[test]

@@ -119,7 +119,7 @@ fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
     let locations: Vec<(KeyLocation, u32)> =
         invocations.map(|event| (event.key_location(), event.line)).collect();
-    let has = |wanted_location| locations.iter().any(|(it, _)| *it == wanted_location);
+    let has = |wanted_location| locations.iter().any(|(location, _)| *location == wanted_location);
     if has(KeyLocation::Unnamed) && !has(KeyLocation::Field) {
         return Ok(false);
     }
@@ -179,7 +179,8 @@ impl Builder {
         let (process, key) = (self.number(process), key.unwrap_or_default());
         let call = function.call(value)?;
         let open = self.open.entry(process).or_default();
-        let is_same = |it: &&OpenCall| it.id == id && (id.is_some() || it.key == key);
+        let is_same =
+            |open_call: &&OpenCall| open_call.id == id && (id.is_some() || open_call.key == key);
         if let Some(earlier) = open.iter().find(is_same) {
             return Err(format!(
                 "process {} invokes again before line {} has a result",
@@ -307,9 +308,9 @@ impl Builder {
     ) -> Result<usize, String> {
         let name = || self.history.process_name(process);
         let open = self.open.entry(process).or_default();
-        let fits = |it: &OpenCall| match (id, key) {
-            (Some(_), _) => it.id.as_ref() == id,
-            (None, Some(key)) => it.key == *key,
+        let fits = |open_call: &OpenCall| match (id, key) {
+            (Some(_), _) => open_call.id.as_ref() == id,
+            (None, Some(key)) => open_call.key == *key,
             (None, None) => true,
         };
         let mut fitting = (0..open.len()).filter(|&index| fits(&open[index]));
@@ -320,12 +321,12 @@ impl Builder {
             }
             // In a failed result, the apparent key may really be the reason for the failure.
             (None, _, [_]) if id.is_none() && phase != Phase::Ok => Ok(0),
-            (None, _, [it]) if id.is_none() => Err(format!(
+            (None, _, [open_call]) if id.is_none() => Err(format!(
                 "this is a result for key {}, but process {} invoked an operation on key {} on line {}",
                 key.unwrap_or(&Datum::Nil),
                 name(),
-                it.key,
-                it.line
+                open_call.key,
+                open_call.line
             )),
             (None, _, []) if self.ended.contains_key(&process) => {
                 let (invoked, ended) = self.ended[&process];

@@ -137,10 +137,10 @@ impl Fields {
         let value = fields.take("value");
         let mut id = fields.take("op");
         let time = ["time", "timestamp", "ts"].into_iter().find_map(|name| fields.take(name));
-        let modifies = fields.take("modifies").filter(|it| *it != Datum::Nil);
+        let modifies = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
         let mut has = |name: &str| fields.take(name) == Some(Datum::Bool(true));
         let (is_partial, is_unordered) = (has("partial"), has("unordered"));
-        let is_name = |it: &Datum| matches!(it, Datum::Text(_) | Datum::Word(_));
+        let is_name = |datum: &Datum| matches!(datum, Datum::Text(_) | Datum::Word(_));
         let f = fields.take("f").or_else(|| id.take_if(|id| is_name(id)));
         let f = name(f, "f");
         let function = f.as_ref().ok().and_then(|f| Function::named(f));

@@ -97,7 +97,9 @@ impl<'text> JsonReader<'text> {
     fn skip(&mut self) {
         loop {
             let rest = self.rest();
-            let trimmed = rest.trim_start_matches(|it: char| it.is_whitespace() || it == ',');
+            let trimmed = rest.trim_start_matches(|character: char| {
+                character.is_whitespace() || character == ','
+            });
             self.advance(rest.len() - trimmed.len());
             if !trimmed.starts_with("//") && !trimmed.starts_with("# ") {
                 return;

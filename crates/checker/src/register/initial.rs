@@ -25,12 +25,13 @@ pub fn presumed_initial<'history, K: Ord, V: Ord>(
 ) -> Option<&'history V> {
     // The first position at which each value may have been written.
     let mut written: BTreeMap<(&K, &V), u32> = BTreeMap::new();
-    for operation in history.operations().iter().filter(|it| it.may_count()) {
+    for operation in history.operations().iter().filter(|operation| operation.may_count()) {
         if let Some(value) = operation.call.written() {
             written.entry((&operation.key, value)).or_insert(operation.invoked);
         }
     }
-    let certain = history.operations().iter().filter(|it| matches!(it.end, Completion::Ok(_)));
+    let certain =
+        history.operations().iter().filter(|operation| matches!(operation.end, Completion::Ok(_)));
     let mut found = certain.filter_map(|operation| {
         let value = operation.call.observed().filter(|value| *value != initial)?;
         let written = written.get(&(&operation.key, value));

@@ -132,7 +132,7 @@ impl UpdateIndex {
         part.drain(range);
         loop {
             let is_in_part =
-                |op: &RegisterOp| part.binary_search_by_key(&op.id, |it| it.id).is_ok();
+                |op: &RegisterOp| part.binary_search_by_key(&op.id, |member| member.id).is_ok();
             // Only the values that the subset observes matter, so a small subset takes little time.
             let observed = SortedSet::of_many(part.iter().filter_map(|op| op.effect.observed()));
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();

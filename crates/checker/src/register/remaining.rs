@@ -47,8 +47,8 @@ impl<'ops> Remaining<'ops> {
                 value.readers.ops.push(op);
             }
         }
-        for (op, it) in ops.iter().enumerate() {
-            if let Some(value) = it.effect.written() {
+        for (op, operation) in ops.iter().enumerate() {
+            if let Some(value) = operation.effect.written() {
                 let writers = &mut values[value as usize].writers.ops;
                 ranks[op].0 = writers.len();
                 writers.push(op);

@@ -390,7 +390,7 @@ impl<'ops> Search<'ops> {
 
     /// Records the current order if it got further than any earlier order. `entry` is the return that blocks it.
     fn note_return(&mut self, entry: usize) {
-        let Some(op) = entry.checked_sub(1).map(|it| self.ops[it / 2]) else { return };
+        let Some(op) = entry.checked_sub(1).map(|index| self.ops[index / 2]) else { return };
         if op.returned > self.furthest.position {
             self.furthest.position = op.returned;
             if self.ops.len() <= FEW {

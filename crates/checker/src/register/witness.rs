@@ -116,17 +116,18 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
 
     fn never_written(&self, read: RegisterOp) -> (Contradiction, String) {
         let operation = &self.history.operations()[read.id.0 as usize];
-        let wrote =
-            |call: &Call<V>| call.written().is_some_and(|it| Some(it) == operation.call.observed());
+        let wrote = |call: &Call<V>| {
+            call.written().is_some_and(|value| Some(value) == operation.call.observed())
+        };
         // A write that began after the read ended cannot be the source of its value, whether it failed or not.
-        let is_origin = |it: &Operation<K, V>| {
-            it.key == operation.key
-                && !it.may_count()
-                && it.invoked < operation.returned()
-                && wrote(&it.call)
+        let is_origin = |write: &Operation<K, V>| {
+            write.key == operation.key
+                && !write.may_count()
+                && write.invoked < operation.returned()
+                && wrote(&write.call)
         };
         let mut all = self.history.operations().iter().zip(0..);
-        let failed = all.find(|(it, _)| is_origin(it));
+        let failed = all.find(|(write, _)| is_origin(write));
         let failed = failed.map(|(_, number)| OperationId(number));
         let name = self.name(read.id);
         let why = match failed {

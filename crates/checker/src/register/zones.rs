@@ -120,7 +120,8 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
         Ok(clusters) => clusters,
         Err(clash) => return Some(clash),
     };
-    let mut forward: Vec<&Cluster> = clusters.iter().filter(|it| it.is_forward()).collect();
+    let mut forward: Vec<&Cluster> =
+        clusters.iter().filter(|cluster| cluster.is_forward()).collect();
     sort_by_key(&mut forward, |cluster| cluster.end());
     let overlapping = forward.windows(2).filter(|pair| pair[1].end() < pair[0].begin());
     let mut clashes: Vec<Vec<RegisterOp>> =
@@ -128,7 +129,7 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     if clashes.is_empty() {
         // The forward zones are disjoint, so a backward zone can lie only within the last forward zone that begins
         // before it.
-        for inner in clusters.iter().filter(|it| !it.is_forward()) {
+        for inner in clusters.iter().filter(|cluster| !cluster.is_forward()) {
             let after = forward.partition_point(|outer| outer.end() < inner.begin());
             let outer = after.checked_sub(1).map(|index| forward[index]);
             if let Some(outer) = outer.filter(|outer| inner.end() < outer.begin()) {

@@ -60,14 +60,16 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         for (index, (_, key)) in keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.returned != u32::MAX) {
                 let version = op.version(guarantee == Guarantee::MonotonicWrites);
-                let Some(write) = version.and_then(|it| writers[index].get(&it)) else { continue };
+                let Some(write) = version.and_then(|version| writers[index].get(&version)) else {
+                    continue;
+                };
                 let (began, returned) = (write.invoked, op.returned);
-                let it = EarlierOp { returned, began, id: op.id, write: write.id };
-                earlier.entry((op.process, index)).or_default().push(it);
+                let earlier_op = EarlierOp { returned, began, id: op.id, write: write.id };
+                earlier.entry((op.process, index)).or_default().push(earlier_op);
             }
         }
         for list in earlier.values_mut() {
-            sort_by_key(list, |it| it.returned);
+            sort_by_key(list, |earlier_op| earlier_op.returned);
             for index in 1..list.len() {
                 if list[index].began < list[index - 1].began {
                     let returned = list[index].returned;
@@ -93,20 +95,21 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         for (position, index, op) in boundaries {
             let seen = seen.entry(op.process).or_default();
             if position == op.invoked {
-                let witness = seen.values().flatten().filter(|it| it.key != index);
-                let mut witness = witness.filter_map(|it| self.older(index, op, it));
-                if let Some((earlier, it)) = witness.next() {
-                    return Some(self.witness(history, index, op, earlier, it));
+                let witness = seen.values().flatten().filter(|seen_write| seen_write.key != index);
+                let mut witness =
+                    witness.filter_map(|seen_write| self.older(index, op, seen_write));
+                if let Some((earlier, seen_write)) = witness.next() {
+                    return Some(self.witness(history, index, op, earlier, seen_write));
                 }
                 continue;
             }
-            let write = op.read.and_then(|it| self.writers[index].get(&it));
+            let write = op.read.and_then(|version| self.writers[index].get(&version));
             if let Some(&write) = write.filter(|write| write.process != op.process) {
                 let seen = seen.entry(write.process).or_default();
                 seen.push(Seen { key: index, write, read: op.id });
-                sort_by_key(seen, |it| std::cmp::Reverse(it.write.invoked));
+                sort_by_key(seen, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
                 let newest = seen[0].key;
-                let other = seen.iter().position(|it| it.key != newest);
+                let other = seen.iter().position(|seen_write| seen_write.key != newest);
                 if let Some(other) = other {
                     seen.swap(1, other);
                 }
@@ -119,7 +122,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
     /// Returns what came before a write that a session has seen, if what it reads now is older.
     fn older(&self, index: usize, op: &SessionOp, seen: &Seen) -> Option<(EarlierOp, Seen)> {
         let earlier = self.earlier.get(&(seen.write.process, index))?;
-        let before = earlier.partition_point(|it| it.returned < seen.write.invoked);
+        let before = earlier.partition_point(|earlier_op| earlier_op.returned < seen.write.invoked);
         let earlier = earlier[..before].last()?;
         let written = op.origin.or(self.keys[index].1.written[op.read? as usize])?;
         (written.end < earlier.began).then_some((*earlier, *seen))
@@ -139,7 +142,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
             let call = &history.operations()[id.0 as usize].call;
             call.written().map_or_else(String::new, ToString::to_string)
         };
-        let writer = op.read.and_then(|it| self.writers[index].get(&it));
+        let writer = op.read.and_then(|version| self.writers[index].get(&version));
         let mut operations = vec![earlier.write, earlier.id, seen.write.id, seen.read, op.id];
         operations.extend(writer.map(|write| write.id));
         sort_by(&mut operations, Ord::cmp);

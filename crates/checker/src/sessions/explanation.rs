@@ -131,7 +131,7 @@ fn shortest<'edges>(
 ) -> Vec<&'edges Constraint> {
     let is_own = |edge: &&Constraint| {
         let rule = OrderingRule::Session(guarantee);
-        matches!(edge.why, Reason::OrderingRule(it, ..) if it == rule)
+        matches!(edge.why, Reason::OrderingRule(edge_rule, ..) if edge_rule == rule)
             && key.differ(edge.older, edge.newer)
     };
     let cycles = edges.iter().filter(is_own).filter_map(|own| {

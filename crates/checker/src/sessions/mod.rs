@@ -158,7 +158,9 @@ impl<K> SessionReport<K> {
     /// Returns the verdict on a guarantee.
     pub fn of(&self, guarantee: Guarantee) -> &GuaranteeVerdict<K> {
         let [first, rest @ ..] = &self.judgements;
-        rest.iter().find(|(it, _)| *it == guarantee).map_or(&first.1, |(_, verdict)| verdict)
+        rest.iter()
+            .find(|(candidate, _)| *candidate == guarantee)
+            .map_or(&first.1, |(_, verdict)| verdict)
     }
 
     /// Whether a guarantee is kept, or `None` if that is unknown.
@@ -167,7 +169,8 @@ impl<K> SessionReport<K> {
     /// guarantee may really be a violation of the read guarantee.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let is_ordered = || {
-            let of_writes = self.judgements.iter().filter(|(it, _)| it.constrains_writes());
+            let of_writes =
+                self.judgements.iter().filter(|(guarantee, _)| guarantee.constrains_writes());
             of_writes.into_iter().all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
         };
         match self.of(guarantee) {
@@ -180,13 +183,16 @@ impl<K> SessionReport<K> {
     /// Whether all four guarantees hold. A contested guarantee gives `Some(false)`, because either it or monotonic
     /// reads is broken. Returns `None` if some guarantee is undecided and none is broken or contested.
     pub fn all_hold(&self) -> Option<bool> {
-        let is_bad = |it: &GuaranteeVerdict<K>| {
-            matches!(it, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_))
+        let is_bad = |verdict: &GuaranteeVerdict<K>| {
+            matches!(verdict, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_))
         };
         if self.judgements.iter().any(|(_, verdict)| is_bad(verdict)) {
             return Some(false);
         }
-        self.judgements.iter().all(|(_, it)| matches!(it, GuaranteeVerdict::Holds)).then_some(true)
+        self.judgements
+            .iter()
+            .all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
+            .then_some(true)
     }
 }
 
@@ -236,7 +242,9 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                     let operation = ops.unordered(history, guarantee.constrains_writes())?;
                     // Only the store knows when a write of unknown outcome took effect. The history does not record it.
                     let is_known = |id: &OperationId| {
-                        history.get(*id).is_some_and(|it| !matches!(it.end, Completion::Info(_)))
+                        history
+                            .get(*id)
+                            .is_some_and(|operation| !matches!(operation.end, Completion::Info(_)))
                     };
                     (!(ids.iter().all(is_known) && is_linearizable(index)))
                         .then(|| unordered(history, key, operation))
@@ -268,9 +276,9 @@ fn broken_unless_between_processes<K: Clone, V: Display>(
     witness: SessionWitness<K>,
 ) -> GuaranteeVerdict<K> {
     let operations = witness.operations.iter().filter_map(|id| Some((*id, history.get(*id)?)));
-    let reads = operations.filter(|(_, it)| matches!(it.call, Call::Read(_)));
-    let mut marked = reads.clone().filter(|(_, it)| it.is_unordered);
-    match marked.find(|(_, it)| reads.clone().any(|(_, other)| other.process != it.process)) {
+    let reads = operations.filter(|(_, operation)| matches!(operation.call, Call::Read(_)));
+    let mut marked = reads.clone().filter(|(_, read)| read.is_unordered);
+    match marked.find(|(_, read)| reads.clone().any(|(_, other)| other.process != read.process)) {
         Some((read, _)) => unordered(history, &witness.key, read),
         None => GuaranteeVerdict::Broken(witness),
     }
@@ -305,7 +313,7 @@ fn unordered<K: Clone, V: Display>(
     operation: OperationId,
 ) -> GuaranteeVerdict<K> {
     let name = history.describe(operation);
-    let is_known = history.get(operation).is_some_and(|it| it.returned() != u32::MAX);
+    let is_known = history.get(operation).is_some_and(|operation| operation.returned() != u32::MAX);
     let takes = if is_known {
         "the store does not consider"
     } else {

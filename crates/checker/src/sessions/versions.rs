@@ -161,19 +161,19 @@ impl KeyOps {
         };
         write(self, initial, Span { begin: 0, end: 0 });
         for &id in ids {
-            let it = &history.operations()[id.0 as usize];
-            if !it.may_count() {
+            let operation = &history.operations()[id.0 as usize];
+            if !operation.may_count() {
                 continue;
             }
-            let span = Span { begin: it.invoked, end: it.returned() };
-            let written = it.call.written().map(|value| write(self, value, span));
+            let span = Span { begin: operation.invoked, end: operation.returned() };
+            let written = operation.call.written().map(|value| write(self, value, span));
             self.ops.push(SessionOp {
                 id,
-                process: it.process,
+                process: operation.process,
                 read: None,
                 written,
-                invoked: it.invoked,
-                returned: it.returned(),
+                invoked: operation.invoked,
+                returned: operation.returned(),
                 origin: None,
             });
         }
@@ -260,7 +260,7 @@ fn in_time<'writes>(
     op: &SessionOp,
 ) -> impl Iterator<Item = &'writes Write> {
     let (returned, own) = (op.returned, op.written);
-    writes.iter().filter(move |it| it.span.begin < returned && Some(it.version) != own)
+    writes.iter().filter(move |write| write.span.begin < returned && Some(write.version) != own)
 }
 
 /// Returns the shortest span that covers all the given spans, or `None` if there are no spans.

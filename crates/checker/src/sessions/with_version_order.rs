@@ -89,13 +89,13 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
             let is_later = position == operation.invoked;
             let Some(version) = self.version(id, is_later) else { continue };
             let had = had.entry(operation.process).or_default();
-            let is_included = |it: OperationId| {
-                self.version(it, false).is_none_or(|older| (self.includes)(version, older))
+            let is_included = |older_id: OperationId| {
+                self.version(older_id, false).is_none_or(|older| (self.includes)(version, older))
             };
             if !is_later {
-                had.retain(|&it| !is_included(it));
+                had.retain(|&older_id| !is_included(older_id));
                 had.push(id);
-            } else if let Some(&earlier) = had.iter().find(|&&it| !is_included(it))
+            } else if let Some(&earlier) = had.iter().find(|&&older_id| !is_included(older_id))
                 && let Some(certain) = self.certain_at(id, ids)
                 && first.is_none_or(|(before, _)| certain < before)
             {

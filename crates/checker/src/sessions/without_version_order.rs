@@ -206,7 +206,7 @@ fn guilty(
             if versions.len() < COMPARED_MAX && !versions.contains(&version) {
                 versions.push(version);
             }
-        } else if versions.iter().any(|it| key.differ(*it, version)) {
+        } else if versions.iter().any(|earlier| key.differ(*earlier, version)) {
             guilty.push(component);
         }
     }

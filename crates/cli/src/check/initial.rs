@@ -11,7 +11,7 @@ pub(super) fn question<'record>(
     let value = presumed_initial(&record.history, initial)?;
     // Siblings are a list of values that were written, and no value.
     let written = |value: &&Datum| {
-        record.history.operations().iter().any(|it| it.call.written() == Some(*value))
+        record.history.operations().iter().any(|operation| operation.call.written() == Some(*value))
     };
     let parts = value.as_list();
     if !parts.is_empty() && parts.iter().all(|part| written(&part)) {
@@ -25,7 +25,8 @@ pub(super) fn question<'record>(
 fn argument(value: &Datum) -> Option<String> {
     let reads = |text: &str| text.parse().as_ref() == Ok(value);
     let plain = value.to_string();
-    let is_one_word = plain.chars().all(|it| it.is_alphanumeric() || ":-_.".contains(it));
+    let is_one_word =
+        plain.chars().all(|character| character.is_alphanumeric() || ":-_.".contains(character));
     if is_one_word && reads(&plain) {
         return Some(plain);
     }

@@ -89,7 +89,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
     } else {
         print_wrapped(&graded.iter().map(text).collect::<Vec<_>>().join("\n"))?;
     }
-    let all = graded.iter().all(|(_, it)| passed(it));
+    let all = graded.iter().all(|(_, result)| passed(result));
     Ok(if all { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
@@ -118,9 +118,9 @@ fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
 /// Returns the reason why a link does not pass, or `None` if the link passes.
 fn reason(graded: &Graded) -> Option<String> {
     match graded {
-        Ok(grading) => {
-            grading.failed().map(|it| format!("{}: not met at {}", it.description, moment(it.at)))
-        }
+        Ok(grading) => grading.failed().map(|criterion| {
+            format!("{}: not met at {}", criterion.description, moment(criterion.at))
+        }),
         Err(refused) => Some(refused.clone()),
     }
 }
@@ -138,9 +138,9 @@ fn text((work, graded): &(Work, Graded)) -> String {
         vec![format!("{}: {}", work.name, coloured(verdict(graded), reason(graded).is_none()))];
     match graded {
         Ok(grading) => {
-            lines.extend(grading.verdicts.iter().map(|it| {
-                let sign = if it.met { "met    " } else { "NOT MET" };
-                format!("  {sign}  {} ({})", it.description, moment(it.at))
+            lines.extend(grading.verdicts.iter().map(|criterion| {
+                let sign = if criterion.met { "met    " } else { "NOT MET" };
+                format!("  {sign}  {} ({})", criterion.description, moment(criterion.at))
             }));
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
         }
@@ -161,7 +161,8 @@ fn table(graded: &[(Work, Graded)]) -> Result<String, Problem> {
     };
     write(["name", "result", "reason", "score"])?;
     for (work, graded) in graded {
-        let score = graded.as_ref().ok().and_then(|it| it.score.clone()).unwrap_or_default();
+        let score =
+            graded.as_ref().ok().and_then(|grading| grading.score.clone()).unwrap_or_default();
         write([&work.name, verdict(graded), &reason(graded).unwrap_or_default(), &score])?;
     }
     let bytes = writer.into_inner().map_err(|error| error.to_string())?;
@@ -172,13 +173,13 @@ fn table(graded: &[(Work, Graded)]) -> Result<String, Problem> {
 fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
     let tests = match graded {
         Ok(grading) => {
-            let test = |it: &lesson::CriterionVerdict| {
+            let test = |criterion: &lesson::CriterionVerdict| {
                 json!({
-                    "name": it.description,
-                    "score": u8::from(it.met),
+                    "name": criterion.description,
+                    "score": u8::from(criterion.met),
                     "max_score": 1,
-                    "status": if it.met { "passed" } else { "failed" },
-                    "output": format!("{} at {}", if it.met { "met" } else { "not met" }, moment(it.at)),
+                    "status": if criterion.met { "passed" } else { "failed" },
+                    "output": format!("{} at {}", if criterion.met { "met" } else { "not met" }, moment(criterion.at)),
                 })
             };
             grading.verdicts.iter().map(test).collect()
@@ -187,7 +188,7 @@ fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
             "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refused,
         })],
     };
-    let score = graded.as_ref().ok().and_then(|it| it.score.as_deref());
+    let score = graded.as_ref().ok().and_then(|grading| grading.score.as_deref());
     let output = [Some(lesson.text.get("title")), score]
         .into_iter()
         .flatten()

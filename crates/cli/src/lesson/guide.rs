@@ -20,7 +20,7 @@ pub(super) struct Answered<'a> {
 /// Returns the Markdown page that lists how Ringside differs from a production store.
 pub(super) fn simplified() -> Result<String, Problem> {
     let rows = lesson::simplified().map_err(|error| error.to_string())?;
-    let rows = rows.iter().map(|it| format!("| {} | {} | {} |", it.about, it.here, it.there));
+    let rows = rows.iter().map(|row| format!("| {} | {} | {} |", row.about, row.here, row.there));
     let head = [
         "# What is simplified here",
         "",

@@ -21,7 +21,8 @@ pub(super) fn handout(lesson: &Lesson) -> Result<String, Problem> {
         for answered in answers(lesson, run)? {
             number += 1;
             let question = answered.question;
-            let choices = question.choices.iter().map(|it| format!("<li>{}</li>", text(&it.id)));
+            let choices =
+                question.choices.iter().map(|choice| format!("<li>{}</li>", text(&choice.id)));
             // Writing into a string can't fail.
             let _ = writeln!(
                 questions,

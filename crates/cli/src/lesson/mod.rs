@@ -191,11 +191,18 @@ fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
 fn found(lesson: &Lesson) -> Result<Vec<Found<'_>>, Problem> {
     let mut questions = Vec::new();
     for run in &lesson.runs {
-        questions.extend(guide::answers(lesson, run)?.into_iter().map(|answered| Found {
-            question: lesson.text.get(&answered.question.id),
-            choices: answered.question.choices.iter().map(|it| lesson.text.get(&it.id)).collect(),
-            right: answered.right,
-        }));
+        questions.extend(
+            guide::answers(lesson, run)?.into_iter().map(|answered| Found {
+                question: lesson.text.get(&answered.question.id),
+                choices: answered
+                    .question
+                    .choices
+                    .iter()
+                    .map(|choice| lesson.text.get(&choice.id))
+                    .collect(),
+                right: answered.right,
+            }),
+        );
     }
     Ok(questions)
 }

@@ -132,7 +132,7 @@ fn name(endpoint: Endpoint) -> String {
 fn line(step: &NodeStep) -> String {
     let mut kinds: Vec<(MessageKind, Vec<String>)> = Vec::new();
     for (kind, to) in &step.sent {
-        match kinds.iter_mut().find(|(it, _)| it == kind) {
+        match kinds.iter_mut().find(|(other, _)| other == kind) {
             Some((_, receivers)) => receivers.push(name(*to)),
             None => kinds.push((*kind, vec![name(*to)])),
         }

@@ -30,40 +30,43 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
         }
     };
     let sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
-    let trials = results.first().map_or(0, |it| it.results.report.trials);
+    let trials = results.first().map_or(0, |prediction| prediction.results.report.trials);
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![
         format!("{latency}: {sizes}; reads ask {asked}; coordinators are {coordinators}"),
         format!("{trials} trials, seed {seed}; ranges are {confidence}% confidence intervals"),
     ];
     lines.extend(delays(results));
-    let names: Vec<String> = (b'a'..).zip(results).map(|(it, _)| letter(it)).collect();
+    let names: Vec<String> = (b'a'..).zip(results).map(|(code, _)| letter(code)).collect();
     let (fresh, names) = match names.len() {
         1 => ("a read this long after a write", vec!["is fresh".to_owned()]),
         _ => ("a read is fresh after", names),
     };
     lines.push(format!("\n{}", row(fresh, &names, "range")));
-    let times = results.first().map_or(0, |it| it.results.report.p_consistent.len());
+    let times =
+        results.first().map_or(0, |prediction| prediction.results.report.p_consistent.len());
     lines.extend((0..times).map(|at| {
         point(
             &results
                 .iter()
-                .filter_map(|it| it.results.report.p_consistent.get(at))
+                .filter_map(|prediction| prediction.results.report.p_consistent.get(at))
                 .collect::<Vec<_>>(),
         )
     }));
     let blank = if names.len() == 1 { vec![String::new()] } else { names };
     lines.push(format!("\n{}", row("in milliseconds", &blank, "range")));
-    lines.extend(quantiles("reads are fresh after", results, |it| {
-        (&it.report.t_visibility_ms, &it.not_measured.t_visibility)
+    lines.extend(quantiles("reads are fresh after", results, |prediction| {
+        (&prediction.report.t_visibility_ms, &prediction.not_measured.t_visibility)
     }));
-    lines
-        .extend(quantiles("reads take", results, |it| (&it.report.read_ms, &it.not_measured.read)));
-    lines.extend(quantiles("writes take", results, |it| {
-        (&it.report.write_ms, &it.not_measured.write)
+    lines.extend(quantiles("reads take", results, |prediction| {
+        (&prediction.report.read_ms, &prediction.not_measured.read)
+    }));
+    lines.extend(quantiles("writes take", results, |prediction| {
+        (&prediction.report.write_ms, &prediction.not_measured.write)
     }));
     // They depend on N, R and W alone.
-    let k_staleness = results.first().map_or(&[][..], |it| &it.results.report.k_staleness);
+    let k_staleness =
+        results.first().map_or(&[][..], |prediction| &prediction.results.report.k_staleness);
     if !k_staleness.is_empty() {
         lines.push(format!("\n{:<30}{:>10}", "k-staleness, ignoring latency", "chance"));
     }
@@ -80,8 +83,8 @@ fn delays(results: &[Predicted]) -> Vec<String> {
         }
         [Predicted { splitting, means, .. }] => vec![format!("{title}, if {splitting}: {means}")],
         several => {
-            let line = |(name, it): (u8, &Predicted)| {
-                format!("  {} {}: {}", letter(name), it.splitting, it.means)
+            let line = |(name, prediction): (u8, &Predicted)| {
+                format!("  {} {}: {}", letter(name), prediction.splitting, prediction.means)
             };
             let lines = (b'a'..).zip(several).map(line);
             [format!("{title}, if")].into_iter().chain(lines).collect()
@@ -125,24 +128,33 @@ fn quantiles(
     results: &[Predicted],
     of: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
 ) -> Vec<String> {
-    let Some((known, unmeasured)) = results.first().map(|it| of(&it.results)) else {
+    let Some((known, unmeasured)) = results.first().map(|prediction| of(&prediction.results))
+    else {
         return Vec::new();
     };
     let mut shares: Vec<f64> =
-        known.iter().map(|it| it.quantile).chain(unmeasured.iter().copied()).collect();
+        known.iter().map(|quantile| quantile.quantile).chain(unmeasured.iter().copied()).collect();
     shares.sort_by(f64::total_cmp);
     let line = |share: f64| {
-        let find = |it: &Predicted| {
-            of(&it.results).0.iter().find(|it| it.quantile.total_cmp(&share).is_eq()).copied()
+        let find = |prediction: &Predicted| {
+            of(&prediction.results)
+                .0
+                .iter()
+                .find(|quantile| quantile.quantile.total_cmp(&share).is_eq())
+                .copied()
         };
         let each: Vec<Option<Quantile>> = results.iter().map(find).collect();
-        let values: Vec<String> =
-            each.iter().map(|it| it.map_or("?".to_owned(), |it| ms(it.value_ms))).collect();
+        let values: Vec<String> = each
+            .iter()
+            .map(|quantile| quantile.map_or("?".to_owned(), |quantile| ms(quantile.value_ms)))
+            .collect();
         let range = each.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
             "not measured".to_owned(),
             |all| {
-                let low_ms = all.iter().map(|it| it.low_ms).fold(f64::INFINITY, f64::min);
-                let high_ms = all.iter().try_fold(0.0, |most, it| Some(it.high_ms?.max(most)));
+                let low_ms =
+                    all.iter().map(|quantile| quantile.low_ms).fold(f64::INFINITY, f64::min);
+                let high_ms =
+                    all.iter().try_fold(0.0, |most, quantile| Some(quantile.high_ms?.max(most)));
                 format!("{} to {}", ms(low_ms), high_ms.map_or("?".to_owned(), ms))
             },
         );
@@ -151,8 +163,8 @@ fn quantiles(
     shares.into_iter().map(line).collect()
 }
 
-fn versions(it: &KStaleness) -> String {
-    let chance = format!("{:.3}%", it.within * 100.0);
-    let noun = if it.k == 1 { "version" } else { "versions" };
-    format!("{:<30}{chance:>10}", format!("  within the last {} {noun}", it.k))
+fn versions(staleness: &KStaleness) -> String {
+    let chance = format!("{:.3}%", staleness.within * 100.0);
+    let noun = if staleness.k == 1 { "version" } else { "versions" };
+    format!("{:<30}{chance:>10}", format!("  within the last {} {noun}", staleness.k))
 }

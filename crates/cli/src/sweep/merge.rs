@@ -82,7 +82,7 @@ fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
         shards => format!(", from --shard {}", shards.join(" and ")),
     };
     let mut named: Vec<String> =
-        missing.iter().take(NAMED).map(|it| sweep.describe_cell(*it)).collect();
+        missing.iter().take(NAMED).map(|cell| sweep.describe_cell(*cell)).collect();
     if missing.len() > NAMED {
         named.push(format!("and {} more", missing.len() - NAMED));
     }

@@ -49,7 +49,8 @@ fn a_history_that_does_not_hold_exits_with_1_and_has_a_witness() {
     assert_eq!((&witness["key"], &witness["minimal"]), (&"cart".into(), &true.into()));
     assert!(witness["why"].as_str().is_some_and(|why| why.contains("process 1's read of 1")));
     let operations = witness["operations"].as_array().expect("an array");
-    let lines: Vec<_> = operations.iter().filter_map(|it| it["line"].as_u64()).collect();
+    let lines: Vec<_> =
+        operations.iter().filter_map(|operation| operation["line"].as_u64()).collect();
     assert_eq!(lines, [1, 3, 5]);
 }
 

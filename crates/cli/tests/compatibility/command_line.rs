@@ -48,7 +48,7 @@ fn split(line: &str) -> Vec<String> {
 
 /// Puts values in the places that are named in braces.
 fn filled(word: &str, out: &str) -> String {
-    let homework = word.strip_prefix("{homework:").and_then(|it| it.strip_suffix('}'));
+    let homework = word.strip_prefix("{homework:").and_then(|rest| rest.strip_suffix('}'));
     match homework {
         Some(name) => {
             let mut links = corpus::links("homework.txt").into_iter();

@@ -32,7 +32,7 @@ pub(crate) fn scenarios() -> Vec<String> {
 
 /// Whether a file has the extension of a scenario or a lesson.
 pub(crate) fn is_json(file: &str) -> bool {
-    Path::new(file).extension().is_some_and(|it| it == "json")
+    Path::new(file).extension().is_some_and(|extension| extension == "json")
 }
 
 /// Reads the rows of a file with a name, a tab and a link in each.

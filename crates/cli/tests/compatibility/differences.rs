@@ -34,8 +34,9 @@ pub(crate) fn differences(before: &Value, now: &Value) -> Vec<Difference> {
 /// Compares what people have stored: all of it must open as before.
 pub(crate) fn compare_stored(expected: &Value, found: &Value) -> Compared {
     let differences = differences(expected, found);
-    let missing =
-        differences.iter().map(|it| format!("{} is {}, not {}", it.path, it.now, it.before));
+    let missing = differences.iter().map(|difference| {
+        format!("{} is {}, not {}", difference.path, difference.now, difference.before)
+    });
     Compared { missing: missing.collect(), notes: Vec::new() }
 }
 

@@ -63,8 +63,9 @@ impl Fields {
                 types.insert(RARE, 0);
             }
         }
-        let types = |it: BTreeMap<&str, usize>| it.into_keys().collect::<Vec<_>>().join(" ");
-        self.0.into_iter().map(|(path, it)| (path, Value::from(types(it)))).collect()
+        let types =
+            |counts: BTreeMap<&str, usize>| counts.into_keys().collect::<Vec<_>>().join(" ");
+        self.0.into_iter().map(|(path, counts)| (path, Value::from(types(counts)))).collect()
     }
 }
 
@@ -88,7 +89,7 @@ pub(crate) fn compare_fields(expected: &Value, found: &Value) -> Compared {
         let Some(now) = found[path].as_str() else {
             // If the whole object is gone, that is reported once.
             if is_alone(path, before) || !found[parent(path)].is_null() {
-                let is_rare = before.split(' ').any(|it| it == RARE);
+                let is_rare = before.split(' ').any(|type_name| type_name == RARE);
                 let gone = if is_rare { &mut compared.notes } else { &mut compared.missing };
                 gone.push(format!("{path} is gone"));
             }
@@ -101,7 +102,7 @@ pub(crate) fn compare_fields(expected: &Value, found: &Value) -> Compared {
             // It was always null, so that no program can have read more.
         } else if now.is_empty() {
             compared.missing.push(format!("{path} is always null"));
-        } else if now.iter().any(|it| !is_known(it, &before)) {
+        } else if now.iter().any(|type_name| !is_known(type_name, &before)) {
             compared.missing.push(format!(
                 "{path} is {}, not {}",
                 describe(&now),
@@ -126,7 +127,7 @@ fn parent(path: &str) -> &str {
 
 /// Reads the recorded types of a field, without the mark of a rare one and without null.
 fn types(text: &str) -> BTreeSet<&str> {
-    text.split(' ').filter(|it| !["null", RARE].contains(it)).collect()
+    text.split(' ').filter(|type_name| !["null", RARE].contains(type_name)).collect()
 }
 
 /// Whether a program that reads values of the types `before` reads this type. One that reads fractions reads whole numbers,
@@ -134,7 +135,8 @@ fn types(text: &str) -> BTreeSet<&str> {
 fn is_known(type_name: &str, before: &BTreeSet<&str>) -> bool {
     let numbers = ["integer", "number"];
     before.contains(type_name)
-        || numbers.contains(&type_name) && numbers.iter().any(|it| before.contains(it))
+        || numbers.contains(&type_name)
+            && numbers.iter().any(|number_type| before.contains(number_type))
 }
 
 #[test]

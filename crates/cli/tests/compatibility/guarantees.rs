@@ -51,8 +51,11 @@ pub(crate) fn check_against_records(
 ) -> Vec<String> {
     if recorded::is_blessing() {
         let found = || tried.iter().filter_map(|(name, found)| Some((name, found.as_ref().ok()?)));
-        recorded::replace(EXPECTED, found().map(|(name, it)| (name.clone(), it.must.clone())));
-        recorded::replace(RESULTS, found().map(|(name, it)| (name.clone(), it.may.clone())));
+        recorded::replace(
+            EXPECTED,
+            found().map(|(name, found)| (name.clone(), found.must.clone())),
+        );
+        recorded::replace(RESULTS, found().map(|(name, found)| (name.clone(), found.may.clone())));
     }
     let (expected, results) = (recorded::rows(EXPECTED), recorded::rows(RESULTS));
     let mut broken = recorded::untried(&expected, tried.iter().map(|(name, _)| name.as_str()));
@@ -74,7 +77,9 @@ pub(crate) fn check_against_records(
         };
         let changes = results.get(name).map(|before| differences(before, &found.may));
         let changes = changes.iter().flatten();
-        notes.extend(changes.map(|it| format!("{} became {}", it.before(), it.now)));
+        notes.extend(
+            changes.map(|difference| format!("{} became {}", difference.before(), difference.now)),
+        );
         if !notes.is_empty() {
             println!("note: {name}: {}", first(&notes));
         }

@@ -20,10 +20,14 @@ pub(crate) fn names(rules: &str) -> Vec<&str> {
 /// Returns the length of the name that begins at a place, if one does.
 fn length_at(rules: &str, at: usize) -> Option<usize> {
     let (before, after) = rules.split_at(at);
-    let is_in_word = before.ends_with(|it: char| it.is_alphanumeric() || it == '_');
+    let is_in_word =
+        before.ends_with(|character: char| character.is_alphanumeric() || character == '_');
     let own = OURS.iter().find_map(|start| after.strip_prefix(start)).filter(|_| !is_in_word);
-    let is_of_name =
-        |it: char| it.is_ascii_lowercase() || it.is_ascii_digit() || matches!(it, '_' | ':');
+    let is_of_name = |character: char| {
+        character.is_ascii_lowercase()
+            || character.is_ascii_digit()
+            || matches!(character, '_' | ':')
+    };
     let rest = own.map(|rest| rest.trim_start_matches(is_of_name));
     if let Some(rest) = rest.filter(|rest| Some(*rest) != own) {
         return Some(after.len() - rest.len());

@@ -24,7 +24,7 @@ pub(crate) struct Ended {
 impl Ended {
     /// Returns the status and the reason for it.
     pub(crate) fn describe(&self) -> String {
-        let status = self.status.map_or("no status".to_owned(), |it| format!("status {it}"));
+        let status = self.status.map_or("no status".to_owned(), |code| format!("status {code}"));
         format!("{status}: {}", self.reason)
     }
 }

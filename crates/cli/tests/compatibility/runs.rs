@@ -48,12 +48,15 @@ fn other_runs(tried: &[Tried]) -> Vec<String> {
     let digests: BTreeMap<&str, &Value> = digests.collect();
     let mut others = Vec::new();
     for (link, digest) in &digests {
-        let name = ["link built-in ", "link by-hand "].iter().find_map(|it| link.strip_prefix(it));
+        let name =
+            ["link built-in ", "link by-hand "].iter().find_map(|prefix| link.strip_prefix(prefix));
         for folder in ["written", "saved", "every"] {
             let file = name.map(|name| format!("scenario scenarios/{folder}/{name}.json"));
-            let file =
-                file.filter(|file| digests.get(file.as_str()).is_some_and(|it| it != digest));
-            others.extend(file.map(|it| format!("{link} and {it}: they lead to different runs")));
+            let file = file.filter(|file| {
+                digests.get(file.as_str()).is_some_and(|file_digest| file_digest != digest)
+            });
+            others
+                .extend(file.map(|file| format!("{link} and {file}: they lead to different runs")));
         }
     }
     others

@@ -16,7 +16,8 @@ const QUIET: [&str; 2] = ["--set", "load.rate=100"];
 fn tell_accepts_the_stories_of_scenario_files() {
     let files = scenarios().into_iter().filter(|file| text(file).contains("\"story\""));
     all_open(files.map(|file| (format!("story {file}"), file)), |file| {
-        let quiet: &[&str] = if BUSY.iter().any(|it| file.ends_with(it)) { &QUIET } else { &[] };
+        let quiet: &[&str] =
+            if BUSY.iter().any(|name| file.ends_with(name)) { &QUIET } else { &[] };
         let story = program::json(&[&["tell", file, "--json"], quiet].concat())?;
         let steps = story["steps"].as_array().ok_or("the story has no steps")?;
         let moments: Vec<&Value> = steps.iter().map(|step| &step["at_ms"]).collect();
@@ -77,7 +78,7 @@ pub(crate) fn all_open<T: Sync>(
     open: impl Fn(&T) -> Result<Found, String> + Sync,
 ) {
     let stored: Vec<(String, T)> = stored.collect();
-    let opened = in_threads(&stored, |(_, it)| open(it));
+    let opened = in_threads(&stored, |(_, item)| open(item));
     let tried: Vec<Tried> = stored.into_iter().map(|(name, _)| name).zip(opened).collect();
     report(&check_against_records(&tried, compare_stored));
 }

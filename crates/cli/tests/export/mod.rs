@@ -53,7 +53,8 @@ fn run(program: &str, arguments: &[&str]) -> Output {
 }
 
 fn expect_success(name: &str, output: &Output) {
-    let [text, errors] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+    let [text, errors] =
+        [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
     assert!(output.status.success(), "{name}\n{text}\n{errors}");
 }
 
@@ -100,8 +101,8 @@ fn the_exported_alerts_are_raised_at_the_seconds_at_which_ours_were() {
     }
     let text = fs::read_to_string(&test_file).expect("the last test");
     for alert in ["StalenessAgeP95Warning", "StalenessAgeP95Page", "StaleReadRatePage"] {
-        let expected = text.split("- eval_time").filter(|it| it.contains(alert));
-        assert!(expected.clone().any(|it| it.contains("exp_labels")), "{alert} is raised");
+        let expected = text.split("- eval_time").filter(|case| case.contains(alert));
+        assert!(expected.clone().any(|case| case.contains("exp_labels")), "{alert} is raised");
     }
 }
 
@@ -137,7 +138,7 @@ fn yaml(arguments: &[&str]) -> Option<Vec<Value>> {
     if !Command::new("python3")
         .args(["-c", "import yaml"])
         .output()
-        .is_ok_and(|it| it.status.success())
+        .is_ok_and(|output| output.status.success())
     {
         println!("Skipped: there is no python3 with its module yaml.");
         return None;
@@ -152,7 +153,10 @@ fn every_reference_in_openslo_leads_to_an_object() {
     let title = "--set=title=A \"quoted\": title #1\\ ";
     let Some(objects) = yaml(&["export", "openslo", "partition", title]) else { return };
     let named = |kind: &str, name: &Value| {
-        objects.iter().filter(|it| it["kind"] == kind && it["metadata"]["name"] == *name).count()
+        objects
+            .iter()
+            .filter(|object| object["kind"] == kind && object["metadata"]["name"] == *name)
+            .count()
     };
     assert_eq!(objects[0]["metadata"]["displayName"], "A \"quoted\": title #1\\");
     for object in &objects {
@@ -169,7 +173,7 @@ fn every_reference_in_openslo_leads_to_an_object() {
             }
         }
     }
-    let policies = objects.iter().filter(|it| it["kind"] == "AlertPolicy");
+    let policies = objects.iter().filter(|object| object["kind"] == "AlertPolicy");
     for policy in policies {
         assert_eq!(policy["spec"]["conditions"].as_array().map(Vec::len), Some(1));
         let target = &policy["spec"]["notificationTargets"][0]["targetRef"];
@@ -177,13 +181,13 @@ fn every_reference_in_openslo_leads_to_an_object() {
     }
     // Three SLOs have two forms, and lost writes have one. The convergence warning adds another SLO, because it has its
     // own limit.
-    assert_eq!(objects.iter().filter(|it| it["kind"] == "SLO").count(), 8);
+    assert_eq!(objects.iter().filter(|object| object["kind"] == "SLO").count(), 8);
 }
 
 /// Adds the texts of some fields, wherever they are.
 fn collect(value: &Value, fields: &[&str], texts: &mut Vec<String>) {
     match value {
-        Value::Array(items) => items.iter().for_each(|it| collect(it, fields, texts)),
+        Value::Array(items) => items.iter().for_each(|item| collect(item, fields, texts)),
         Value::Object(entries) => {
             for (key, value) in entries {
                 match value.as_str() {
@@ -209,8 +213,8 @@ fn every_query_of_the_other_formats_is_one_that_prometheus_reads() {
             let Some(documents) = yaml(&["export", format, "partition", "--store", store]) else {
                 return;
             };
-            documents.iter().for_each(|it| {
-                collect(it, &["query", "error_query", "total_query"], &mut queries);
+            documents.iter().for_each(|document| {
+                collect(document, &["query", "error_query", "total_query"], &mut queries);
             });
         }
         assert!(queries.len() > 30, "{queries:?}");
@@ -246,9 +250,9 @@ fn the_dashboard_has_a_panel_for_each_slo_and_its_budget() {
     let dashboard = json(&["export", "grafana", "partition", "--store", "scylla"]);
     assert_eq!(dashboard["uid"], "ringside-a-partition");
     let panels = dashboard["panels"].as_array().expect("a list");
-    let count = |kind: &str| panels.iter().filter(|it| it["type"] == kind).count();
+    let count = |kind: &str| panels.iter().filter(|panel| panel["type"] == kind).count();
     assert_eq!([count("row"), count("timeseries"), count("stat")], [2, 7, 7]);
-    let ids: Vec<_> = panels.iter().map(|it| it["id"].as_u64()).collect();
+    let ids: Vec<_> = panels.iter().map(|panel| panel["id"].as_u64()).collect();
     assert_eq!(ids, (1..=16).map(Some).collect::<Vec<_>>());
 }
 

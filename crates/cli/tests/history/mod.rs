@@ -30,7 +30,7 @@ fn the_verdict_on_a_history_equals_the_labs() {
         lab.advance_to(until);
         let keys: BTreeSet<&str> = lines.iter().filter_map(|line| line["key"].as_str()).collect();
         let verdicts = keys.iter().map(|key| lab.verdict(key).expect("the key has a history"));
-        let verdicts: Vec<Option<bool>> = verdicts.map(|it| it.linearizable).collect();
+        let verdicts: Vec<Option<bool>> = verdicts.map(|verdict| verdict.linearizable).collect();
         let holds = !verdicts.contains(&Some(false));
         assert!(!verdicts.contains(&None), "{name}");
         assert_eq!(result["linearizable"], Value::Bool(holds), "{name}: {result}");
@@ -112,8 +112,9 @@ fn a_journal_may_be_written_as_well_and_a_bad_path_is_named() {
         std::fs::read_to_string(file.name()).expect("it was written").lines().count() as u64
     };
     assert_eq!(with["events"].as_u64(), Some(lines(&journal)));
-    let ended = ["reads", "writes"].map(|it| {
-        with[it]["ok"].as_u64().expect("a number") + with[it]["failed"].as_u64().expect("a number")
+    let ended = ["reads", "writes"].map(|kind| {
+        with[kind]["ok"].as_u64().expect("a number")
+            + with[kind]["failed"].as_u64().expect("a number")
     });
     let open = with["in_progress"].as_u64().expect("a number");
     assert_eq!(lines(&history), 2 * ended.iter().sum::<u64>() + open);

@@ -53,7 +53,8 @@ fn refused_commands_of_the_schedule_are_reported_in_their_order() {
     let file = Scratch::new("refused.json", &scenario().to_string());
     let summary = json(&["run", file.name(), "--json"]);
     let refused = summary["refused"].as_array().expect("an array");
-    let reasons: Vec<&str> = refused.iter().filter_map(|it| it["reason"].as_str()).collect();
+    let reasons: Vec<&str> =
+        refused.iter().filter_map(|refusal| refusal["reason"].as_str()).collect();
     assert_eq!(refused[0]["at_ms"], 1500.0);
     assert_eq!(
         (&refused[0]["command"], &refused[1]["command"]),

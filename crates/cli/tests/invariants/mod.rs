@@ -15,8 +15,12 @@ fn the_list_says_what_is_guaranteed_and_what_has_held() {
     assert_eq!(list.as_array().map(Vec::len), Some(9));
     let durable = row(&list, "durable");
     assert_eq!((&durable["promised"], &durable["holds"]), (&false.into(), &false.into()));
-    assert!(durable["exception"].as_str().is_some_and(|it| it.contains("Last write wins")));
-    assert!(durable["why"].as_str().is_some_and(|it| it.contains("lost: acknowledged")));
+    assert!(
+        durable["exception"]
+            .as_str()
+            .is_some_and(|exception| exception.contains("Last write wins"))
+    );
+    assert!(durable["why"].as_str().is_some_and(|reason| reason.contains("lost: acknowledged")));
     let broken_at = durable["broken_at_ms"].as_f64().expect("a time");
     // Before that moment it had held.
     let before = format!("{}us", (broken_at * 1e3) as u64 - 1);

@@ -131,7 +131,7 @@ fn measured_round_trips_are_predicted_under_each_assumption() {
     assert!(splittings.len() == 2 && fresh(0) > fresh(1) + 0.01, "slow ways of writes are staler");
     for splitting in splittings {
         let quantiles = splitting["read_ms"].as_array().expect("an array").iter();
-        let quantiles: Vec<f64> = quantiles.filter_map(|it| it["quantile"].as_f64()).collect();
+        let quantiles: Vec<f64> = quantiles.filter_map(|row| row["quantile"].as_f64()).collect();
         assert_eq!(quantiles, [0.5, 0.99], "the file does not know 99.9%");
     }
     let output =
@@ -223,11 +223,11 @@ fn times_of_hours_raise_a_doubt_and_keep_their_columns() {
     let output =
         ringside(&["predict", "--latency", file.name(), "--unit", "s", "--trials", "1000"]);
     let [table, notes] =
-        [output.stdout, output.stderr].map(|it| String::from_utf8(it).expect("text"));
+        [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).expect("text"));
     assert!(notes.contains("is the unit right? (--unit)"), "{notes}");
     let median = table.lines().find(|line| line.contains("reads take, p50")).expect("a row");
     assert_eq!(
-        median.split_whitespace().filter(|it| it.parse::<f64>().is_ok()).count(),
+        median.split_whitespace().filter(|word| word.parse::<f64>().is_ok()).count(),
         4,
         "{median}"
     );
@@ -382,10 +382,10 @@ fn each_data_centre_of_a_file_has_results_of_its_own() {
     let summary = predict(&["--latency", file.name(), "--tag", "east", "--tag", "west"]);
     let splittings = summary["splittings"].as_array().expect("several");
     let slowest = |centre: &str| {
-        let of = splittings.iter().filter(|it| {
-            it["splitting"].as_str().is_some_and(|splitting| splitting.starts_with(centre))
+        let of = splittings.iter().filter(|result| {
+            result["splitting"].as_str().is_some_and(|splitting| splitting.starts_with(centre))
         });
-        of.map(|it| number(it, "/read_ms/0/value_ms")).fold(0.0, f64::max)
+        of.map(|result| number(result, "/read_ms/0/value_ms")).fold(0.0, f64::max)
     };
     assert!(slowest("east") > 0.0 && slowest("west") > 10.0 * slowest("east"), "{summary}");
 }

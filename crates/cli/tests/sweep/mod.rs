@@ -119,7 +119,7 @@ fn parts_may_be_merged_stepwise_and_concatenated() {
     merge(&[all], &["--out", &again]);
     assert_eq!(text(&some), text(&again));
     done(&SMALL, &["--out", &whole]);
-    let cells = |path| text(path).lines().filter(|it| it.starts_with("{\"cell\"")).count();
+    let cells = |path| text(path).lines().filter(|line| line.starts_with("{\"cell\"")).count();
     assert_eq!((cells(&whole), cells(&some)), (12, 12));
     let table = |path: &str| merge(&[path.to_owned()], &["--json"]).stdout;
     assert_eq!(table(&whole), table(&some));

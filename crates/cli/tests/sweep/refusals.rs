@@ -90,7 +90,9 @@ fn a_foreign_part_is_named() {
         let foreign = folder.file(&format!("{name}.jsonl"));
         let mut sweep: Vec<&str> = SMALL.to_vec();
         // An option that may be given only once replaces the earlier one.
-        if let Some(index) = sweep.iter().position(|it| *it == more[0] && *it != "--vary") {
+        if let Some(index) =
+            sweep.iter().position(|argument| *argument == more[0] && *argument != "--vary")
+        {
             sweep.drain(index..index + 2);
         }
         done(&sweep, &[&more[..], &["--shard", "12/12", "--out", &foreign]].concat());

@@ -10,7 +10,11 @@ fn tell_prints_the_time_of_each_step() {
     // The write of the old value ends after two client messages and two between nodes.
     assert_eq!(step(0), (Some(1_050.0), Some("cart")));
     assert_eq!(step(1), (Some(5_000.0), Some("cart")));
-    assert!(steps.iter().all(|step| step["caption"].as_str().is_some_and(|it| !it.is_empty())));
+    assert!(
+        steps
+            .iter()
+            .all(|step| step["caption"].as_str().is_some_and(|caption| !caption.is_empty()))
+    );
     assert_eq!(story["untold"], serde_json::Value::Null);
     let text = ringside(&["tell", "not-linearizable"]);
     let text = String::from_utf8(text.stdout).expect("text");

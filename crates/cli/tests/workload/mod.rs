@@ -21,7 +21,8 @@ fn ycsb_f_under_r_1_and_w_1_loses_updates_that_the_checker_finds() {
     ];
     let run = ["run", "healthy", "--workload", "ycsb-f", "--json", "--history", history.name()];
     let summary = json(&[&run[..], &settings.concat()].concat());
-    let [ok, lost] = ["ok", "lost"].map(|it| summary["updates"][it].as_u64().expect("a number"));
+    let [ok, lost] =
+        ["ok", "lost"].map(|outcome| summary["updates"][outcome].as_u64().expect("a number"));
     assert!(lost > 5 && ok > 5 * lost, "{lost} of {ok}");
     let output = ringside(&["check", history.name(), "--json"]);
     assert_eq!(output.status.code(), Some(1));
@@ -34,8 +35,9 @@ fn ycsb_f_under_r_1_and_w_1_loses_updates_that_the_checker_finds() {
     let lines = std::fs::read_to_string(history.name()).expect("the history was written");
     let lines: Vec<&str> = lines.lines().collect();
     let operations = found["updates"]["witness"]["operations"].as_array().expect("an array");
-    let writes = operations.iter().filter(|it| it["f"] == "write");
-    let writes = writes.map(|it| lines[it["line"].as_u64().expect("a line") as usize - 1]);
+    let writes = operations.iter().filter(|operation| operation["f"] == "write");
+    let writes =
+        writes.map(|operation| lines[operation["line"].as_u64().expect("a line") as usize - 1]);
     assert_eq!(writes.filter(|line| line.contains("\"modifies\":")).count(), 2, "{found}");
     let output = ringside(&["check", history.name()]);
     let stdout = String::from_utf8(output.stdout).expect("text");

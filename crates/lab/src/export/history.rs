@@ -179,7 +179,8 @@ impl Transcript {
 
     /// Returns the result of a read, with the names of its values.
     fn found(&self, key: &Key, siblings: &Siblings) -> Datum {
-        let live = siblings.iter().filter_map(|it| Some((it.dot, it.value.as_ref()?)));
+        let live =
+            siblings.iter().filter_map(|version| Some((version.dot, version.value.as_ref()?)));
         let name = |(dot, value): (Dot, &ringside_store::Value)| {
             let by_hand = self.values.get(&(key.clone(), dot));
             by_hand.map_or_else(|| value.as_str().to_owned(), String::clone)
@@ -201,7 +202,7 @@ impl Transcript {
             versions.iter().any(|version| older.is_replaced_by(version))
         };
         let seen = self.seen.entry((ClientId::of(id), open.operation.key.clone())).or_default();
-        seen.retain(|it| !replaces(it));
+        seen.retain(|older| !replaces(older));
         seen.extend(versions.iter().cloned());
         open.seen.iter().all(replaces)
     }

@@ -73,7 +73,10 @@ impl Shiviz {
             _ = write!(line, "{comma}\"{}\": {count}", name(*end));
         }
         // One line for the event: a value may hold any character.
-        let text: String = text.chars().map(|it| if it.is_control() { ' ' } else { it }).collect();
+        let text: String = text
+            .chars()
+            .map(|character| if character.is_control() { ' ' } else { character })
+            .collect();
         Some(format!("{line}}}\n{:.3} ms: {text}\n", entry.at.as_ms()))
     }
 

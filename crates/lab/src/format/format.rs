@@ -128,7 +128,7 @@ pub fn fixed(number: f64, decimals: u8) -> String {
 /// an empty list of floats.
 fn without_minus_zero(text: &str) -> String {
     number(match text.strip_prefix('-') {
-        Some(digits) if digits.chars().all(|it| matches!(it, '0' | '.')) => digits,
+        Some(digits) if digits.chars().all(|character| matches!(character, '0' | '.')) => digits,
         _ => text,
     })
 }

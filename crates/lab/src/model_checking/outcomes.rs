@@ -155,7 +155,9 @@ impl OutcomeSearch {
         let cluster = lab.cluster();
         let lines = &self.script.lines;
         let key = Key::new(&self.script.key);
-        let index = |client: ClientId| lines.iter().position(|it| it.client == client).unwrap_or(0);
+        let index = |client: ClientId| {
+            lines.iter().position(|planned| planned.client == client).unwrap_or(0)
+        };
         let operations = lines.iter().map(|line| Planned {
             client: index(line.client),
             operation: line.operation,

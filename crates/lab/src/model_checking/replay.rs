@@ -55,10 +55,12 @@ impl Replay {
             operations: vec![None; script.lines.len()],
             messages: Vec::new(),
         };
-        let done = run.moves.iter().try_for_each(|it| replay.make(script, *it));
+        let done = run.moves.iter().try_for_each(|step| replay.make(script, *step));
         let expected = run.answers.iter().map(|answer| answer.as_ref().map(dots));
-        let found =
-            replay.operations.iter().map(|it| it.as_ref().and_then(|(_, dots)| dots.clone()));
+        let found = replay
+            .operations
+            .iter()
+            .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
         if done.is_none() || !expected.eq(found) {
             return Err(text!(
                 "The result depends on how much time passes, which model checking does not cover."
@@ -71,14 +73,16 @@ impl Replay {
     /// Releases the messages that are still held, so that the operations can finish.
     pub(super) fn release_all(&mut self) {
         self.pass(2);
-        for id in self.held().map(|it| it.id).collect::<Vec<_>>() {
+        for id in self.held().map(|message| message.id).collect::<Vec<_>>() {
             self.act(Command::Release(id));
         }
     }
 
     fn make(&mut self, script: &Script, chosen: Move) -> Option<()> {
         let is_behind = |node: NodeId| {
-            self.held().any(|it| it.kind == MessageKind::Write && it.to == Endpoint::Node(node))
+            self.held().any(|message| {
+                message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
+            })
         };
         self.moves.push((self.lab.now(), text::of_move(script, chosen, is_behind)));
         self.has_faults |= !matches!(chosen, Move::Begin { .. } | Move::Deliver(_));
@@ -105,7 +109,7 @@ impl Replay {
         self.pass(halves);
         self.hold_new()?;
         // Replies are not held. Wait until the reply arrives, so that the next operation begins after this one ends.
-        if self.lab.in_flight().any(|it| it.kind == MessageKind::Reply) {
+        if self.lab.in_flight().any(|message| message.kind == MessageKind::Reply) {
             self.pass(2);
         }
         Some(())
@@ -132,20 +136,23 @@ impl Replay {
     /// Records the operations' messages that are newly in flight between nodes, and returns their IDs.
     fn note_new(&mut self) -> Vec<MessageId> {
         let is_between =
-            |it: &InFlight| !matches!(it.kind, MessageKind::Request | MessageKind::Reply);
-        let mut new: Vec<InFlight> = self.lab.in_flight().filter(|it| it.held.is_none()).collect();
-        new.retain(|it| is_between(it) && !ClientId::of(it.request).is_background());
-        ringside_sorted::sort_few_by_key(&mut new, |it| it.id);
+            |message: &InFlight| !matches!(message.kind, MessageKind::Request | MessageKind::Reply);
+        let mut new: Vec<InFlight> =
+            self.lab.in_flight().filter(|message| message.held.is_none()).collect();
+        new.retain(|message| is_between(message) && !ClientId::of(message.request).is_background());
+        ringside_sorted::sort_few_by_key(&mut new, |message| message.id);
         self.messages.extend(&new);
-        new.iter().map(|it| it.id).collect()
+        new.iter().map(|message| message.id).collect()
     }
 
     /// Advances the run by `halves` times half a message delay. Background messages are dropped, so that none arrives.
     fn pass(&mut self, halves: u8) {
         for _ in 0..halves {
-            let background =
-                self.lab.in_flight().filter(|it| ClientId::of(it.request).is_background());
-            for id in background.map(|it| it.id).collect::<Vec<_>>() {
+            let background = self
+                .lab
+                .in_flight()
+                .filter(|message| ClientId::of(message.request).is_background());
+            for id in background.map(|message| message.id).collect::<Vec<_>>() {
                 self.act(Command::Drop(id));
             }
             self.advance_to(self.lab.now() + Duration::from_us(self.hop.as_us() / 2));
@@ -158,9 +165,10 @@ impl Replay {
         let mut note = |entry: &Entry| {
             if let EntryKind::Returned { request, outcome } = &entry.kind
                 && let Some((_, answer)) =
-                    operations.iter_mut().flatten().find(|it| it.0 == *request)
+                    operations.iter_mut().flatten().find(|operation| operation.0 == *request)
             {
-                let response = if let Outcome::Answered(it) = outcome { Some(it) } else { None };
+                let response =
+                    if let Outcome::Answered(response) = outcome { Some(response) } else { None };
                 *answer = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
             }
         };
@@ -172,15 +180,17 @@ impl Replay {
     }
 
     fn held(&self) -> impl Iterator<Item = InFlight> {
-        self.lab.in_flight().filter(|it| it.held.is_some())
+        self.lab.in_flight().filter(|message| message.held.is_some())
     }
 
     fn find(&self, sent: Sent) -> Option<MessageId> {
         let request = self.operations[sent.operation].as_ref()?.0;
         let name = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
-        let mut alike =
-            self.messages.iter().filter(|it| (it.from, it.to, it.kind, it.request) == name);
-        alike.nth(sent.earlier).map(|it| it.id)
+        let mut alike = self
+            .messages
+            .iter()
+            .filter(|message| (message.from, message.to, message.kind, message.request) == name);
+        alike.nth(sent.earlier).map(|message| message.id)
     }
 }
 

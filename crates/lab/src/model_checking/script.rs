@@ -94,7 +94,7 @@ impl Script {
     /// Adds a put through any node.
     #[must_use]
     pub fn put(self, person: Person) -> Self {
-        let puts = self.operations().filter(|it| *it == Operation::Put).count();
+        let puts = self.operations().filter(|operation| *operation == Operation::Put).count();
         self.add(person, Operation::Put, Some(NEW[puts % NEW.len()]), false)
     }
 

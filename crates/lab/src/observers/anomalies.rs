@@ -108,7 +108,7 @@ impl Anomaly {
 
 /// Describes several anomalies in one line: `stale by 1 write, 340 ms; missed its client’s own write`.
 pub(crate) fn describe_anomalies(anomalies: &[Anomaly]) -> String {
-    anomalies.iter().map(|it| it.describe()).collect::<Vec<_>>().join("; ")
+    anomalies.iter().map(|anomaly| anomaly.describe()).collect::<Vec<_>>().join("; ")
 }
 
 /// The maximum number of workload operations whose anomalies are kept. The journal holds fewer operations than this.
@@ -151,7 +151,7 @@ impl Anomalies {
 
     /// Records an anomaly and the position of its mark, if it is the first anomaly of its kind.
     pub(crate) fn note_first(&mut self, mark: &Mark, anomaly: Anomaly) {
-        if self.first(|it| discriminant(&it) == discriminant(&anomaly)).is_none() {
+        if self.first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
             let Mark { at, number: entry, request, .. } = *mark;
             self.firsts.push(FirstAnomaly { at, entry, request, anomaly });
         }
@@ -202,7 +202,7 @@ mod tests {
             "stale by 1 write, 340 ms; older than its client\u{2019}s earlier read; missed its \
              client\u{2019}s own write; conflict of 2 versions"
         );
-        let kinds: Vec<MarkKind> = found.iter().map(|it| it.mark()).collect();
+        let kinds: Vec<MarkKind> = found.iter().map(|anomaly| anomaly.mark()).collect();
         let sessions = [MarkKind::BackwardRead, MarkKind::MissedWrite];
         assert_eq!(kinds[1..3], sessions);
         assert_eq!((kinds[0], kinds[3]), (MarkKind::StaleRead, MarkKind::Conflict));

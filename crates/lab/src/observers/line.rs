@@ -85,7 +85,7 @@ impl Observer for TimelineColumns {
                 }
             }
             EntryKind::Intervention(Intervention::Quorum(quorum)) => column.quorum = Some(*quorum),
-            _ if marks::of(entry).is_some_and(|it| it.kind == MarkKind::Fault) => {
+            _ if marks::of(entry).is_some_and(|mark| mark.kind == MarkKind::Fault) => {
                 column.has_fault = true;
             }
             _ => return,

@@ -75,7 +75,7 @@ impl EventLog {
     fn shorten(&mut self, max_events: usize) {
         while self.happened.len() > max_events {
             self.happened.pop_front();
-            self.since = self.happened.front().map(|it| it.at);
+            self.since = self.happened.front().map(|event| event.at);
         }
     }
 
@@ -83,13 +83,15 @@ impl EventLog {
     fn latest(&self, max_events: usize) -> Self {
         let first = self.happened.len().saturating_sub(max_events);
         let happened: VecDeque<TimedEvent> = self.happened.range(first..).cloned().collect();
-        let oldest = happened.front().filter(|_| first > 0).map(|it| it.at);
+        let oldest = happened.front().filter(|_| first > 0).map(|event| event.at);
         Self { since: oldest.or(self.since), happened }
     }
 
     /// Lists the events that affect a key, oldest first.
     fn of<'log>(&'log self, key: &'log Key) -> impl Iterator<Item = &'log TimedEvent> {
-        self.happened.iter().filter(move |it| it.key.as_ref().is_none_or(|other| other == key))
+        self.happened
+            .iter()
+            .filter(move |event| event.key.as_ref().is_none_or(|other| other == key))
     }
 }
 

@@ -95,7 +95,8 @@ impl LinkContent {
 /// Returns the URL fragment that opens a link with a key selected, and optionally an operation on that key.
 pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>) -> String {
     let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));
-    let operation = operation.filter(|_| key.is_some()).map(|it| format!("operation={}", it.0));
+    let operation =
+        operation.filter(|_| key.is_some()).map(|request| format!("operation={}", request.0));
     let view: Vec<String> = key.into_iter().chain(operation).collect();
     let mark = if view.is_empty() { "" } else { "?" };
     format!("#{link}{mark}{}", view.join("&"))
@@ -187,24 +188,28 @@ fn fragment(text: &str) -> &str {
 fn with_view(run: &str, view: &str) -> String {
     // Trailing punctuation is not part of the link: the app percent-encodes all such characters except the dot, and
     // never ends a link with a dot or an encoded space.
-    let is_foreign = |it: char| !it.is_ascii_alphanumeric() && !"-_~%=&".contains(it);
+    let is_foreign =
+        |character: char| !character.is_ascii_alphanumeric() && !"-_~%=&".contains(character);
     let mut view = view.trim_end_matches(is_foreign);
     while let Some(shorter) =
-        ["%20", "%09", "%0A", "%0D"].iter().find_map(|it| view.strip_suffix(it))
+        ["%20", "%09", "%0A", "%0D"].iter().find_map(|suffix| view.strip_suffix(suffix))
     {
         view = shorter.trim_end_matches(is_foreign);
     }
-    let view: String = view.chars().filter(|it| !is_invisible(*it)).collect();
+    let view: String = view.chars().filter(|character| !is_invisible(*character)).collect();
     format!("{}?{view}", clean_run(run))
 }
 
 fn clean_run(run: &str) -> String {
-    let is_letter = |it: char| it.is_ascii_alphanumeric() || matches!(it, '-' | '_');
-    let run = run.trim_start_matches(|it| !is_letter(it));
+    let is_letter =
+        |character: char| character.is_ascii_alphanumeric() || matches!(character, '-' | '_');
+    let run = run.trim_start_matches(|character| !is_letter(character));
     let lines = run.lines().map(|line| line.trim_start_matches(['>', '|', ' ']));
     // Quoted-printable mail puts an equals sign at the end of each line that it wraps.
-    let letters = lines.flat_map(str::chars).filter(|it| !is_invisible(*it) && *it != '=');
-    letters.take_while(|it| is_letter(*it)).collect()
+    let letters = lines
+        .flat_map(str::chars)
+        .filter(|character| !is_invisible(*character) && *character != '=');
+    letters.take_while(|character| is_letter(*character)).collect()
 }
 
 /// Whether a character is a space, a line break, or invisible, such as the zero-width space.

@@ -102,7 +102,8 @@ impl Run {
         // A command may name a node that joins through the schedule or through an earlier command. The cluster itself
         // refuses a node that is named before it has joined.
         let scheduled = scenario.events.iter().map(|event| &event.command);
-        let mut nodes = scheduled.fold(scenario.cluster.nodes, |nodes, it| it.nodes_after(nodes));
+        let mut nodes =
+            scheduled.fold(scenario.cluster.nodes, |nodes, command| command.nodes_after(nodes));
         for (index, (at, command)) in commands.iter().enumerate() {
             let within = |error: ScenarioError| error.within(format!("commands[{index}]"));
             command.check(nodes).map_err(within)?;

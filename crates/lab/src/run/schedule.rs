@@ -42,7 +42,7 @@ impl Schedule {
             .map(|(number, (at, command))| Due { at: Instant::ZERO + at, number, command })
             .collect();
         let next = due.len() as u32;
-        sort_by_key(&mut due, |it| std::cmp::Reverse((it.at, it.number)));
+        sort_by_key(&mut due, |due| std::cmp::Reverse((due.at, due.number)));
         Self { due, next, refusals: Vec::new() }
     }
 
@@ -129,19 +129,19 @@ mod tests {
                         next += 1;
                     }
                     Step::Take(number) => {
-                        let there = list.iter().position(|it| it.1 == number).map(|it| list.remove(it));
+                        let there = list.iter().position(|item| item.1 == number).map(|index| list.remove(index));
                         let taken = schedule.take(number).map(|due| (due.at.as_us(), due.number));
                         prop_assert_eq!(taken, there);
                     }
                     Step::Pop => {
                         let first = list.iter().min().copied();
-                        list.retain(|it| Some(*it) != first);
+                        list.retain(|item| Some(*item) != first);
                         prop_assert_eq!(schedule.pop(), first.map(|(at, number)| command(at, number)));
                     }
                 }
                 let mut sorted = list.clone();
                 sorted.sort_unstable();
-                prop_assert_eq!(schedule.next_at().map(Instant::as_us), sorted.first().map(|it| it.0));
+                prop_assert_eq!(schedule.next_at().map(Instant::as_us), sorted.first().map(|item| item.0));
                 let listed: Vec<_> = schedule.iter().map(|due| (due.at.as_us(), due.number)).collect();
                 prop_assert_eq!(listed, sorted);
             }

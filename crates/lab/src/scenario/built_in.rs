@@ -60,10 +60,11 @@ impl BuiltIn {
     /// link refers to a story in this way.
     pub fn of(scenario: &Scenario) -> Option<Self> {
         // Most are told apart without being read.
-        let mut similar = BUILT_IN.into_iter().filter(|it| it.json().contains(&scenario.title));
-        similar.find(|it| {
-            let built_in = it.scenario();
-            built_in.is_ok_and(|it| it == Scenario { story: None, ..scenario.clone() })
+        let mut similar =
+            BUILT_IN.into_iter().filter(|candidate| candidate.json().contains(&scenario.title));
+        similar.find(|candidate| {
+            let built_in = candidate.scenario();
+            built_in.is_ok_and(|parsed| parsed == Scenario { story: None, ..scenario.clone() })
         })
     }
 

@@ -162,7 +162,7 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
             b',' => {
                 let index = path
                     .last()
-                    .and_then(|it| it.strip_prefix('[')?.strip_suffix(']')?.parse().ok());
+                    .and_then(|segment| segment.strip_prefix('[')?.strip_suffix(']')?.parse().ok());
                 let next =
                     index.map_or_else(String::new, |index: usize| format!("[{}]", index + 1));
                 path.pop();
@@ -204,9 +204,10 @@ pub fn field(text: &str, path: &str) -> Option<String> {
 pub fn replace(text: &str, path: &str, value: &str, as_text: bool) -> Option<String> {
     let range = find(text, path)?;
     let is_plain = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
-    let plain = serde_json::from_str::<Value>(value).ok().filter(|it| is_plain(it) && !as_text);
-    let written =
-        plain.map_or_else(|| Value::String(value.to_owned()).to_string(), |it| it.to_string());
+    let plain =
+        serde_json::from_str::<Value>(value).ok().filter(|parsed| is_plain(parsed) && !as_text);
+    let written = plain
+        .map_or_else(|| Value::String(value.to_owned()).to_string(), |scalar| scalar.to_string());
     let (before, after) = (text.get(..range.start)?, text.get(range.end..)?);
     Some(format!("{before}{written}{after}"))
 }
@@ -325,7 +326,7 @@ mod tests {
         assert_eq!(set("title", "7"), Some(number), "a title stays text");
         assert_eq!(set("cluster.s", "3"), None);
         let corrected =
-            set("cluster.r", "many").and_then(|it| replace(&it, "cluster.r", "2", false));
+            set("cluster.r", "many").and_then(|text| replace(&text, "cluster.r", "2", false));
         assert_eq!(corrected.as_deref(), Some(text), "a mistyped value can be corrected");
     }
 

@@ -162,14 +162,15 @@ pub enum ClusterChange {
 impl OfOperation {
     /// Whether an operation matches, apart from the value.
     fn is_kind_of(&self, request: RequestId, seen: &WatchedOperation) -> bool {
-        self.operation.is_none_or(|it| it == seen.operation)
-            && self.key.as_ref().is_none_or(|it| *it == seen.key)
-            && self.through.is_none_or(|it| ClientId::of(request).node() == Some(it))
+        self.operation.is_none_or(|expected| expected == seen.operation)
+            && self.key.as_ref().is_none_or(|expected| *expected == seen.key)
+            && self.through.is_none_or(|expected| ClientId::of(request).node() == Some(expected))
     }
 
     fn matches_written(&self, request: RequestId, seen: &WatchedOperation) -> bool {
         let value = seen.value.as_deref();
-        self.is_kind_of(request, seen) && self.value.as_deref().is_none_or(|it| Some(it) == value)
+        self.is_kind_of(request, seen)
+            && self.value.as_deref().is_none_or(|expected| Some(expected) == value)
     }
 
     /// Whether an ended operation matches. For a read, the filter's value is compared with the returned values.
@@ -185,14 +186,14 @@ impl OfOperation {
 
 fn holds(siblings: &Siblings, value: &str) -> bool {
     let mut values = siblings.iter().filter_map(|version| version.value.as_ref());
-    values.any(|it| it.as_str() == value)
+    values.any(|stored| stored.as_str() == value)
 }
 
 impl OfNode {
     fn matches(&self, node: NodeId, peer: Option<NodeId>, key: Option<&str>) -> bool {
-        self.node.is_none_or(|it| it == node)
-            && self.peer.is_none_or(|it| Some(it) == peer)
-            && self.key.as_deref().is_none_or(|it| Some(it) == key)
+        self.node.is_none_or(|expected| expected == node)
+            && self.peer.is_none_or(|expected| Some(expected) == peer)
+            && self.key.as_deref().is_none_or(|expected| Some(expected) == key)
     }
 }
 
@@ -264,39 +265,43 @@ impl Moment {
             of.matches(node, peer, key.map(ringside_store::Key::name))
         };
         match (self, event) {
-            (Self::HintKept(it), Event::HintKept { key, target, .. })
-            | (Self::HintRefused(it), Event::HintRefused { key, target, .. })
-            | (Self::HintDelivered(it), Event::HandedOff { key, target, hint: true, .. }) => {
-                of(it, Some(*target), Some(key))
+            (Self::HintKept(filter), Event::HintKept { key, target, .. })
+            | (Self::HintRefused(filter), Event::HintRefused { key, target, .. })
+            | (Self::HintDelivered(filter), Event::HandedOff { key, target, hint: true, .. }) => {
+                of(filter, Some(*target), Some(key))
             }
-            (Self::HintsExpired(it), Event::HintsExpired { target, .. }) => {
-                of(it, Some(*target), None)
+            (Self::HintsExpired(filter), Event::HintsExpired { target, .. }) => {
+                of(filter, Some(*target), None)
             }
-            (Self::ReadRepair(it), Event::Repaired { key, changed: true, .. }) => {
-                of(it, None, Some(key))
+            (Self::ReadRepair(filter), Event::Repaired { key, changed: true, .. }) => {
+                of(filter, None, Some(key))
             }
-            (Self::DigestMismatch(it), Event::DigestMismatch { .. }) => {
-                it.matches(node, None, asked)
+            (Self::DigestMismatch(filter), Event::DigestMismatch { .. }) => {
+                filter.matches(node, None, asked)
             }
-            (Self::Speculation(it), Event::Speculating { replica, .. }) => {
-                it.matches(node, Some(*replica), asked)
+            (Self::Speculation(filter), Event::Speculating { replica, .. }) => {
+                filter.matches(node, Some(*replica), asked)
             }
-            (Self::Streamed(it), Event::StreamEnded { .. }) => of(it, None, None),
-            (Self::Difference(it), Event::KeysCompared { peer, differing, .. }) => {
-                differing.iter().any(|key| of(it, Some(*peer), Some(key)))
+            (Self::Streamed(filter), Event::StreamEnded { .. }) => of(filter, None, None),
+            (Self::Difference(filter), Event::KeysCompared { peer, differing, .. }) => {
+                differing.iter().any(|key| of(filter, Some(*peer), Some(key)))
             }
-            (Self::Exchanged(it), Event::Exchanged { peer, key, changed: true, .. }) => {
-                of(it, Some(*peer), Some(key))
+            (Self::Exchanged(filter), Event::Exchanged { peer, key, changed: true, .. }) => {
+                of(filter, Some(*peer), Some(key))
             }
-            (Self::Suspects(it), Event::Suspected { peer, .. })
-            | (Self::Recovers(it), Event::Recovered { peer, .. }) => of(it, Some(*peer), None),
-            (Self::Joined(it), Event::MemberChanged { member, status: Status::Normal })
-            | (Self::Left(it), Event::MemberChanged { member, status: Status::Left }) => {
-                of(it, Some(*member), None)
+            (Self::Suspects(filter), Event::Suspected { peer, .. })
+            | (Self::Recovers(filter), Event::Recovered { peer, .. }) => {
+                of(filter, Some(*peer), None)
             }
-            (Self::Expired(it), Event::Expired { key })
-            | (Self::TombstoneDropped(it), Event::TombstoneCollected { key, .. })
-            | (Self::Truncated(it), Event::Truncated { key, .. }) => of(it, None, Some(key)),
+            (Self::Joined(filter), Event::MemberChanged { member, status: Status::Normal })
+            | (Self::Left(filter), Event::MemberChanged { member, status: Status::Left }) => {
+                of(filter, Some(*member), None)
+            }
+            (Self::Expired(filter), Event::Expired { key })
+            | (Self::TombstoneDropped(filter), Event::TombstoneCollected { key, .. })
+            | (Self::Truncated(filter), Event::Truncated { key, .. }) => {
+                of(filter, None, Some(key))
+            }
             _ => false,
         }
     }

@@ -122,7 +122,7 @@ impl Opening {
             return OpeningCue::Run(lab.pace(Attention::Figures).until(self.begins));
         }
         let last = lab.observers.user_operations.last();
-        if let Some(open) = last.filter(|it| lab.cluster().deadline(*it).is_some()) {
+        if let Some(open) = last.filter(|request| lab.cluster().deadline(*request).is_some()) {
             self.since_ms = 0.0;
             return OpeningCue::Run(lab.pace(Attention::Aside(open)));
         }
@@ -161,7 +161,9 @@ impl Opening {
 fn stragglers(lab: &Lab) -> Option<Stretch> {
     /// A tenth of real time.
     const US_PER_MS: f64 = 100.0;
-    let own = lab.in_flight().filter(|it| it.held.is_none() && ClientId::of(it.request).is_user());
-    let until = own.map(|it| it.arrives).min()?;
+    let own = lab
+        .in_flight()
+        .filter(|message| message.held.is_none() && ClientId::of(message.request).is_user());
+    let until = own.map(|message| message.arrives).min()?;
     Some(Stretch { until, us_per_ms: US_PER_MS, skips: false })
 }

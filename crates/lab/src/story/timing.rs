@@ -204,7 +204,8 @@ impl StepSearch {
     /// Whether a step is the first to mention a successful write. Its caption can then appear early without revealing
     /// an outcome. This does not apply if the story stops for a question at this step or the previous step.
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
-        let is_write = self.watched.of(request).is_some_and(|it| it.operation != Operation::Get);
+        let is_write =
+            self.watched.of(request).is_some_and(|operation| operation.operation != Operation::Get);
         let is_asked = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
         let is_known = self.steps.iter().any(|timed_step| timed_step.request == request);
         matches!(step.when, Moment::Succeeds(_)) && is_write && !is_asked && !is_known

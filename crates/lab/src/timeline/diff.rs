@@ -55,12 +55,13 @@ impl FrameDiff {
 
     fn nodes(&mut self, from: &[NodeFrame], to: &[NodeFrame]) {
         let mut phrases: Vec<(&'static str, Vec<NodeId>)> = Vec::new();
-        let mut say =
-            |node: NodeId, phrase: &'static str| match phrases.iter_mut().find(|it| it.0 == phrase)
-            {
-                Some((_, nodes)) => nodes.push(node),
-                None => phrases.push((phrase, vec![node])),
-            };
+        let mut say = |node: NodeId, phrase: &'static str| match phrases
+            .iter_mut()
+            .find(|group| group.0 == phrase)
+        {
+            Some((_, nodes)) => nodes.push(node),
+            None => phrases.push((phrase, vec![node])),
+        };
         for (from, to) in from.iter().zip(to) {
             for phrase in differences(from, to, self.back) {
                 say(to.id, phrase);
@@ -78,7 +79,7 @@ impl FrameDiff {
     }
 
     fn links(&mut self, from: &Frame, to: &Frame) {
-        let [was_cut, is_cut] = [from, to].map(|it| pairs(&it.cuts));
+        let [was_cut, is_cut] = [from, to].map(|frame| pairs(&frame.cuts));
         let cut: Vec<_> = is_cut.iter().filter(|pair| !was_cut.contains(pair)).copied().collect();
         let whole: Vec<_> = was_cut.iter().filter(|pair| !is_cut.contains(pair)).copied().collect();
         self.add(
@@ -138,7 +139,7 @@ impl FrameDiff {
     }
 
     fn channels(&mut self, from: &Frame, to: &Frame) {
-        let delays = |it: &Frame| (it.latency.clone(), it.legs.clone(), it.regions);
+        let delays = |frame: &Frame| (frame.latency.clone(), frame.legs.clone(), frame.regions);
         self.add(
             delays(from) != delays(to),
             || text!("the delays between nodes were changed"),

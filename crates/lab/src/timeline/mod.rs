@@ -184,8 +184,8 @@ impl Timeline {
     /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
     pub fn next_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
         let (now, written) = (self.now(), self.lab.written());
-        let mut ahead = self.marks.iter().filter(|it| it.is_ahead_of(now, written));
-        ahead.find(|it| kind.is_none_or(|kind| kind == it.kind))
+        let mut ahead = self.marks.iter().filter(|mark| mark.is_ahead_of(now, written));
+        ahead.find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
 
     /// Returns the last mark before the present moment. If `kind` is given, only marks of that kind count. Directly
@@ -195,15 +195,20 @@ impl Timeline {
             Some(sought) => mark.number < sought.number,
             None => mark.at < self.now(),
         };
-        self.marks.iter().rev().filter(before).find(|it| kind.is_none_or(|kind| kind == it.kind))
+        self.marks
+            .iter()
+            .rev()
+            .filter(before)
+            .find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
 
     /// Returns the operation to show if none is selected: the operation of the latest mark after `since`, or else the
     /// latest client operation. Returns `None` if the kept journal has no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
         let (now, written) = (self.now(), self.lab.written());
-        let mut marks = self.marks.iter().rev().skip_while(|it| it.is_ahead_of(now, written));
-        let marked = marks.by_ref().take_while(|it| it.at > since).find_map(|it| it.request);
+        let mut marks = self.marks.iter().rev().skip_while(|mark| mark.is_ahead_of(now, written));
+        let marked =
+            marks.by_ref().take_while(|mark| mark.at > since).find_map(|mark| mark.request);
         marked.or_else(|| {
             self.lab.journal(0..written).rev().find_map(|entry| match &entry.kind {
                 EntryKind::Invoked { request, .. } => Some(*request),
@@ -348,7 +353,7 @@ impl Timeline {
     /// checkpoint before that command.
     pub(crate) fn adopt(&mut self, commands: Vec<(Instant, Command)>) {
         let own = self.lab.run.all_commands();
-        let same = own.iter().zip(&commands).take_while(|(own, it)| own == it).count();
+        let same = own.iter().zip(&commands).take_while(|(own, new)| own == new).count();
         let changes = [own.get(same), commands.get(same)];
         let Some(from) = changes.into_iter().flatten().map(|(at, _)| *at).min() else { return };
         let fits = |lab: &Lab| lab.commands().len() <= same && lab.now() <= from;
@@ -397,7 +402,7 @@ impl Timeline {
 
     /// Returns the result of the last seek to an entry, or `None` if the run has moved since.
     fn sought_here(&self) -> Option<Sought> {
-        self.sought.filter(|it| (it.at, it.written) == (self.now(), self.lab.written()))
+        self.sought.filter(|seek| (seek.at, seek.written) == (self.now(), self.lab.written()))
     }
 
     /// Advances by a slice if the target is far, or else by one step. Returns `false` if the run can go no further.

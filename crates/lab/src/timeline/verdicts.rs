@@ -47,7 +47,7 @@ impl Timeline {
     fn mark_breach(&mut self, breach: Breach, why: &str) {
         if self.breaches.insert(breach.request, (breach, why.to_owned())).is_none() {
             let mark = Mark::from(breach);
-            let is_before = |it: &Mark| (it.at, it.number) <= (mark.at, mark.number);
+            let is_before = |other: &Mark| (other.at, other.number) <= (mark.at, mark.number);
             self.marks.insert(self.marks.partition_point(is_before), mark);
         }
     }
@@ -64,7 +64,8 @@ impl Timeline {
     /// those of its operation.
     pub(super) fn explain_breach(&self, explanation: &mut Explanation, anomalies: &[Anomaly]) {
         let breach = self.breaches.get(&explanation.request);
-        let Some((breach, why)) = breach.filter(|(it, _)| it.entry < self.lab.written()) else {
+        let Some((breach, why)) = breach.filter(|(breach, _)| breach.entry < self.lab.written())
+        else {
             return;
         };
         if !anomalies.iter().any(Anomaly::is_stale) {

@@ -63,8 +63,9 @@ impl AnswerChecker {
             self.rules = OracleRules::new(settings);
         }
         self.rules.pass_operation(&mut self.oracle, entry);
-        let is_end =
-            |it: &Finding| matches!(it, Finding::Read(_) | Finding::Write(_) | Finding::Failed(_));
+        let is_end = |finding: &Finding| {
+            matches!(finding, Finding::Read(_) | Finding::Write(_) | Finding::Failed(_))
+        };
         // The other findings are about replicas. They are drained too, and ignored.
         self.oracle.drain().filter(is_end).last()
     }

@@ -162,7 +162,9 @@ impl Comparison {
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
     pub(super) fn in_english(&self) -> ComparedAnswers {
         let english = |first: &Option<First>| {
-            first.as_ref().map(|it| in_english(|| difference(it.difference.request, &it.ends)))
+            first
+                .as_ref()
+                .map(|first| in_english(|| difference(first.difference.request, &first.ends)))
         };
         ComparedAnswers {
             compared: self.compared,
@@ -299,7 +301,7 @@ mod tests {
     fn different_requests_with_one_id_are_not_compared() {
         let same = compare(&[silent("cart", 5), silent("cart", 7)]);
         assert_eq!((same.compared(), same.first_answer()), ((1, 0), None));
-        assert_eq!(same.first().map(|it| it.took_ms), Some([0.005, 0.007]));
+        assert_eq!(same.first().map(|difference| difference.took_ms), Some([0.005, 0.007]));
         let apart = compare(&[silent("cart", 5), silent("purse", 7)]);
         assert_eq!((apart.compared(), apart.first()), ((0, 0), None));
     }

@@ -62,9 +62,11 @@ impl TwinSetting {
         let max_n = lab.cluster().nodes().count().min(usize::from(MAX_REPLICAS)) as u16;
         let least = quorum.r().max(quorum.w());
         // With data centres, N is the sum of their replicas.
-        let is_fixed = |it: &Self| matches!(it, Self::N(_)) && lab.cluster().placement().is_some();
+        let is_fixed =
+            |setting: &Self| matches!(setting, Self::N(_)) && lab.cluster().placement().is_some();
         let others = choices(least..=max_n, 1..=quorum.n()).into_iter().map(|values| {
-            let is_other = |it: &Self| it.in_force(lab) != Some(*it) && !is_fixed(it);
+            let is_other =
+                |setting: &Self| setting.in_force(lab) != Some(*setting) && !is_fixed(setting);
             values.into_iter().filter(is_other).collect()
         });
         others.filter(|values: &Vec<Self>| !values.is_empty()).collect()
@@ -80,7 +82,7 @@ impl TwinSetting {
     /// setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
         let all = choices(1..=MAX_REPLICAS, 1..=MAX_NODES);
-        all.into_iter().flatten().find(|it| it.name() == name && it.value() == value)
+        all.into_iter().flatten().find(|setting| setting.name() == name && setting.value() == value)
     }
 
     /// Returns the same setting with its current value in a run, or `None` if that value can't be selected.

@@ -139,8 +139,13 @@ impl State<'_> {
     /// Returns two running replicas, preferably two that are cut off from each other. Returns `None` if fewer than two
     /// replicas are running.
     fn two_replicas(&self) -> Option<[NodeId; 2]> {
-        let up: Vec<NodeId> =
-            self.key.replicas.iter().map(|it| it.node).filter(|it| self.is_up(*it)).collect();
+        let up: Vec<NodeId> = self
+            .key
+            .replicas
+            .iter()
+            .map(|replica| replica.node)
+            .filter(|node| self.is_up(*node))
+            .collect();
         let pairs = up.iter().flat_map(|here| up.iter().map(|there| [*here, *there]));
         let cut = pairs.into_iter().find(|[here, there]| self.is_cut(*here, *there));
         cut.or_else(|| Some([*up.first()?, *up.last()?]).filter(|[here, there]| here != there))
@@ -148,7 +153,7 @@ impl State<'_> {
 
     /// Returns the running node at an index among the running nodes, or the first running node if there are too few.
     fn coordinator(&self, index: usize) -> NodeId {
-        let up = || self.frame.nodes.iter().map(|node| node.id).filter(|it| self.is_up(*it));
+        let up = || self.frame.nodes.iter().map(|node| node.id).filter(|node| self.is_up(*node));
         up().nth(index).or_else(|| up().next()).unwrap_or(NodeId(0))
     }
 

@@ -78,8 +78,9 @@ fn a_counter_that_is_read_and_written_back_loses_updates_unless_siblings_are_kep
     assert!(lost * 20 > ok && siblings == 0, "{lost} of {ok}");
     assert_eq!(run.counter("/siblings/conflicting_reads"), 0, "no read shows it");
     // The counter that the last read finds is too low.
-    let writes = run.seen.iter().filter(|it| it.ok && it.operation == Operation::Put);
-    let acknowledged = writes.filter(|it| it.key == "k0").count();
+    let writes =
+        run.seen.iter().filter(|operation| operation.ok && operation.operation == Operation::Put);
+    let acknowledged = writes.filter(|operation| operation.key == "k0").count();
     let value = run.values_read_by_user().pop().expect("a last read");
     let count: usize = value.split_once('+').expect("a count").1.parse().expect("a number");
     assert!(count < acknowledged, "{count} of {acknowledged}");

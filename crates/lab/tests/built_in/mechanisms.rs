@@ -11,9 +11,10 @@ fn at(seconds: u64) -> Instant {
 #[test]
 fn versions_d1_to_d5_have_the_clocks_of_the_dynamo_paper() {
     let run = run("versions-d1-d5");
-    let writes = run.seen.iter().filter(|it| it.operation == Operation::Put);
-    let clocks: Vec<(String, String)> =
-        writes.map(|it| (it.values(), it.versions.clock().to_string())).collect();
+    let writes = run.seen.iter().filter(|operation| operation.operation == Operation::Put);
+    let clocks: Vec<(String, String)> = writes
+        .map(|operation| (operation.values(), operation.versions.clock().to_string()))
+        .collect();
     let paper = [
         ("D1", "{A:1}"),
         ("D2", "{A:2}"),
@@ -129,8 +130,8 @@ fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
     lab.advance_to(at(13));
     let exchanges = lab.exchanges().into_iter();
     let found: Vec<_> = exchanges
-        .filter(|it| it.began > at(9) && it.differing > 0 && it.ended.is_some())
-        .map(|it| lab.exchange(it.exchange, None).expect("it is kept").bytes)
+        .filter(|line| line.began > at(9) && line.differing > 0 && line.ended.is_some())
+        .map(|line| lab.exchange(line.exchange, None).expect("it is kept").bytes)
         .collect();
     assert!(found.len() >= 3, "{found:?}");
     for bytes in found {

@@ -33,11 +33,11 @@ impl Seen {
     /// a register are totally ordered: by rank, then by stamp, then by name.
     fn includes(&self, other: &Self) -> bool {
         let context = self.versions.context();
-        let standing = |it: &Version| (it.rank, it.written, it.dot);
-        let latest = self.versions.iter().map(|it| standing(it)).max();
-        other.versions.iter().all(|it| match it.rank {
-            0 => context.contains(it.dot),
-            _ => latest >= Some(standing(it)),
+        let standing = |version: &Version| (version.rank, version.written, version.dot);
+        let latest = self.versions.iter().map(|version| standing(version)).max();
+        other.versions.iter().all(|version| match version.rank {
+            0 => context.contains(version.dot),
+            _ => latest >= Some(standing(version)),
         })
     }
 
@@ -98,7 +98,7 @@ fn take(entry: &Entry, seen: &mut Vec<Seen>) {
             versions: Siblings::new(),
         }),
         EntryKind::Returned { request, outcome } => {
-            let asked = seen.iter_mut().rev().find(|it| it.request == *request);
+            let asked = seen.iter_mut().rev().find(|operation| operation.request == *request);
             let asked = asked.expect("a request comes before its outcome");
             (asked.returned, asked.ok) = (Some(entry.at), outcome.is_ok());
             asked.versions = match outcome {
@@ -130,12 +130,12 @@ impl Run {
 
     /// Lists the gets that met their quorums.
     pub(crate) fn reads(&self) -> impl Iterator<Item = &Seen> + Clone {
-        self.seen.iter().filter(|it| it.ok && it.operation == Operation::Get)
+        self.seen.iter().filter(|operation| operation.ok && operation.operation == Operation::Get)
     }
 
     /// Lists the values that the user's gets found.
     pub(crate) fn values_read_by_user(&self) -> Vec<String> {
-        self.reads().filter(|it| it.client().is_user()).map(Seen::values).collect()
+        self.reads().filter(|operation| operation.client().is_user()).map(Seen::values).collect()
     }
 
     /// Counts reads that miss a version of an earlier read of the key, which ended before they began. The
@@ -155,13 +155,19 @@ impl Run {
     /// that was acknowledged before they began.
     pub(crate) fn stale_reads(&self) -> usize {
         let stale = |read: &&Seen| {
-            let writes = self.seen.iter().filter(|it| {
-                let acknowledged = it.returned.is_some_and(|returned| returned < read.invoked);
-                it.operation != Operation::Get && it.ok && acknowledged && it.key == read.key
+            let writes = self.seen.iter().filter(|operation| {
+                let acknowledged =
+                    operation.returned.is_some_and(|returned| returned < read.invoked);
+                operation.operation != Operation::Get
+                    && operation.ok
+                    && acknowledged
+                    && operation.key == read.key
             });
             let context = read.versions.context();
             let newest = writes.max_by_key(|write| write.returned);
-            newest.is_some_and(|it| it.versions.iter().any(|it| !context.contains(it.dot)))
+            newest.is_some_and(|write| {
+                write.versions.iter().any(|version| !context.contains(version.dot))
+            })
         };
         self.reads().filter(stale).count()
     }

@@ -15,7 +15,8 @@ fn compare_with_prediction(name: &str, changes: &[(&str, &str)]) -> f64 {
     let model_parameters = run.lab.model_parameters().expect("it can be predicted");
     assert_eq!(model_parameters.caveats, [""; 0], "{name} meets the assumptions of the model");
     let curve = run.lab.curve();
-    let mut times_ms: Vec<f64> = curve.iter().flat_map(|it| [it.from_ms, it.to_ms]).collect();
+    let mut times_ms: Vec<f64> =
+        curve.iter().flat_map(|point| [point.from_ms, point.to_ms]).collect();
     times_ms.insert(0, 0.0);
     let mut prediction =
         Prediction::new(model_parameters.wars, &times_ms, 1).expect("possible times");

@@ -195,9 +195,9 @@ fn each_broken_guarantee_and_each_remedy_has_the_expected_verdict() {
         let verdict = verdict(scenario, changes, key);
         let context = format!("{scenario} {changes:?} {key}: {verdict:#?}");
         assert_eq!(verdict.linearizable, Some(*linearizable), "{context}");
-        let is_broken = |it: &&SessionVerdict| !it.holds;
+        let is_broken = |session: &&SessionVerdict| !session.holds;
         let found: Vec<&str> =
-            verdict.sessions.iter().filter(is_broken).map(|it| it.guarantee).collect();
+            verdict.sessions.iter().filter(is_broken).map(|session| session.guarantee).collect();
         assert_eq!(&found, broken, "{context}");
         assert_eq!(verdict.sessions.len(), 4);
         assert_eq!((verdict.left_out, &verdict.unknown), (0, &None), "{context}");
@@ -235,7 +235,8 @@ fn a_witness_describes_the_violation() {
          through A cannot come next."
     );
     let dropped = verdict("dropped-update", &[], "cart");
-    let session = dropped.sessions.iter().find(|it| it.guarantee == RYW).expect("it has a verdict");
+    let session =
+        dropped.sessions.iter().find(|session| session.guarantee == RYW).expect("it has a verdict");
     assert_eq!(
         session.witness.as_ref().expect("it is broken").why,
         "The write of milk, bread (C1) through C ended before the read of milk (A1) through C \

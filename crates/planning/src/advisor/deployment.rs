@@ -75,7 +75,7 @@ impl Deployment {
 
     /// Returns the maximum number of replicas of a key: the number of nodes, or `u16::MAX` if that is unknown.
     pub fn max_replicas(&self) -> u16 {
-        let layouts = self.models.iter().flat_map(|it| &it.legs.layouts);
+        let layouts = self.models.iter().flat_map(|model| &model.legs.layouts);
         let nodes = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
         nodes.min().unwrap_or(u16::MAX)
     }
@@ -98,7 +98,7 @@ impl Deployment {
         let legs = self
             .models
             .first()
-            .map(|it| &it.legs)
+            .map(|model| &model.legs)
             .ok_or_else(|| ScenarioError::new("legs", "there are none"))?;
         let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
         scenario.title = format!("N = {n}, R = {r}, W = {w}");

@@ -102,16 +102,20 @@ impl Advice {
         let whole = figures(&row.whole);
         let degraded = row.degraded.as_ref().map(figures);
         let mut add = |name: &str, band: Option<Band>| {
-            for (end, value) in [("low", band.map(|it| it.low)), ("high", band.map(|it| it.high))] {
-                let value = value.map_or(String::new(), |it| it.to_string());
+            for (end, value) in
+                [("low", band.map(|band| band.low)), ("high", band.map(|band| band.high))]
+            {
+                let value = value.map_or(String::new(), |value| value.to_string());
                 fields.push((format!("{name}_{end}"), value));
             }
         };
         whole.iter().for_each(|(name, band)| add(name, *band));
         if self.down > 0 {
             for (index, (name, _)) in whole.iter().enumerate() {
-                let band =
-                    degraded.as_ref().and_then(|it| it.get(index)).and_then(|(_, band)| *band);
+                let band = degraded
+                    .as_ref()
+                    .and_then(|figures| figures.get(index))
+                    .and_then(|(_, band)| *band);
                 add(&format!("{name}_with_{}_down", self.down), band);
             }
         }
@@ -153,7 +157,7 @@ impl Advice {
         let row = |row: &AdviceRow| {
             let (facts, figures) = (row.facts, &row.whole);
             let mut cells: Vec<String> =
-                [facts.n, facts.r, facts.w].map(|it| it.to_string()).into();
+                [facts.n, facts.r, facts.w].map(|size| size.to_string()).into();
             cells.extend(figures.p_fresh.iter().map(|fresh| percent(fresh.share)));
             cells.extend([
                 percent(figures.p_stale),
@@ -177,7 +181,8 @@ fn reasons(row: &AdviceRow) -> Vec<String> {
 
 /// Lists the figures with their CSV column names.
 fn figures(of: &Figures) -> Vec<(String, Option<Band>)> {
-    let fresh = |it: &FreshAfter| (format!("p_fresh_after_{}_ms", it.t_ms), Some(it.share));
+    let fresh =
+        |fresh: &FreshAfter| (format!("p_fresh_after_{}_ms", fresh.t_ms), Some(fresh.share));
     let mut named: Vec<(String, Option<Band>)> = of.p_fresh.iter().map(fresh).collect();
     named.push(("p_stale".to_owned(), Some(of.p_stale)));
     let groups =

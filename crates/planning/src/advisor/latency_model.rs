@@ -110,12 +110,12 @@ mod tests {
     fn a_table_keeps_its_percentiles() {
         // The quantiles of a Pareto distribution of shape 2.
         let values: Vec<f64> =
-            (0..20_000).map(|it| 5.0 / ((f64::from(it) + 0.5) / 20_000.0).sqrt()).collect();
+            (0..20_000).map(|index| 5.0 / ((f64::from(index) + 0.5) / 20_000.0).sqrt()).collect();
         let table = Delay::Table(values);
         let at_cuts = [0.1, 0.5, 0.9, 0.99, 0.999].map(|share| quantile(&table, share).as_ms());
         assert!((at_cuts[3] / 50.0 - 1.0).abs() < 0.01, "{at_cuts:?}");
         assert!(apart(&table, at_cuts.into_iter()) < 0.05);
-        assert!(apart(&table, (0..2_000).map(|it| f64::from(it) / 10.0)) < 1.5);
+        assert!(apart(&table, (0..2_000).map(|index| f64::from(index) / 10.0)) < 1.5);
     }
 
     #[test]

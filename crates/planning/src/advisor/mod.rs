@@ -245,9 +245,10 @@ impl Advisor {
         }
         // Report each part of the SLO once, unless it was only unknown with all replicas up and is now missed.
         let is_new = |failure: &Failure| {
-            !known
-                .iter()
-                .any(|it| it.part() == failure.part() && (!it.is_unknown() || failure.is_unknown()))
+            !known.iter().any(|existing| {
+                existing.part() == failure.part()
+                    && (!existing.is_unknown() || failure.is_unknown())
+            })
         };
         degraded.failures(&self.slo, down).into_iter().filter(is_new).collect()
     }
@@ -271,7 +272,7 @@ impl Advice {
         let has_p99 = self.has_p99();
         let both = self.rows.iter().map(move |row| (row, ranking::losses(row, has_p99)));
         both.map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
-            .filter(|it| it.1.is_finite())
+            .filter(|entry| entry.1.is_finite())
     }
 
     /// Returns the number of choices that meet the SLO. They come first in `rows`.

@@ -21,7 +21,7 @@ impl Outcomes for Choice<'_> {
     }
 
     fn fresh(&self, t_ms: f64) -> Option<[f64; 2]> {
-        let index = self.times_ms.iter().position(|it| it.to_bits() == t_ms.to_bits())?;
+        let index = self.times_ms.iter().position(|time_ms| time_ms.to_bits() == t_ms.to_bits())?;
         Some([*self.grid.p_fresh(self.r, self.w)?.get(index)?; 2])
     }
 
@@ -102,12 +102,12 @@ impl Predictions<'_> {
         if time == Time::Visibility && self.overlaps {
             return Some(Span { low: 0.0, high: Some(0.0) });
         }
-        let all = self.ranges.models.iter().map(|it| it.time(&self.choices, time, quantile));
+        let all = self.ranges.models.iter().map(|model| model.time(&self.choices, time, quantile));
         all.reduce(|one, other| Some(one?.and(other?)))?
     }
 
     fn p_fresh(&self, t_ms: f64) -> Option<Shares> {
-        let all = self.ranges.models.iter().map(|it| it.fresh(&self.choices, t_ms));
+        let all = self.ranges.models.iter().map(|model| model.fresh(&self.choices, t_ms));
         all.reduce(|one, other| Some(one?.and(other?)))?
     }
 
@@ -117,7 +117,7 @@ impl Predictions<'_> {
             let Choice { grid, r, w, .. } = self.choices[index];
             grid.p_stale(r, w, self.write_every_ms / ratio)
         };
-        let all = self.ranges.models.iter().map(|it| it.growing(share));
+        let all = self.ranges.models.iter().map(|model| model.growing(share));
         all.reduce(|one, other| Some(one?.and(other?)))?
     }
 }

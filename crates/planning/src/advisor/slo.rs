@@ -195,8 +195,8 @@ mod tests {
     }
 
     fn part() -> impl Strategy<Value = Requirement> {
-        let percent = || (1..=10_000_u32).prop_map(|it| f64::from(it) / 100.0);
-        let percentile = || (1..=9_999_u32).prop_map(|it| f64::from(it) / 100.0);
+        let percent = || (1..=10_000_u32).prop_map(|hundredths| f64::from(hundredths) / 100.0);
+        let percentile = || (1..=9_999_u32).prop_map(|hundredths| f64::from(hundredths) / 100.0);
         let time = || any::<u32>().prop_map(|us| Duration::from_us(us.into()));
         prop_oneof![
             (percent(), time()).prop_map(|(percent, after)| Requirement::Fresh { percent, after }),

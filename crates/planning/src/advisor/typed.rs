@@ -47,7 +47,8 @@ impl FromStr for AdvisorSlo {
     fn from_str(text: &str) -> Result<Self, AdvisorSloError> {
         let text = with_points(text)?.replace(" and ", ",").replace(" AND ", ",");
         let mut parts = Vec::new();
-        for part in text.split([',', ';', '&', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
+        for part in text.split([',', ';', '&', '\n']).map(str::trim).filter(|part| !part.is_empty())
+        {
             parts.extend(read(part).map_err(|reason| error(part, reason))?);
         }
         if parts.is_empty() { Err(error("", forms())) } else { Ok(Self(parts)) }
@@ -68,7 +69,7 @@ fn forms() -> String {
 
 /// Replaces each comma between two digits by a decimal point.
 fn with_points(text: &str) -> Result<String, AdvisorSloError> {
-    let is_digit = |it: char| it.is_ascii_digit();
+    let is_digit = |character: char| character.is_ascii_digit();
     let mut pieces = text.split(',');
     let mut plain = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
@@ -101,9 +102,11 @@ fn words(text: &str) -> Vec<String> {
     for word in spaced.split_whitespace() {
         let unit = Unit::find(word)
             .map(Unit::symbol)
-            .or_else(|| ["%", "min", "h", "d"].into_iter().find(|it| *it == word));
+            .or_else(|| ["%", "min", "h", "d"].into_iter().find(|symbol| *symbol == word));
         match (words.last_mut(), unit) {
-            (Some(last), Some(unit)) if last.ends_with(|it: char| it.is_ascii_digit()) => {
+            (Some(last), Some(unit))
+                if last.ends_with(|character: char| character.is_ascii_digit()) =>
+            {
                 *last += unit;
             }
             _ => words.push(word.replace(['\u{b5}', '\u{3bc}'], "u")),
@@ -124,7 +127,8 @@ fn read(text: &str) -> Result<Vec<Requirement>, String> {
     let [is_fresh, is_stale, mentions_replicas] =
         [&["fresh", "consistent"][..], &["stale"], &["replicas", "replica", "copies", "copy"]]
             .map(&mut take);
-    let [of_reads, of_writes] = [["read", "reads"], ["write", "writes"]].map(|it| take(&it));
+    let [of_reads, of_writes] =
+        [["read", "reads"], ["write", "writes"]].map(|keywords| take(&keywords));
     let (is_upper_limit, is_least, is_at_once) =
         (take(&AT_MOST), take(&AT_LEAST), take(&["once", "immediately"]));
     take(&FILLERS);
@@ -148,7 +152,7 @@ fn read(text: &str) -> Result<Vec<Requirement>, String> {
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
             vec![Requirement::Replicas {
-                least: least.parse().ok().filter(|it| *it > 0).ok_or_else(forms)?,
+                least: least.parse().ok().filter(|count| *count > 0).ok_or_else(forms)?,
             }]
         }
         ([false, false, false], [name, within])
@@ -161,7 +165,7 @@ fn read(text: &str) -> Result<Vec<Requirement>, String> {
             ];
             both.into_iter()
                 .filter(|(of_other, _)| !of_other || of_reads == of_writes)
-                .map(|it| it.1)
+                .map(|candidate| candidate.1)
                 .collect()
         }
         _ => return Err(forms()),
@@ -169,17 +173,22 @@ fn read(text: &str) -> Result<Vec<Requirement>, String> {
 }
 
 fn percent(text: &str) -> Result<f64, String> {
-    let digits =
-        text.strip_suffix('%').filter(|it| it.chars().all(|it| it.is_ascii_digit() || it == '.'));
-    digits.and_then(|it| it.parse().ok()).filter(|percent| *percent <= 100.0).ok_or_else(|| {
-        text!("\"{text}\" is not a percentage: write a number from 0 to 100 with a percent sign")
-    })
+    let digits = text.strip_suffix('%').filter(|number| {
+        number.chars().all(|character| character.is_ascii_digit() || character == '.')
+    });
+    digits.and_then(|number| number.parse().ok()).filter(|percent| *percent <= 100.0).ok_or_else(
+        || {
+            text!(
+                "\"{text}\" is not a percentage: write a number from 0 to 100 with a percent sign"
+            )
+        },
+    )
 }
 
 fn percentile(text: &str) -> Result<f64, String> {
     percentile_share(text)
         .map(percent_of)
-        .filter(|it| *it > 0.0 && *it <= MAX_PERCENTILE)
+        .filter(|percentile| *percentile > 0.0 && *percentile <= MAX_PERCENTILE)
         .ok_or_else(|| {
             text!(
                 "\"{text}\" is not a percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}", MOST_PERCENTILE = MAX_PERCENTILE
@@ -216,7 +225,7 @@ mod tests {
             ("replicas >= 3", "replicas >= 3"),
         ] {
             assert_eq!(
-                typed.parse::<AdvisorSlo>().map(|it| it.to_string()),
+                typed.parse::<AdvisorSlo>().map(|slo| slo.to_string()),
                 Ok(plain.to_owned()),
                 "{typed}"
             );

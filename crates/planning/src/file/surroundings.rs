@@ -41,14 +41,14 @@ fn without_colours(text: &str) -> String {
     for part in parts {
         let last = match part.as_bytes() {
             [b'[', rest @ ..] => {
-                rest.iter().position(|it| !(b' '..b'@').contains(it)).map(|at| at + 1)
+                rest.iter().position(|byte| !(b' '..b'@').contains(byte)).map(|at| at + 1)
             }
             [b']', ..] => part.find(['\u{7}', '\n']).or(Some(part.len() - 1)),
             [b'(' | b')', ..] => Some(1),
             _ => Some(0),
         };
         let rest = last.and_then(|last| part.get(last..)).unwrap_or_default();
-        plain += rest.strip_prefix(|it| it != '\n').unwrap_or(rest);
+        plain += rest.strip_prefix(|character| character != '\n').unwrap_or(rest);
     }
     plain
 }
@@ -75,7 +75,7 @@ fn unquoted(mut line: &str) -> &str {
 fn is_prompt(line: &str) -> bool {
     let line = line.trim_start();
     let mut head = line.bytes().take(LONGEST_PROMPT);
-    let Some(end) = head.position(|it| b"$#%>,;\"={".contains(&it)) else { return false };
+    let Some(end) = head.position(|byte| b"$#%>,;\"={".contains(&byte)) else { return false };
     let (prefix, rest) = (&line[..end], &line[end + 1..]);
     let is_apart = rest.is_empty() || rest.starts_with(' ');
     let is_shell =
@@ -130,7 +130,7 @@ mod tests {
     proptest! {
         #[test]
         fn no_line_is_lost(text in "([a@$#> `~\n\u{e9}\\[\\]\u{1b}]|```){0,40}z") {
-            let lines = take_off(&text).map_or(text.lines().count(), |it| it.lines().count());
+            let lines = take_off(&text).map_or(text.lines().count(), |stripped| stripped.lines().count());
             prop_assert!(text.lines().count() - lines <= 1, "a last line may be all colours");
         }
     }

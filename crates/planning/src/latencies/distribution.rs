@@ -62,7 +62,7 @@ impl Distribution {
     /// weights are rates. Their total is then not a sample size, and does not limit the highest known quantile.
     pub(super) fn new(mut buckets: Vec<Bucket>, is_counted: bool) -> Option<Self> {
         buckets.retain(|bucket| bucket.weight > 0.0);
-        let ends = |it: &Bucket| (it.from_ms, -it.to_ms);
+        let ends = |bucket: &Bucket| (bucket.from_ms, -bucket.to_ms);
         ringside_sorted::sort_by(&mut buckets, |one, other| {
             let (one, other) = (ends(one), ends(other));
             one.0.total_cmp(&other.0).then(one.1.total_cmp(&other.1))
@@ -152,11 +152,11 @@ impl Distribution {
     /// Returns the upper bound of the median's bucket in milliseconds, or its lower bound if the bucket is unbounded.
     pub(super) fn median_ms(&self) -> f64 {
         let mut up_to = 0.0;
-        let median = self.buckets.iter().find(|it| {
-            up_to += it.weight;
+        let median = self.buckets.iter().find(|bucket| {
+            up_to += bucket.weight;
             up_to >= self.total * (0.5 - ERROR)
         });
-        median.map_or(0.0, |it| it.at(1.0))
+        median.map_or(0.0, |bucket| bucket.at(1.0))
     }
 
     /// Returns equally likely samples in milliseconds, in ascending order. Samples are interpolated within their
@@ -182,13 +182,13 @@ impl Distribution {
         let time_ms = |draw: u32| {
             let quantile = (f64::from(draw) + 0.5) / f64::from(DRAWS);
             let rank = quantile * self.total;
-            while let Some(passed) = bucket.filter(|it| before + it.weight < rank) {
+            while let Some(passed) = bucket.filter(|bucket| before + bucket.weight < rank) {
                 let Some(next) = buckets.next() else { break };
                 before += passed.weight;
                 bucket = Some(next);
             }
-            bucket.map_or(0.0, |it| {
-                time_ms(it, ((rank - before) / it.weight).clamp(0.0, 1.0), quantile)
+            bucket.map_or(0.0, |bucket| {
+                time_ms(bucket, ((rank - before) / bucket.weight).clamp(0.0, 1.0), quantile)
             })
         };
         let mut drawn: Vec<f64> = (0..DRAWS).map(time_ms).collect();
@@ -208,17 +208,18 @@ impl Distribution {
     /// Combines several distributions. Returns `None` if any distribution has only shares, because its weight in the
     /// sum is then unknown.
     pub(super) fn sum<'a>(all: impl Iterator<Item = &'a Self>) -> Option<Self> {
-        let buckets: Vec<&[Bucket]> =
-            all.map(|it| it.is_counted.then_some(&it.buckets[..])).collect::<Option<_>>()?;
+        let buckets: Vec<&[Bucket]> = all
+            .map(|distribution| distribution.is_counted.then_some(&distribution.buckets[..]))
+            .collect::<Option<_>>()?;
         Self::new(buckets.concat(), true)
     }
 
     /// Returns the distribution with `ms` added to each time. `ms` may be negative, and times stop at zero.
     pub(super) fn shifted(&self, ms: f64) -> Self {
-        let shifted = |it: &Bucket| Bucket {
-            from_ms: (it.from_ms + ms).max(0.0),
-            to_ms: (it.to_ms + ms).max(0.0),
-            ..*it
+        let shifted = |bucket: &Bucket| Bucket {
+            from_ms: (bucket.from_ms + ms).max(0.0),
+            to_ms: (bucket.to_ms + ms).max(0.0),
+            ..*bucket
         };
         Self { buckets: self.buckets.iter().map(shifted).collect(), ..*self }
     }
@@ -230,7 +231,7 @@ impl Distribution {
         }
         // The slowest replica's time is known only if the operations waited for all replicas.
         let longest_ms = self.buckets.last().filter(|_| waiting.needed == waiting.asked);
-        let longest_ms = longest_ms.map_or(f64::INFINITY, |it| it.to_ms);
+        let longest_ms = longest_ms.map_or(f64::INFINITY, |bucket| bucket.to_ms);
         let (mut buckets, mut up_to, mut known_to) = (Vec::new(), 0.0, 0.0);
         let mut from_ms = 0.0;
         for bucket in &self.buckets {
@@ -316,7 +317,7 @@ mod tests {
             };
             let (one, other) = (of(&one, 1.0), of(&other, 4.0));
             let both = Distribution::sum([&one, &other].into_iter()).expect("both are counted");
-            let sum = |it: &Distribution| it.count().expect("it is counted");
+            let sum = |distribution: &Distribution| distribution.count().expect("it is counted");
             prop_assert!((sum(&both) - sum(&one) - sum(&other)).abs() < 1e-6);
             prop_assert!(both.buckets().windows(2).all(|pair| pair[0].to_ms <= pair[1].from_ms));
         }

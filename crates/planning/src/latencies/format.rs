@@ -51,7 +51,7 @@ impl Format {
 
     /// Finds a format by its [`Self::id`].
     pub fn find(id: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id))
+        Self::ALL.into_iter().find(|format| format.id().eq_ignore_ascii_case(id))
     }
 
     /// Returns the name on the command line.
@@ -104,7 +104,8 @@ impl Format {
             (Self::Prometheus, has(prometheus::is_line)),
             (Self::Ycsb, ycsb::fits(&lines)),
         ];
-        let mut fitting: Vec<Self> = printed.iter().filter(|it| it.1).map(|it| it.0).collect();
+        let mut fitting: Vec<Self> =
+            printed.iter().filter(|candidate| candidate.1).map(|candidate| candidate.0).collect();
         if fitting.is_empty() {
             if let Some(refusal) = summaries::refusal(&lines) {
                 return Err(refusal);
@@ -118,9 +119,9 @@ impl Format {
         if let [only] = fitting[..] {
             return Ok(only);
         }
-        let names: Vec<&str> = fitting.iter().map(|it| it.name()).collect();
+        let names: Vec<&str> = fitting.iter().map(|format| format.name()).collect();
         let reason = text!("it matches several formats: {names}", names = list(&names));
-        let choices = fitting.iter().map(|it| it.id().to_owned()).collect();
+        let choices = fitting.iter().map(|format| format.id().to_owned()).collect();
         Err(Unread { choices, ..Unread::asking(Setting::Format, reason) })
     }
 
@@ -130,8 +131,10 @@ impl Format {
         let delays = sheet.header(delay_table::is_header);
         let operations = sheet.header(operation_table::is_header);
         // A row with `ms` below a column's name gives its unit, and is not a header by itself.
-        let is_unit = |it: &SheetHeader| {
-            operations.as_ref().is_some_and(|above| above.line < it.line && above.rows == it.rows)
+        let is_unit = |header: &SheetHeader| {
+            operations
+                .as_ref()
+                .is_some_and(|above| above.line < header.line && above.rows == header.rows)
         };
         let names_operations = operation_table::names_operations(sheet);
         if delays.is_some_and(|header| !is_unit(&header)) && !names_operations {
@@ -179,7 +182,7 @@ fn is_json(text: &str) -> bool {
     text.starts_with('{')
         || text.starts_with("//")
         || text.starts_with("/*")
-        || item.is_some_and(|it| it.starts_with(['{', '[', ']', '"']))
+        || item.is_some_and(|item| item.starts_with(['{', '[', ']', '"']))
 }
 
 /// Reads JSON: a Prometheus API response, the four legs, or a scenario, whose network settings give the delays.

@@ -103,7 +103,8 @@ fn header(mut plain: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     let scale = f64::from_be_bytes(take(&mut plain)?);
     is_plain &= version == V0 || scale.total_cmp(&1.0).is_eq();
     let size = (version != V2).then_some((cookie & !VERSION) as usize >> 4);
-    if !is_plain || digits > 5 || lowest == 0 || size.is_some_and(|it| ![2, 4, 8].contains(&it)) {
+    if !is_plain || digits > 5 || lowest == 0 || size.is_some_and(|size| ![2, 4, 8].contains(&size))
+    {
         return None;
     }
     // `HdrHistogram` has enough sub-buckets to resolve values up to 2 * 10^digits exactly.
@@ -198,7 +199,8 @@ impl Counts {
     /// Adds counts of a fixed size, one for each bucket. Returns `None` if they are damaged.
     fn add_fixed(&mut self, bytes: &[u8], size: usize, room: &mut usize) -> Option<()> {
         let number = |bytes: &[u8]| bytes.iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
-        let mut filled = bytes.chunks_exact(size).map(number).enumerate().filter(|it| it.1 > 0);
+        let mut filled =
+            bytes.chunks_exact(size).map(number).enumerate().filter(|bucket| bucket.1 > 0);
         filled.try_for_each(|(index, times)| self.count(index, times, room))
     }
 
@@ -284,7 +286,7 @@ mod tests {
         for size in [2_u32, 8] {
             let counts: Vec<u8> = counts
                 .iter()
-                .flat_map(|it| it.to_be_bytes()[8 - size as usize..].to_vec())
+                .flat_map(|count| count.to_be_bytes()[8 - size as usize..].to_vec())
                 .collect();
             let zero = [&bounds[..], &507_u64.to_be_bytes()].concat();
             let one =
@@ -339,7 +341,7 @@ mod tests {
             Decoder::new().add(&encoded(&histogram), &mut sums).expect("version 2");
             let distribution = distribution(&sums);
             prop_assert_eq!(distribution.count(), Some(histogram.len() as f64));
-            for quantile in (0..=8).map(|it| f64::from(it) / 8.0) {
+            for quantile in (0..=8).map(|eighths| f64::from(eighths) / 8.0) {
                 let Some((low, high)) = distribution.quantile(quantile) else { continue };
                 let value = histogram.value_at_quantile(quantile);
                 prop_assert!(low <= histogram.lowest_equivalent(value) as f64, "{} {}", low, value);
@@ -351,7 +353,7 @@ mod tests {
         fn histograms_add_up(one: Vec<u32>, other: Vec<u32>, digits in 1_u8..4) {
             let of = |values: &[u32], digits| {
                 let mut histogram = Histogram::<u64>::new(digits).expect("possible");
-                values.iter().for_each(|&it| histogram.record(it.into()).expect("it grows"));
+                values.iter().for_each(|&value| histogram.record(value.into()).expect("it grows"));
                 histogram
             };
             prop_assume!(one.len() + other.len() > 0);
@@ -367,7 +369,7 @@ mod tests {
         #[test]
         fn any_damage_is_refused_or_read(values: Vec<u16>, at: prop::sample::Index, byte: u8) {
             let mut histogram = Histogram::<u64>::new(3).expect("possible");
-            values.iter().for_each(|&it| histogram.record(it.into()).expect("it grows"));
+            values.iter().for_each(|&value| histogram.record(value.into()).expect("it grows"));
             let mut bytes = Vec::new();
             V2Serializer::new().serialize(&histogram, &mut bytes).expect("it can be written");
             let position = at.index(bytes.len());
@@ -377,7 +379,7 @@ mod tests {
             let mut sums = Vec::new();
             let payload = BASE64.encode([head, packed].concat());
             if Decoder::new().add(&payload, &mut sums).is_ok() {
-                prop_assert!(sums[0].buckets(1.0).all(|it| it.from_ms < it.to_ms));
+                prop_assert!(sums[0].buckets(1.0).all(|bucket| bucket.from_ms < bucket.to_ms));
             }
         }
     }

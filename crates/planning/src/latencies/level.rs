@@ -77,12 +77,12 @@ impl FromStr for MeasuredLevel {
         let named = |name: &str| {
             let mut parts = text.split(',').filter_map(|part| part.split_once('='));
             parts
-                .find(|it| it.0.trim().trim_end_matches('s') == name)
-                .and_then(|it| Waiting::read(it.1))
+                .find(|setting| setting.0.trim().trim_end_matches('s') == name)
+                .and_then(|setting| Waiting::read(setting.1))
         };
         let both = match text.split(',').count() {
             2 => named("read").zip(named("write")),
-            _ => Waiting::read(&text).map(|it| (it, it)),
+            _ => Waiting::read(&text).map(|quorum| (quorum, quorum)),
         };
         let (reads, writes) = both.ok_or_else(|| {
             text!("write ONE, QUORUM or ALL for three replicas, 3/5 for three of five, or read=ONE,write=QUORUM").to_owned()
@@ -98,9 +98,9 @@ mod tests {
     #[test]
     fn a_level_is_read_as_people_write_it() {
         let read = |text: &str| {
-            text.parse::<MeasuredLevel>()
-                .ok()
-                .map(|it| [it.reads, it.writes].map(|it| (it.needed, it.asked)))
+            text.parse::<MeasuredLevel>().ok().map(|level| {
+                [level.reads, level.writes].map(|quorum| (quorum.needed, quorum.asked))
+            })
         };
         assert_eq!([read("LOCAL_QUORUM"), read("2 of 3"), read("2")], [Some([(2, 3); 2]); 3]);
         assert_eq!(read("write=QUORUM/5, reads=one/5"), Some([(1, 5), (3, 5)]));

@@ -164,7 +164,9 @@ impl Latencies {
     /// Lists the tags that can be used to select a series.
     pub fn tags(&self) -> Vec<String> {
         match &self.content {
-            LatencyData::Measured(series) => selection::distinct(series.iter().map(|it| &*it.name)),
+            LatencyData::Measured(series) => {
+                selection::distinct(series.iter().map(|series| &*series.name))
+            }
             LatencyData::Legs(_) => Vec::new(),
         }
     }

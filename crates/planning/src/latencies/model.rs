@@ -33,7 +33,7 @@ impl MeasurementPoint {
             ("coordinator", Self::Coordinator),
             ("replica", Self::Replica),
         ];
-        all.into_iter().find(|it| it.0.eq_ignore_ascii_case(name)).map(|it| it.1)
+        all.into_iter().find(|entry| entry.0.eq_ignore_ascii_case(name)).map(|entry| entry.1)
     }
 }
 
@@ -135,8 +135,11 @@ impl Latencies {
             }));
         }
         let all = splitting::models(whole.as_ref(), local.as_ref(), setup.rtt)?;
-        let known_to =
-            all.iter().flat_map(|it| &it.measured).map(|it| it.known_to).fold(1.0, f64::min);
+        let known_to = all
+            .iter()
+            .flat_map(|model| &model.measured)
+            .map(|round_trips| round_trips.known_to)
+            .fold(1.0, f64::min);
         if known_to < GREATEST - 1e-9 {
             notes.push(
                 text!("it has no percentile above {quantile}", quantile = percent(known_to)).into(),
@@ -150,7 +153,8 @@ impl RoundTrips {
     /// Combines the series of the kinds `read` and `write`, or returns `None` if there are none. If only one kind was
     /// measured, or only an unnamed series, it is used for both reads and writes.
     fn of(series: &[Series], read: What, write: What) -> Result<Option<Self>, Unread> {
-        let is_unnamed = read == What::Read && series.iter().all(|it| it.what == What::Unknown);
+        let is_unnamed =
+            read == What::Read && series.iter().all(|series| series.what == What::Unknown);
         let reads = sum(series, if is_unnamed { What::Unknown } else { read })?;
         let writes = sum(series, write)?;
         let both = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
@@ -220,21 +224,21 @@ impl RoundTrips {
 
 /// Adds up the series of one kind, such as inserts and updates.
 fn sum(series: &[Series], what: What) -> Result<Option<Distribution>, Unread> {
-    let all: Vec<&Series> = series.iter().filter(|it| it.what == what).collect();
+    let all: Vec<&Series> = series.iter().filter(|series| series.what == what).collect();
     match all[..] {
         [] => Ok(None),
         [only] => Ok(Some(only.distribution.clone())),
         _ => {
-            let sum = Distribution::sum(all.iter().map(|it| &it.distribution))
+            let sum = Distribution::sum(all.iter().map(|series| &series.distribution))
                 .filter(|_| what != What::Unknown);
-            sum.map(Some).ok_or_else(|| selection::choose(all.iter().map(|it| &*it.name)))
+            sum.map(Some).ok_or_else(|| selection::choose(all.iter().map(|series| &*series.name)))
         }
     }
 }
 
 /// Returns a note if reads or writes are missing, so that the same times are used for both.
 fn alike(series: &[Series]) -> Option<String> {
-    let has = |whats: [What; 2]| series.iter().any(|it| whats.contains(&it.what));
+    let has = |whats: [What; 2]| series.iter().any(|series| whats.contains(&series.what));
     let message = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {
         (true, true) => return None,
         (true, false) => text!("it has no writes, so they are assumed to take as long as reads"),

@@ -61,13 +61,17 @@ struct NodetoolTable {
 /// Reads the latency columns of all tables.
 pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
     let tables = tables(text)?;
-    let selection = Selection::new(options.tag.as_deref(), tables.iter().map(|it| &*it.title))?;
-    let tables: Vec<&NodetoolTable> = tables.iter().filter(|it| selection.has(&it.title)).collect();
+    let selection =
+        Selection::new(options.tag.as_deref(), tables.iter().map(|table| &*table.title))?;
+    let tables: Vec<&NodetoolTable> =
+        tables.iter().filter(|table| selection.has(&table.title)).collect();
     let mut series = Vec::new();
     let mut reading = Reading::default();
     for table in &tables {
         let is_local = table.columns.iter().any(|(name, _)| name == "SSTables");
-        for (name, percentiles) in table.columns.iter().filter(|it| it.0.ends_with("Latency")) {
+        for (name, percentiles) in
+            table.columns.iter().filter(|column| column.0.ends_with("Latency"))
+        {
             let of = |unit_ms| {
                 percentiles.distribution(name, unit_ms, CASSANDRA_WIDTH).map_err(Unread::new)
             };
@@ -111,8 +115,8 @@ fn tables(text: &str) -> Result<Vec<NodetoolTable>, Unread> {
     sort_by(&mut lines, |(_, (one, _)), (_, (other, _))| one.cmp(other));
     for (number, (host, line)) in lines {
         let mut words = line
-            .split(|it: char| it.is_whitespace() || ",;\"".contains(it))
-            .filter(|it| !it.is_empty());
+            .split(|character: char| character.is_whitespace() || ",;\"".contains(character))
+            .filter(|word| !word.is_empty());
         let titled = words.next().filter(|_| words.eq(["histograms"]));
         if titled.is_some() || is_header(line) {
             tables
@@ -148,7 +152,8 @@ fn tables(text: &str) -> Result<Vec<NodetoolTable>, Unread> {
 fn number_repeated(tables: &mut [NodetoolTable]) {
     let mut order: Vec<&mut NodetoolTable> = tables.iter_mut().collect();
     sort_by(&mut order, |one, other| one.title.cmp(&other.title));
-    for equal in order.chunk_by_mut(|one, other| one.title == other.title).filter(|it| it.len() > 1)
+    for equal in
+        order.chunk_by_mut(|one, other| one.title == other.title).filter(|group| group.len() > 1)
     {
         for (number, table) in (1_u32..).zip(equal) {
             table.title = format!("{} {number}", table.title);
@@ -160,19 +165,22 @@ impl NodetoolTable {
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let has_commas = self.has_commas;
         let mut is_quoted = false;
-        let cells = line.split(|it: char| {
-            is_quoted ^= it == '"';
-            it.is_whitespace() || "\";|".contains(it) || (it == ',' && has_commas && !is_quoted)
+        let cells = line.split(|character: char| {
+            is_quoted ^= character == '"';
+            character.is_whitespace()
+                || "\";|".contains(character)
+                || (character == ',' && has_commas && !is_quoted)
         });
         // Skip the horizontal rules that documents put between rows.
-        let mut cells = cells.filter(|cell| !cell.chars().all(|it| "-=+:*".contains(it)));
+        let mut cells =
+            cells.filter(|cell| !cell.chars().all(|character| "-=+:*".contains(character)));
         cells.try_for_each(|cell| if self.is_whole { Ok(()) } else { self.read_cell(cell) })
     }
 
     /// Reads a word of the header, a unit, the label of a row, or a value.
     fn read_cell(&mut self, cell: &str) -> Result<(), String> {
         // A spreadsheet may write 50% as 0.5.
-        let fraction = || percentiles::number(cell).filter(|it| *it > 0.0 && *it < 1.0);
+        let fraction = || percentiles::number(cell).filter(|number| *number > 0.0 && *number < 1.0);
         match self.row {
             Some((share, cells)) if cells < self.columns.len() => {
                 // Some system locales print a decimal comma.
@@ -249,7 +257,7 @@ Max             3.00         464228.84          74975.55               258      
 ";
 
     fn series(text: &str) -> Result<Vec<Series>, String> {
-        match read("x", text, &Options::default()).map(|it| it.content) {
+        match read("x", text, &Options::default()).map(|latencies| latencies.content) {
             Ok(LatencyData::Measured(series)) => Ok(series),
             Ok(LatencyData::Legs(_)) => Err("it has legs".to_owned()),
             Err(error) => Err(error.to_string()),
@@ -259,7 +267,7 @@ Max             3.00         464228.84          74975.55               258      
     #[test]
     fn latencies_are_found_by_the_names_of_their_columns() {
         let proxy = series(PROXY).expect("a table");
-        let whats: Vec<What> = proxy.iter().map(|it| it.what).collect();
+        let whats: Vec<What> = proxy.iter().map(|series| series.what).collect();
         assert_eq!(whats, [What::Read, What::Write]);
         assert_eq!(proxy[1].name, "proxy");
         let (low, high) = proxy[1].distribution.quantile(0.99).expect("it ends at 99%");
@@ -284,7 +292,7 @@ Max             3.00         464228.84          74975.55               258      
         let new_table = OLD_TABLE.lines().map(moved).collect::<Vec<_>>().join("\r\n");
         for text in [OLD_TABLE, &new_table, &new_table.replace('.', ",")] {
             let mut table = series(text).expect("a table");
-            ringside_sorted::sort_by_key(&mut table, |it| it.what);
+            ringside_sorted::sort_by_key(&mut table, |series| series.what);
             assert_eq!([What::LocalRead, What::LocalWrite], [table[0].what, table[1].what]);
             let median = |at: usize| table[at].distribution.quantile(0.5).expect("known").1;
             assert!((median(0) - 0.06121).abs() < 1e-9 && (median(1) - 0.01186).abs() < 1e-9);
@@ -298,12 +306,17 @@ Max             3.00         464228.84          74975.55               258      
         };
         let cells = |line: &str| -> Vec<String> {
             let line = line.replace("Latency ", "Latency  ");
-            line.split("  ").map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+            line.split("  ")
+                .map(str::trim)
+                .filter(|cell| !cell.is_empty())
+                .map(str::to_owned)
+                .collect()
         };
-        let broken = |line: &str| match line.char_indices().skip(68).find(|it| it.1 == ' ') {
-            Some((at, _)) => format!("{}\n{}", &line[..at], line[at..].trim()),
-            None => line.to_owned(),
-        };
+        let broken =
+            |line: &str| match line.char_indices().skip(68).find(|position| position.1 == ' ') {
+                Some((at, _)) => format!("{}\n{}", &line[..at], line[at..].trim()),
+                None => line.to_owned(),
+            };
         for text in [
             each(&broken),
             each(&|line| format!("    {line}\n")),
@@ -318,8 +331,11 @@ Max             3.00         464228.84          74975.55               258      
 
     #[test]
     fn the_tables_of_two_nodes_are_numbered() {
-        let names: Vec<String> =
-            series(&PROXY.repeat(2)).expect("tables").into_iter().map(|it| it.name).collect();
+        let names: Vec<String> = series(&PROXY.repeat(2))
+            .expect("tables")
+            .into_iter()
+            .map(|series| series.name)
+            .collect();
         assert_eq!([&names[0], &names[3]], ["proxy 1", "proxy 2"]);
     }
 

@@ -93,7 +93,8 @@ impl LogBins {
             to_ms: end_ms(at + 1),
             weight,
         });
-        Distribution::new(buckets.collect(), false).map_or_else(Vec::new, |it| it.table())
+        Distribution::new(buckets.collect(), false)
+            .map_or_else(Vec::new, |distribution| distribution.table())
     }
 }
 

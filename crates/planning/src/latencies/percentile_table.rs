@@ -60,10 +60,10 @@ pub(super) fn may_fit(sheet: &Sheet) -> bool {
     let first =
         |row: SheetRow| percentiles::number(row.cell(0)).filter(|_| row.filled().count() > 1);
     let numbers: Vec<f64> = sheet.rows().map(first).collect::<Option<_>>().unwrap_or_default();
-    let has = |wanted: f64| numbers.iter().any(|it| (it - wanted).abs() < 1e-9);
+    let has = |wanted: f64| numbers.iter().any(|number| (number - wanted).abs() < 1e-9);
     let are_of = |all: f64| {
         numbers.last() <= Some(&all)
-            && [0.5, 0.75, 0.9, 0.95, 0.99].iter().filter(|it| has(*it * all)).count() > 1
+            && [0.5, 0.75, 0.9, 0.95, 0.99].iter().filter(|share| has(*share * all)).count() > 1
     };
     numbers.is_sorted_by(|one, other| one < other) && (are_of(1.0) || are_of(100.0))
 }
@@ -78,7 +78,12 @@ fn label_column(names: &[String]) -> Option<usize> {
 }
 
 fn is_wide(names: &[String]) -> bool {
-    names.iter().filter_map(|name| in_name(name)).filter(|it| it.0 > 0.0 && it.0 < 1.0).count() > 1
+    names
+        .iter()
+        .filter_map(|name| in_name(name))
+        .filter(|percentile| percentile.0 > 0.0 && percentile.0 < 1.0)
+        .count()
+        > 1
 }
 
 /// Parses a column name such as `read_p99_ms`. Returns its percentile as a share, and the words that remain after

@@ -30,8 +30,8 @@ pub(crate) fn share(label: &str) -> Option<f64> {
 
 /// Reads a number without a sign, with either decimal mark.
 pub(super) fn number(digits: &str) -> Option<f64> {
-    let is_plain = digits.bytes().all(|it| it.is_ascii_digit() || b".,".contains(&it));
-    digits.replace(',', ".").parse().ok().filter(|it: &f64| is_plain && it.is_finite())
+    let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit() || b".,".contains(&byte));
+    digits.replace(',', ".").parse().ok().filter(|number: &f64| is_plain && number.is_finite())
 }
 
 /// Pairs of a share from 0 to 1 and a time, in any order. The minimum has the share 0, and the maximum has 1.
@@ -53,13 +53,15 @@ impl Percentiles {
         width: f64,
     ) -> Result<Option<Distribution>, String> {
         let mut all: Vec<(f64, f64)> =
-            self.0.iter().map(|(share, it)| (*share, it * unit_ms)).collect();
+            self.0.iter().map(|(share, time)| (*share, time * unit_ms)).collect();
         all.retain(|(_, ms)| !ms.is_nan());
         sort_by(&mut all, |one, other| one.0.total_cmp(&other.0));
-        let least_ms = all.iter().find(|it| it.0 <= 0.0).map_or(0.0, |it| it.1);
-        let greatest_ms = all.iter().rfind(|it| it.0 >= 1.0).map_or(f64::INFINITY, |it| it.1);
+        let least_ms = all.iter().find(|point| point.0 <= 0.0).map_or(0.0, |point| point.1);
+        let greatest_ms =
+            all.iter().rfind(|point| point.0 >= 1.0).map_or(f64::INFINITY, |point| point.1);
         all.retain(|(share, _)| *share > 0.0 && *share < 1.0);
-        let Some(&(_, top_ms)) = all.last().filter(|_| all.iter().any(|it| it.1 != 0.0)) else {
+        let Some(&(_, top_ms)) = all.last().filter(|_| all.iter().any(|point| point.1 != 0.0))
+        else {
             return Ok(None);
         };
         // Far out in the tail, programs print different percentiles with the same digits.
@@ -100,7 +102,7 @@ mod tests {
     #[test]
     fn labels_are_read_as_people_write_them() {
         for label in ["99.9%", "99,90 %", "p99.9", "P999", "99.9th", "999thPercentile"] {
-            assert!(share(label).is_some_and(|it| (it - 0.999).abs() < 1e-12), "{label}");
+            assert!(share(label).is_some_and(|share| (share - 0.999).abs() < 1e-12), "{label}");
         }
         assert_eq!([share("Min"), share("median"), share("p100")], [0.0, 0.5, 1.0].map(Some));
         for label in ["99", "p", "p101", "mean", "-5%", "pod"] {
@@ -118,7 +120,12 @@ mod tests {
             [Some((9.0, 9.0)), None]
         );
         assert_eq!(of(&[(0.5, 0.0), (0.99, f64::NAN)]), Ok(None));
-        assert!(of(&[(0.5, 2.0), (0.99, 1.0)]).is_err_and(|it| it.contains("decreases at p99,")));
-        assert!(of(&[(0.99, 1.0), (1.0, 2.0)]).is_err_and(|it| it.contains("only one percentile")));
+        assert!(
+            of(&[(0.5, 2.0), (0.99, 1.0)]).is_err_and(|error| error.contains("decreases at p99,"))
+        );
+        assert!(
+            of(&[(0.99, 1.0), (1.0, 2.0)])
+                .is_err_and(|error| error.contains("only one percentile"))
+        );
     }
 }

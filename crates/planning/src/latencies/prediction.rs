@@ -33,8 +33,10 @@ impl Outcomes for Prediction {
     }
 
     fn fresh(&self, t_ms: f64) -> Option<[f64; 2]> {
-        let point =
-            self.p_consistent().into_iter().find(|it| it.t_ms.total_cmp(&(t_ms + 0.0)).is_eq())?;
+        let point = self
+            .p_consistent()
+            .into_iter()
+            .find(|point| point.t_ms.total_cmp(&(t_ms + 0.0)).is_eq())?;
         Some([point.share.low, point.share.high])
     }
 
@@ -60,8 +62,10 @@ pub fn predict<E>(
 ) -> Result<Vec<ModelPrediction>, E> {
     let mut ranges = Ranges::new(models);
     let likely = |model: &Model| {
-        let whole =
-            model.measured.as_ref().map(|it| round_trips(it.reads.table(), it.writes.table()));
+        let whole = model
+            .measured
+            .as_ref()
+            .map(|measured| round_trips(measured.reads.table(), measured.writes.table()));
         (ranges.intern(model.legs.clone()), whole.map(|legs| ranges.intern(legs)))
     };
     let likely: Vec<(usize, Option<usize>)> = models.iter().map(likely).collect();
@@ -70,7 +74,7 @@ pub fn predict<E>(
         ranges.legs.into_iter().map(|legs| run(legs, &all_ms)).collect::<Result<_, _>>()?;
     let predicted = ranges.models.iter().zip(likely).map(|(ranges, (split, whole))| {
         let mut report = outcomes[split].report();
-        report.p_consistent.retain(|it| times_ms.contains(&it.t_ms));
+        report.p_consistent.retain(|point| times_ms.contains(&point.t_ms));
         let mut not_measured = Unmeasured::default();
         let Some(whole) = whole.map(|at| outcomes[at].report()) else {
             return ModelPrediction { report, not_measured };
@@ -85,17 +89,17 @@ pub fn predict<E>(
         };
         report.p_consistent = report.p_consistent.iter().filter_map(point).collect();
         let wide = |time: Time, quantiles: &[Quantile], left_out: &mut Vec<f64>| {
-            let known = quantiles.iter().filter_map(|it| {
-                let span = ranges.time(&outcomes, time, it.quantile)?;
+            let known = quantiles.iter().filter_map(|quantile| {
+                let span = ranges.time(&outcomes, time, quantile.quantile)?;
                 let high_ms = span.high.or_else(|| {
-                    left_out.push(it.quantile);
+                    left_out.push(quantile.quantile);
                     None
                 })?;
                 Some(Quantile {
-                    value_ms: it.value_ms.clamp(span.low, high_ms),
+                    value_ms: quantile.value_ms.clamp(span.low, high_ms),
                     low_ms: span.low,
                     high_ms: span.high,
-                    ..*it
+                    ..*quantile
                 })
             });
             known.collect()

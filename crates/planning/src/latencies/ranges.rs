@@ -112,7 +112,7 @@ impl Ranges {
 
     /// Returns the index of these legs in [`Self::legs`], and adds them if they are new.
     pub(super) fn intern(&mut self, legs: Legs) -> usize {
-        self.legs.iter().position(|it| *it == legs).unwrap_or_else(|| {
+        self.legs.iter().position(|other| *other == legs).unwrap_or_else(|| {
             self.legs.push(legs);
             self.legs.len() - 1
         })

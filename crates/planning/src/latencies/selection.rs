@@ -86,7 +86,8 @@ fn metric(name: &str) -> &str {
 
 /// Whether `part` occurs in `name` with no letter or digit directly before or after it.
 fn has_part(name: &str, part: &str) -> bool {
-    let is_apart = |it: Option<char>| it.is_none_or(|it| !it.is_alphanumeric());
+    let is_apart =
+        |neighbour: Option<char>| neighbour.is_none_or(|character| !character.is_alphanumeric());
     name.match_indices(part).any(|(start, _)| {
         let (before, after) = (&name[..start], &name[start + part.len()..]);
         !part.is_empty() && is_apart(before.chars().next_back()) && is_apart(after.chars().next())
@@ -102,7 +103,9 @@ mod tests {
         let names = ["read", "read-rt", "write-rt", "reads"];
         let selected = |tag: Option<&str>| {
             let selection = Selection::new(tag, names.into_iter());
-            selection.map(|it| names.into_iter().filter(|name| it.has(name)).collect::<Vec<_>>())
+            selection.map(|selection| {
+                names.into_iter().filter(|name| selection.has(name)).collect::<Vec<_>>()
+            })
         };
         assert_eq!(selected(None), Ok(names.to_vec()));
         assert_eq!(selected(Some("read")), Ok(vec!["read"]));

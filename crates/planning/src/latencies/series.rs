@@ -179,19 +179,19 @@ pub(super) fn unused(series: &[Series]) -> Vec<String> {
 
 /// Splits a name at every character that is not a letter or a digit.
 pub(super) fn words(name: &str) -> impl Iterator<Item = &str> {
-    name.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty())
+    name.split(|character: char| !character.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
 /// Whether a name contains any of the words in `wanted`, ignoring case.
 pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
-    words(name).any(|word| wanted.iter().any(|it| it.eq_ignore_ascii_case(word)))
+    words(name).any(|word| wanted.iter().any(|keyword| keyword.eq_ignore_ascii_case(word)))
 }
 
 /// Returns the series that are used for predictions: all series of a known kind, or every series if no kind is known.
 pub(super) fn used(series: &[Series]) -> impl Iterator<Item = &Series> {
-    let is_named = |it: &Series| it.what != What::Unknown;
+    let is_named = |series: &Series| series.what != What::Unknown;
     let has_names = series.iter().any(is_named);
-    series.iter().filter(move |it| is_named(it) || !has_names)
+    series.iter().filter(move |series| is_named(series) || !has_names)
 }
 
 #[cfg(test)]

@@ -92,8 +92,9 @@ pub(super) fn refusal(lines: &[&str]) -> Option<Unread> {
     // A valid table's header or comments may contain the same words.
     let is_of_table =
         |line: &str| sheet::is_comment(line) || line.to_lowercase().starts_with("percentile");
-    let is_sign =
-        |line: &str, parts: &[&str]| parts.iter().all(|it| line.contains(it)) && !is_of_table(line);
+    let is_sign = |line: &str, parts: &[&str]| {
+        parts.iter().all(|part| line.contains(part)) && !is_of_table(line)
+    };
     let has = |parts: &&[&str]| lines.iter().any(|line| is_sign(line, parts));
     let (_, refusal) = KINDS.iter().find(|(signs, _)| signs.iter().any(has))?;
     Some(Unread::new(refusal.text()))

@@ -31,7 +31,7 @@ fn a_format_is_known_by_its_content_in_any_encoding() {
         let utf_16: Vec<u8> = with_mark.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [text.as_bytes(), with_mark.as_bytes(), &utf_16] {
             let latencies = read("x", bytes, &Options::default());
-            assert_eq!(latencies.map(|it| it.found), Ok(found.to_owned()));
+            assert_eq!(latencies.map(|latencies| latencies.found), Ok(found.to_owned()));
         }
     }
 }
@@ -82,10 +82,13 @@ fn quantiles(text: &str, quantile: f64) -> Vec<(What, u32)> {
     let LatencyData::Measured(series) = read_text(text).expect(text).content else {
         panic!("{text}")
     };
-    let us = |it: &Series| {
-        it.distribution.quantile(quantile).map_or(0, |ends| (ends.1 * 100.0).round() as u32 * 10)
+    let us = |series: &Series| {
+        series
+            .distribution
+            .quantile(quantile)
+            .map_or(0, |ends| (ends.1 * 100.0).round() as u32 * 10)
     };
-    series.iter().map(|it| (it.what, us(it))).collect()
+    series.iter().map(|series| (series.what, us(series))).collect()
 }
 
 #[test]
@@ -182,13 +185,14 @@ fn a_comment_or_a_description_may_have_the_words_of_a_summary() {
         (&scenario, "a scenario\u{2019}s network"),
     ] {
         assert!(text.contains("Read Latency:"));
-        assert_eq!(read_text(text).map(|it| it.found), Ok(found.to_owned()));
+        assert_eq!(read_text(text).map(|latencies| latencies.found), Ok(found.to_owned()));
     }
 }
 
 #[test]
 fn times_that_no_store_has_raise_a_doubt() {
-    let has_doubt = |text: &str| read_text(text).expect(text).notes.iter().any(|it| it.is_doubt);
+    let has_doubt =
+        |text: &str| read_text(text).expect(text).notes.iter().any(|note| note.is_doubt);
     assert!(
         has_doubt("latency_s\n900\n800")
             && has_doubt("latency_ns\n900\n800")
@@ -206,14 +210,14 @@ fn the_measurement_point_decides_what_the_network_adds() {
             rtt: rtt.map(ringside_store::Duration::from_ms),
             ..Setup::default()
         };
-        let legs = latencies.models(&setup).map_err(|it| it.setting)?.all.remove(0).legs;
+        let legs = latencies.models(&setup).map_err(|error| error.setting)?.all.remove(0).legs;
         Ok((legs.w.mean_ms() + legs.a.mean_ms()).round() as u32)
     };
     let points =
         [MeasurementPoint::Client, MeasurementPoint::Coordinator, MeasurementPoint::Replica];
-    assert_eq!(points.map(|it| round_trip_ms(it, Some(2))), [Ok(6), Ok(8), Ok(10)]);
+    assert_eq!(points.map(|point| round_trip_ms(point, Some(2))), [Ok(6), Ok(8), Ok(10)]);
     assert_eq!(
-        points.map(|it| round_trip_ms(it, None)),
+        points.map(|point| round_trip_ms(point, None)),
         [Err(Some(Setting::RoundTrip)), Ok(8), Err(Some(Setting::RoundTrip))]
     );
 }

@@ -49,7 +49,8 @@ impl Unit {
         }
         let name = name.to_lowercase();
         let words = || series::words(&name);
-        let bracketed = name.split(['(', '[']).skip(1).filter_map(|it| it.split([')', ']']).next());
+        let bracketed =
+            name.split(['(', '[']).skip(1).filter_map(|rest| rest.split([')', ']']).next());
         let whole = words().filter(|word| word.len() > 3 && *word != "second");
         bracketed.chain(words().last()).chain(whole).find_map(Self::find)
     }
@@ -119,7 +120,8 @@ impl Options {
 
     /// Returns the user's unit, or else the tool's default unit if that gives plausible latencies.
     pub(super) fn unit_or(&self, usual: Unit, raw: Option<&Distribution>) -> Result<Unit, Unread> {
-        let is_possible = raw.is_none_or(|it| it.median_ms() * usual.ms() >= TOO_SHORT_MS);
+        let is_possible =
+            raw.is_none_or(|distribution| distribution.median_ms() * usual.ms() >= TOO_SHORT_MS);
         self.unit((self.unit.is_none() && is_possible).then_some(usual), raw)
     }
 }
@@ -128,13 +130,14 @@ impl Options {
 pub(super) fn doubt(content: &LatencyData) -> Option<Note> {
     let usual_ms = match content {
         LatencyData::Legs(legs) => {
-            Some(&legs.w).filter(|it| it.chance_above(TOO_LONG_MS) > 0.5)?.mean_ms()
+            Some(&legs.w).filter(|delay| delay.chance_above(TOO_LONG_MS) > 0.5)?.mean_ms()
         }
-        LatencyData::Measured(all) => series::used(all).find_map(|it| {
+        LatencyData::Measured(all) => series::used(all).find_map(|series| {
             // A replica's own work may take microseconds.
-            let is_local = matches!(it.what, What::LocalRead | What::LocalWrite);
+            let is_local = matches!(series.what, What::LocalRead | What::LocalWrite);
             let least_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };
-            Some(it.distribution.median_ms()).filter(|ms| !(least_ms..=TOO_LONG_MS).contains(ms))
+            Some(series.distribution.median_ms())
+                .filter(|ms| !(least_ms..=TOO_LONG_MS).contains(ms))
         })?,
     };
     let time = if usual_ms < 1.0 {

@@ -27,9 +27,9 @@ pub(super) fn fits(lines: &[&str]) -> bool {
     let is_row =
         |line: &&str| operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12);
     let has_microseconds = |first: usize| {
-        let header = lines[..first].iter().rfind(|it| !it.is_empty());
-        let unit = header.and_then(|it| Unit::in_name(it.rsplit(SEPARATORS).next()?));
-        unit.is_none_or(|it| it == Unit::Microseconds)
+        let header = lines[..first].iter().rfind(|line| !line.is_empty());
+        let unit = header.and_then(|header| Unit::in_name(header.rsplit(SEPARATORS).next()?));
+        unit.is_none_or(|unit| unit == Unit::Microseconds)
     };
     lines.iter().any(|line| line.contains(HEADER))
         || lines.iter().position(is_row).is_some_and(has_microseconds)
@@ -46,7 +46,8 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
             // YCSB's standard output has other lines before the first header, and summary lines that begin with `[`.
             let is_header = line.contains(HEADER);
             is_begun |= is_header;
-            let is_damaged = cells(line).count() == 3 && cells(line).any(|it| whole(it).is_some());
+            let is_damaged =
+                cells(line).count() == 3 && cells(line).any(|cell| whole(cell).is_some());
             let is_other = !(is_begun || is_damaged)
                 || is_header
                 || line.trim_start_matches('"').starts_with('[');
@@ -75,7 +76,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
         Some(Series { name: (*name).to_owned(), what: What::of(name), distribution })
     });
     let series: Vec<Series> = series.collect();
-    let measured: f64 = series.iter().filter_map(|it| it.distribution.count()).sum();
+    let measured: f64 = series.iter().filter_map(|series| series.distribution.count()).sum();
     let count = count!(measured as u64, "# measurement", "# measurements");
     reading.measured(&format!("{}, {count}", Format::Ycsb.name()), name, series, options)
 }
@@ -83,19 +84,20 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
 /// Parses a line into the operation's name, its time in milliseconds since 1970, and its latency in microseconds.
 fn operation(line: &str) -> Option<(&str, u64, u64)> {
     let mut cells = cells(line);
-    let name = cells.next().filter(|it| it.starts_with(char::is_alphabetic))?;
-    let time_ms = whole(cells.next()?).filter(|it| *it > 0)?;
-    let latency_us = whole(cells.next()?).filter(|it| u32::try_from(*it).is_ok())?;
+    let name = cells.next().filter(|name| name.starts_with(char::is_alphabetic))?;
+    let time_ms = whole(cells.next()?).filter(|time_ms| *time_ms > 0)?;
+    let latency_us =
+        whole(cells.next()?).filter(|latency_us| u32::try_from(*latency_us).is_ok())?;
     cells.all(str::is_empty).then_some((name, time_ms, latency_us))
 }
 
 /// Splits a line into cells. The first separator in the line decides which separator is used.
 fn cells(line: &str) -> impl Iterator<Item = &str> {
-    let separator = line.chars().find(|it| SEPARATORS.contains(it));
+    let separator = line.chars().find(|character| SEPARATORS.contains(character));
     let mut is_quoted = false;
-    let cells = line.split(move |it| {
-        is_quoted ^= it == '"';
-        Some(it) == separator && !is_quoted
+    let cells = line.split(move |character| {
+        is_quoted ^= character == '"';
+        Some(character) == separator && !is_quoted
     });
     cells.map(|cell| cell.trim().trim_matches('"'))
 }
@@ -106,7 +108,10 @@ fn whole(cell: &str) -> Option<u64> {
         let numbers =
             [DecimalMark::Point, DecimalMark::Comma].into_iter().filter_map(|mark| mark.read(cell));
         // If both marks give an integer, the larger reading is the one with a thousands separator.
-        numbers.filter(|it| it.fract() == 0.0 && *it >= 0.0).map(|it| it as u64).max()
+        numbers
+            .filter(|number| number.fract() == 0.0 && *number >= 0.0)
+            .map(|number| number as u64)
+            .max()
     })
 }
 

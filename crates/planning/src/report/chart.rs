@@ -86,8 +86,8 @@ fn draw(chart: &Chart, number: usize, attributes: &str, style: &str) -> String {
     );
     let plot = &chart.plot;
     axes(&mut svg, plot);
-    plot.lines.iter().for_each(|it| line(&mut svg, plot, it));
-    plot.points.iter().for_each(|it| points_of(&mut svg, plot, it));
+    plot.lines.iter().for_each(|series| line(&mut svg, plot, series));
+    plot.points.iter().for_each(|series| points_of(&mut svg, plot, series));
     legend(&mut svg, plot);
     svg + "</svg>"
 }
@@ -155,7 +155,7 @@ fn points_of(svg: &mut String, plot: &Plot, Points { stroke, points, .. }: &Poin
         _ = write!(intervals, "M{x:.1} {low:.1}V{high:.1}");
     }
     _ = write!(svg, "<path d=\"{intervals}\" {}/>", ink.stroke());
-    points.iter().for_each(|it| mark(svg, *stroke, position(plot, it.at, it.value)));
+    points.iter().for_each(|point| mark(svg, *stroke, position(plot, point.at, point.value)));
 }
 
 /// Draws a point's marker: a disc for the first run, a square for the second.
@@ -174,9 +174,10 @@ fn mark(svg: &mut String, stroke: Stroke, at: (f64, f64)) {
 fn legend(svg: &mut String, plot: &Plot) {
     let (mut x, y) = (AREA[0], SIZE.1 - 12.0);
     for stroke in STROKES {
-        let lines = plot.lines.iter().filter(|it| it.stroke == stroke).map(|it| (&it.name, true));
-        let points = plot.points.iter().filter(|it| it.stroke == stroke);
-        for (name, is_line) in lines.chain(points.map(|it| (&it.name, false))) {
+        let lines =
+            plot.lines.iter().filter(|line| line.stroke == stroke).map(|line| (&line.name, true));
+        let points = plot.points.iter().filter(|series| series.stroke == stroke);
+        for (name, is_line) in lines.chain(points.map(|series| (&series.name, false))) {
             if is_line {
                 let (ink, dashes) = style(stroke);
                 let ink = ink.stroke();

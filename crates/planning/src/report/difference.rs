@@ -31,8 +31,9 @@ pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block
     if let Some(difference) = first_answer {
         blocks.extend(table("The first operation with different answers", sides, difference));
     }
-    let is_earlier =
-        |it: &&Difference| first_answer.as_ref().is_none_or(|answer| answer.request != it.request);
+    let is_earlier = |difference: &&Difference| {
+        first_answer.as_ref().is_none_or(|answer| answer.request != difference.request)
+    };
     if let Some(difference) = first.as_ref().filter(is_earlier) {
         blocks.extend(table("The first operation with different latencies", sides, difference));
     }

@@ -25,7 +25,7 @@ pub fn markdown(text: &str) -> String {
         let ends_word = letters.peek().is_none_or(|next| next.is_whitespace());
         let begins_block = match letter {
             '-' | '+' => escaped.is_empty() && (ends_word || letters.peek() == Some(&'-')),
-            '.' | ')' => ends_word && escaped.bytes().all(|it| it.is_ascii_digit()),
+            '.' | ')' => ends_word && escaped.bytes().all(|byte| byte.is_ascii_digit()),
             _ => false,
         };
         let is_url = match letter {

@@ -11,35 +11,35 @@ use ringside_lab::staleness::Operations;
 type MeasurementRow = (&'static str, fn(&Side<'_>) -> String);
 
 const ROWS: [MeasurementRow; 23] = [
-    ("reads", |it| operations(&it.counts.reads)),
-    ("writes", |it| operations(&it.counts.writes)),
+    ("reads", |run| operations(&run.counts.reads)),
+    ("writes", |run| operations(&run.counts.writes)),
     ("stale reads", stale),
-    ("staleness age, p50", |it| time(it.measured.staleness.age_ms.p50)),
-    ("staleness age, p95", |it| time(it.measured.staleness.age_ms.p95)),
-    ("staleness age, p99", |it| time(it.measured.staleness.age_ms.p99)),
-    ("staleness age, max", |it| time(it.measured.staleness.age_ms.max)),
-    ("version lag, mean", |it| {
-        it.measured.staleness.version_lag.mean.map_or(NOTHING.to_owned(), |lag| rounded(lag, 3))
+    ("staleness age, p50", |run| time(run.measured.staleness.age_ms.p50)),
+    ("staleness age, p95", |run| time(run.measured.staleness.age_ms.p95)),
+    ("staleness age, p99", |run| time(run.measured.staleness.age_ms.p99)),
+    ("staleness age, max", |run| time(run.measured.staleness.age_ms.max)),
+    ("version lag, mean", |run| {
+        run.measured.staleness.version_lag.mean.map_or(NOTHING.to_owned(), |lag| rounded(lag, 3))
     }),
-    ("version lag, max", |it| {
-        it.measured.staleness.version_lag.max.map_or(NOTHING.to_owned(), thousands)
+    ("version lag, max", |run| {
+        run.measured.staleness.version_lag.max.map_or(NOTHING.to_owned(), thousands)
     }),
-    ("convergence, p50", |it| time(it.measured.convergence_ms.p50)),
-    ("convergence, p99", |it| time(it.measured.convergence_ms.p99)),
-    ("convergence, p99.9", |it| time(it.measured.convergence_ms.p99_9)),
-    ("writes that some replica lacks", |it| thousands(it.measured.convergence_ms.pending)),
-    ("acknowledged writes that were lost", |it| thousands(it.measured.convergence_ms.lost)),
-    ("reads that returned siblings", |it| thousands(it.measured.conflicts.reads)),
-    ("reads that went back in time", |it| thousands(it.measured.sessions.monotonic_reads)),
-    ("reads that missed their client\u{2019}s own write", |it| {
-        thousands(it.measured.sessions.read_your_writes)
+    ("convergence, p50", |run| time(run.measured.convergence_ms.p50)),
+    ("convergence, p99", |run| time(run.measured.convergence_ms.p99)),
+    ("convergence, p99.9", |run| time(run.measured.convergence_ms.p99_9)),
+    ("writes that some replica lacks", |run| thousands(run.measured.convergence_ms.pending)),
+    ("acknowledged writes that were lost", |run| thousands(run.measured.convergence_ms.lost)),
+    ("reads that returned siblings", |run| thousands(run.measured.conflicts.reads)),
+    ("reads that went back in time", |run| thousands(run.measured.sessions.monotonic_reads)),
+    ("reads that missed their client\u{2019}s own write", |run| {
+        thousands(run.measured.sessions.read_your_writes)
     }),
-    ("repair backlog, now", |it| thousands(it.measured.debt.pairs)),
-    ("repair backlog, max", |it| thousands(it.measured.debt.most)),
-    ("hints, now", |it| thousands(it.measured.hint_queue.held)),
-    ("hints, max", |it| thousands(it.measured.hint_queue.most)),
-    ("messages sent", |it| thousands(it.counts.messages.sent.values().sum())),
-    ("messages lost", |it| thousands(it.counts.messages.dropped.values().sum())),
+    ("repair backlog, now", |run| thousands(run.measured.debt.pairs)),
+    ("repair backlog, max", |run| thousands(run.measured.debt.most)),
+    ("hints, now", |run| thousands(run.measured.hint_queue.held)),
+    ("hints, max", |run| thousands(run.measured.hint_queue.most)),
+    ("messages sent", |run| thousands(run.counts.messages.sent.values().sum())),
+    ("messages lost", |run| thousands(run.counts.messages.dropped.values().sum())),
 ];
 
 /// Returns the section with the measurements.

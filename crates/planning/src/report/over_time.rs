@@ -41,7 +41,7 @@ const QUANTITIES: [Quantity; 4] = [
         name: "stale reads",
         value: |windows| {
             let sum = |count: fn(&Window) -> u64| windows.iter().map(count).sum::<u64>();
-            let (stale, reads) = (sum(|it| it.stale), sum(|it| it.reads));
+            let (stale, reads) = (sum(|window| window.stale), sum(|window| window.reads));
             (reads > 0).then(|| stale as f64 / reads as f64)
         },
         axis: |max| Axis::shares("share of stale reads", max),
@@ -50,21 +50,21 @@ const QUANTITIES: [Quantity; 4] = [
     Quantity {
         title: "Staleness age over time",
         name: "staleness age",
-        value: |windows| highest(windows, |it| it.age_ms.max),
+        value: |windows| highest(windows, |window| window.age_ms.max),
         axis: |max| Axis::ms("age of the stalest read", max),
         write: |ms| time(Some(ms)),
     },
     Quantity {
         title: "Hints over time",
         name: "hints",
-        value: |windows| highest(windows, |it| Some(it.hints as f64)),
+        value: |windows| highest(windows, |window| Some(window.hints as f64)),
         axis: |max| Axis::counts("hints that nodes keep for others", max),
         write: |count| thousands(count as u64),
     },
     Quantity {
         title: "Repair backlog over time",
         name: "repair backlog",
-        value: |windows| highest(windows, |it| Some(it.debt as f64)),
+        value: |windows| highest(windows, |window| Some(window.debt as f64)),
         axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
         write: |count| thousands(count as u64),
     },
@@ -103,7 +103,8 @@ fn parts(windows: &[Window], length_ms: f64, value: fn(&[Window]) -> Option<f64>
     while let Some(last) = rest.last() {
         let end = (parts.len() + 1) as f64 * length_ms;
         // A window belongs to the interval that contains its midpoint.
-        let number = rest.partition_point(|it| f64::midpoint(it.from_ms, it.to_ms) <= end);
+        let number =
+            rest.partition_point(|window| f64::midpoint(window.from_ms, window.to_ms) <= end);
         let (part, later) = rest.split_at(number);
         parts.push((end.min(last.to_ms), value(part)));
         rest = later;
@@ -123,7 +124,7 @@ fn chart(
     for ((side, windows), stroke) in sides.iter().zip(runs).zip(STROKES) {
         let values = parts(windows, length_ms, quantity.value);
         let peak = values.iter().filter_map(|(at, value)| Some((*at, (*value)?)));
-        let peak = peak.fold((0.0, 0.0), |best, it| if it.1 > best.1 { it } else { best });
+        let peak = peak.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });
         description.push(format!(
             "{}: at most {}, at about {}.",
             side.name,
@@ -155,7 +156,9 @@ fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> ReportTable {
     let heads = std::iter::once("until".to_owned()).chain(sides.iter().flat_map(of_side));
     let columns: Vec<_> = runs
         .iter()
-        .flat_map(|windows| QUANTITIES.map(|it| (it.write, parts(windows, length_ms, it.value))))
+        .flat_map(|windows| {
+            QUANTITIES.map(|quantity| (quantity.write, parts(windows, length_ms, quantity.value)))
+        })
         .collect();
     let number = columns.iter().map(|(_, parts)| parts.len()).max().unwrap_or(0);
     let row = |index: usize| {

@@ -108,7 +108,8 @@ fn legs(legs: &Legs) -> String {
 
 fn regions(lab: &Lab) -> String {
     let regions = lab.cluster().channels().regions.filter(|regions| regions.count > 1);
-    regions.map_or_else(nothing, |it| format!("{}, {} apart", it.count, span(it.apart)))
+    regions
+        .map_or_else(nothing, |regions| format!("{}, {} apart", regions.count, span(regions.apart)))
 }
 
 fn describe_workload(lab: &Lab) -> String {
@@ -161,7 +162,7 @@ fn add_differing(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<Stri
     };
     let only_other = other.keys().filter(|name| !one.contains_key(*name));
     for name in one.keys().chain(only_other) {
-        let [one, other] = [one, other].map(|it| it.get(name).unwrap_or(&Value::Null));
+        let [one, other] = [one, other].map(|fields| fields.get(name).unwrap_or(&Value::Null));
         let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
         add_differing(&path, one, other, rows);
     }

@@ -56,14 +56,14 @@ fn window(side: &Side<'_>) -> String {
 
 fn target_rows(side: &Side<'_>) -> Vec<Vec<String>> {
     let nothing = || NOTHING.to_owned();
-    let row = |it: &ringside_staleness::slo::TargetStatus| {
-        let indicator = it.objective.indicator;
+    let row = |status: &ringside_staleness::slo::TargetStatus| {
+        let indicator = status.objective.indicator;
         vec![
             indicator_name(indicator),
-            indicator_value(indicator, it.objective.target),
-            it.value.map_or_else(nothing, |value| indicator_value(indicator, value)),
-            it.budget_left.map_or_else(nothing, |left| percent((left * 100.0).round() / 100.0)),
-            standing_name(it.standing()).to_owned(),
+            indicator_value(indicator, status.objective.target),
+            status.value.map_or_else(nothing, |value| indicator_value(indicator, value)),
+            status.budget_left.map_or_else(nothing, |left| percent((left * 100.0).round() / 100.0)),
+            standing_name(status.standing()).to_owned(),
         ]
     };
     slo_status(side.lab).objectives.iter().map(row).collect()

@@ -68,12 +68,13 @@ fn table(sides: &[Side<'_>]) -> ReportTable {
     rows.push(row("fresh at any time after it", sides, |side| fresh(side, &side.curve)));
     for (index, name) in ["99%", "99.9%"].into_iter().enumerate() {
         rows.push(row(&format!("{name} are fresh after"), sides, |side| {
-            let visible = |it: &Forecast| it.figures.t_visibility_ms.get(index).map(quantile);
+            let visible =
+                |forecast: &Forecast| forecast.figures.t_visibility_ms.get(index).map(quantile);
             [predicted(side, visible), NOTHING.to_owned()]
         }));
     }
-    rows.extend(latencies("reads", sides, |it| &it.read_ms, |side| &side.counts.reads));
-    rows.extend(latencies("writes", sides, |it| &it.write_ms, |side| &side.counts.writes));
+    rows.extend(latencies("reads", sides, |report| &report.read_ms, |side| &side.counts.reads));
+    rows.extend(latencies("writes", sides, |report| &report.write_ms, |side| &side.counts.writes));
     ReportTable { heads, rows }
 }
 
@@ -115,7 +116,8 @@ fn latencies(
         row(&format!("{part} of the {name} take at most"), sides, |side| {
             let latency = &of_run(side).latency_ms;
             let measured = [latency.p50, latency.p99, latency.p99_9][index];
-            let of_quantile = |it: &Forecast| of_forecast(&it.figures).get(index).map(quantile);
+            let of_quantile =
+                |forecast: &Forecast| of_forecast(&forecast.figures).get(index).map(quantile);
             [predicted(side, of_quantile), time(measured)]
         })
     };
@@ -163,14 +165,15 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
         if let Ok(Forecast { figures, .. }) = &side.forecast {
             let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= to);
             let line = shown.map(|point| (point.t_ms, Some(point.share.value)));
-            least = figures.p_consistent.first().map_or(least, |it| it.share.value.min(least));
+            least =
+                figures.p_consistent.first().map_or(least, |point| point.share.value.min(least));
             lines.push(Line::new(&name("predicted"), stroke, line));
         }
-        let point = |it: &CurvePoint| {
-            let Share { value, low, high } = it.fresh;
-            Point { at: it.mean_ms, value, low, high, ..Point::default() }
+        let point = |curve_point: &CurvePoint| {
+            let Share { value, low, high } = curve_point.fresh;
+            Point { at: curve_point.mean_ms, value, low, high, ..Point::default() }
         };
-        let many = side.curve.iter().filter(|it| it.reads >= FEW && it.mean_ms <= to);
+        let many = side.curve.iter().filter(|point| point.reads >= FEW && point.mean_ms <= to);
         let points: Vec<Point> = many.map(point).collect();
         least = points.iter().map(|point| point.value).fold(least, f64::min);
         if !points.is_empty() {
@@ -192,8 +195,8 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
 /// Describes the curve of a run in a sentence.
 fn describe_curve(side: &Side<'_>) -> String {
     let forecast = side.forecast.as_ref().ok();
-    let at_once = forecast.and_then(|it| it.fresh_at(0.0));
-    let settled = forecast.and_then(|it| it.figures.t_visibility_ms.first());
+    let at_once = forecast.and_then(|forecast| forecast.fresh_at(0.0));
+    let settled = forecast.and_then(|forecast| forecast.figures.t_visibility_ms.first());
     let predicted = at_once.zip(settled).map(|(at_once, settled)| {
         format!(
             "{} of the reads are predicted to be fresh right after a write, and 99% after {}",
@@ -214,14 +217,15 @@ fn describe_curve(side: &Side<'_>) -> String {
 /// Returns the end of the curve of a run in milliseconds: soon after nearly all reads are predicted to be fresh, and
 /// not before nine tenths of the measured reads have begun. It is ten seconds at most.
 fn last_ms(side: &Side<'_>) -> f64 {
-    let settled = side.forecast.as_ref().ok().and_then(|it| it.figures.t_visibility_ms.last());
+    let settled =
+        side.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
     let all: u64 = side.curve.iter().map(|point| point.reads).sum();
     let mut reads = 0;
     let p90_point = side.curve.iter().find(|point| {
         reads += point.reads;
         reads * 10 >= all * 9
     });
-    let settled_ms = settled.map_or(0.0, |it| it.value_ms * 1.5);
+    let settled_ms = settled.map_or(0.0, |quantile| quantile.value_ms * 1.5);
     settled_ms.max(p90_point.map_or(0.0, |point| point.to_ms)).min(10_000.0)
 }
 

@@ -19,9 +19,9 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     let longest = lists.iter().max_by_key(|list| list.len()).map(Vec::as_slice).unwrap_or_default();
     let row = |status: &InvariantStatus| {
         let of_run = |list: &Vec<InvariantStatus>| {
-            let found = list.iter().find(|it| it.invariant == status.invariant);
-            found.map_or("No client used any key.".to_owned(), |it| {
-                format!("{} {}", it.describe_finding(), it.describe_guarantee())
+            let found = list.iter().find(|other| other.invariant == status.invariant);
+            found.map_or("No client used any key.".to_owned(), |status| {
+                format!("{} {}", status.describe_finding(), status.describe_guarantee())
             })
         };
         (status.invariant.name(), lists.iter().map(of_run).collect())
@@ -42,7 +42,8 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
 /// Counts the verdicts on the keys of a run, in a sentence.
 fn summary(side: &Side<'_>) -> String {
     let verdicts = &side.verdicts;
-    let number = |answer| verdicts.iter().filter(|it| it.linearizable == answer).count() as u64;
+    let number =
+        |answer| verdicts.iter().filter(|verdict| verdict.linearizable == answer).count() as u64;
     format!(
         "{}: {} checked; {} linearizable, {} not, {} unknown.",
         side.name,
@@ -55,12 +56,13 @@ fn summary(side: &Side<'_>) -> String {
 
 /// Returns a row for each key: first keys with a violation, then keys without a verdict, each group busiest first.
 fn keys(verdicts: &[Verdict]) -> Vec<Vec<String>> {
-    let rank = |it: &Verdict| {
-        let is_broken = it.linearizable == Some(false) || it.sessions.iter().any(|it| !it.holds);
-        (!is_broken, it.linearizable.is_some(), u64::MAX - it.operations)
+    let rank = |verdict: &Verdict| {
+        let is_broken = verdict.linearizable == Some(false)
+            || verdict.sessions.iter().any(|session| !session.holds);
+        (!is_broken, verdict.linearizable.is_some(), u64::MAX - verdict.operations)
     };
     let mut sorted: Vec<&Verdict> = verdicts.iter().collect();
-    sort_by_key(&mut sorted, |it| rank(it));
+    sort_by_key(&mut sorted, |verdict| rank(verdict));
     sorted.into_iter().map(key).collect()
 }
 
@@ -79,7 +81,8 @@ fn key(verdict: &Verdict) -> Vec<String> {
         (None, _, Some(reason)) => format!("unknown: {reason}"),
         (None, _, None) => "unknown".to_owned(),
     };
-    let broken = verdict.sessions.iter().filter(|it| !it.holds).map(|it| it.guarantee);
+    let broken =
+        verdict.sessions.iter().filter(|session| !session.holds).map(|session| session.guarantee);
     let broken: Vec<&str> = broken.collect();
     let sessions = match (verdict.sessions.is_empty(), broken.is_empty()) {
         (true, _) => "unknown".to_owned(),

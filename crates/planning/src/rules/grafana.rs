@@ -59,7 +59,9 @@ pub(super) fn write(plan: &RulesPlan) -> String {
 
 /// Returns a chart of the share of bad events, with a line at the limit of each alert.
 fn share_panel(plan: &RulesPlan, goal: &Goal, id: usize, top: u32) -> Value {
-    let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
+    let slis = distinct(
+        [&goal.sli].into_iter().chain(goal.conditions.iter().map(|condition| &condition.sli)),
+    );
     let targets = slis.into_iter().zip('A'..='Z').map(|(sli, letter)| {
         json!({
             "refId": letter.to_string(),
@@ -75,7 +77,8 @@ fn share_panel(plan: &RulesPlan, goal: &Goal, id: usize, top: u32) -> Value {
         let color = if condition.severity == Severity::Page { "red" } else { "orange" };
         steps.push(json!({ "color": color, "value": condition.allowed }));
     }
-    let conditions = goal.conditions.iter().map(|it| plan.describe(it)).collect::<Vec<_>>();
+    let conditions =
+        goal.conditions.iter().map(|condition| plan.describe(condition)).collect::<Vec<_>>();
     let about = [conditions.join("\n\n"), goal.sli.misses.unwrap_or_default().to_owned()];
     json!({
         "id": id,

@@ -9,7 +9,9 @@ const LONGEST_NAME: usize = 63;
 /// ASCII letter or digit becomes `run`.
 pub(super) fn name(text: &str) -> String {
     let lower = text.to_lowercase();
-    let words = lower.split(|it: char| !it.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let words = lower
+        .split(|character: char| !character.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty());
     let name = words.collect::<Vec<_>>().join("-");
     if name.is_empty() { "run".to_owned() } else { shortened(&name, LONGEST_NAME).to_owned() }
 }

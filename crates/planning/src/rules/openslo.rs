@@ -42,8 +42,9 @@ pub(super) fn write(plan: &RulesPlan) -> String {
         object("AlertNotificationTarget", TARGET, "On call", vec![("target", Yaml::text("pager"))]),
     ];
     for goals in [&plan.measured, &plan.proxies] {
-        let conditions = goals.iter().flat_map(|it| &it.conditions).map(|it| &it.sli);
-        let slis = distinct(goals.iter().map(|it| &it.sli).chain(conditions));
+        let conditions =
+            goals.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli);
+        let slis = distinct(goals.iter().map(|target| &target.sli).chain(conditions));
         objects.extend(slis.into_iter().map(|sli| indicator(plan, sli)));
         objects.extend(goals.iter().flat_map(|goal| slo_objects(plan, goal)));
         objects.extend(goals.iter().flat_map(|goal| {
@@ -97,15 +98,19 @@ fn indicator(plan: &RulesPlan, sli: &Sli) -> Yaml {
 
 /// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.
 fn slo_objects(plan: &RulesPlan, goal: &Goal) -> Vec<Yaml> {
-    let slis = distinct([&goal.sli].into_iter().chain(goal.conditions.iter().map(|it| &it.sli)));
+    let slis = distinct(
+        [&goal.sli].into_iter().chain(goal.conditions.iter().map(|condition| &condition.sli)),
+    );
     let slo_object = |sli: &Sli| {
-        let of_sli: Vec<&Condition> = goal.conditions.iter().filter(|it| it.sli == *sli).collect();
+        let of_sli: Vec<&Condition> =
+            goal.conditions.iter().filter(|condition| condition.sli == *sli).collect();
         let (mut id, mut title) = (goal.id(plan), goal.title.clone());
         if sli.misses.is_some() {
             title = format!("{title} ({})", plan.store.name());
         }
         if *sli != goal.sli {
-            let severities = of_sli.iter().map(|it| severity(it.severity)).collect::<Vec<_>>();
+            let severities =
+                of_sli.iter().map(|condition| severity(condition.severity)).collect::<Vec<_>>();
             id = format!("{id}-{}", severities.join("-"));
             title = format!("{title}; limit of its {}", severities.join(" and "));
         }
@@ -117,9 +122,9 @@ fn slo_objects(plan: &RulesPlan, goal: &Goal) -> Vec<Yaml> {
             ("displayName", Yaml::text(sli.budget(goal.allowed))),
             ("target", Yaml::Plain(decimal(1.0 - goal.allowed))),
         ];
-        let policies = of_sli
-            .iter()
-            .map(|it| Yaml::Map(vec![("alertPolicyRef", Yaml::text(policy_name(plan, goal, it)))]));
+        let policies = of_sli.iter().map(|condition| {
+            Yaml::Map(vec![("alertPolicyRef", Yaml::text(policy_name(plan, goal, condition)))])
+        });
         let spec = vec![
             ("service", Yaml::text(&*plan.name)),
             ("indicatorRef", Yaml::text(joined(&plan.name, &sli.name))),

@@ -70,8 +70,9 @@ impl RulesPlan {
         let title = scenario.title.split_whitespace().collect::<Vec<_>>().join(" ");
         let goals = |store: Option<Store>| {
             let mut goals: Vec<Goal> = Vec::new();
-            let is_there =
-                |it: &&SloTarget| store.is_none_or(|store| store.proxy(it.indicator).is_some());
+            let is_there = |slo_target: &&SloTarget| {
+                store.is_none_or(|store| store.proxy(slo_target.indicator).is_some())
+            };
             for slo_target in scenario.slo.objectives.iter().filter(is_there) {
                 let indicator = name(&indicator_name(slo_target.indicator));
                 let mut unique = indicator.clone();
@@ -159,8 +160,11 @@ impl Goal {
             && warning.allowed.total_cmp(&page.allowed).is_eq()
             && warning.lasting == page.lasting;
         let conditions = if store.is_some() && is_same { vec![page] } else { vec![warning, page] };
-        let check_first =
-            slo_target.look_at.iter().map(|it| describe_runbook_entry(*it)).collect::<Vec<_>>();
+        let check_first = slo_target
+            .look_at
+            .iter()
+            .map(|entry| describe_runbook_entry(*entry))
+            .collect::<Vec<_>>();
         Self {
             name,
             title: capital(&format!(

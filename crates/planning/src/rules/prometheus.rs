@@ -64,7 +64,9 @@ pub(super) fn write(plan: &RulesPlan) -> String {
 
 /// Returns a group of rules: first the rules that record counts for each part of the window, then the alerts.
 fn group(plan: &RulesPlan, name: &str, goals: &[Goal]) -> Yaml {
-    let slis = distinct(goals.iter().flat_map(|it| &it.conditions).map(|it| &it.sli));
+    let slis = distinct(
+        goals.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli),
+    );
     let mut rules: Vec<Yaml> = slis.into_iter().flat_map(|sli| recordings(plan, sli)).collect();
     for goal in goals {
         for (index, condition) in goal.conditions.iter().enumerate() {
@@ -208,7 +210,8 @@ pub(super) fn alert(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Ale
     let severity = severity(condition.severity);
     let source = if condition.sli.misses.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];
-    annotations.extend(goal.check_first.iter().map(|it| ("description", Yaml::text(&**it))));
+    annotations
+        .extend(goal.check_first.iter().map(|advice| ("description", Yaml::text(&**advice))));
     Alert {
         name: alert_name(&format!("{source}-{}-{severity}", goal.name)),
         labels: Yaml::Map(vec![

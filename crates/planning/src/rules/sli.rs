@@ -24,7 +24,7 @@ pub(super) enum Sign {
 impl Count {
     /// Creates the sum of some counters.
     pub(super) fn of(counters: &[&str]) -> Self {
-        let counters = counters.iter().map(|it| (Sign::Plus, (*it).to_owned())).collect();
+        let counters = counters.iter().map(|counter| (Sign::Plus, (*counter).to_owned())).collect();
         Self { counters, gauges: Vec::new() }
     }
 

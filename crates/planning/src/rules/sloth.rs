@@ -45,7 +45,7 @@ fn slo_entry(plan: &RulesPlan, goal: &Goal) -> Yaml {
     let severity = |severity: &str| {
         Yaml::Map(vec![("labels", Yaml::Map(vec![("severity", Yaml::text(severity))]))])
     };
-    let annotations = goal.check_first.iter().map(|it| ("description", Yaml::text(&**it)));
+    let annotations = goal.check_first.iter().map(|advice| ("description", Yaml::text(&**advice)));
     let alerting = vec![
         ("name", Yaml::text(alert_name(&name))),
         ("annotations", Yaml::Map(annotations.collect())),

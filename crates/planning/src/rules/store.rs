@@ -199,7 +199,9 @@ mod tests {
                 let sli = store.proxy(indicator).expect("it has one");
                 assert!(sli.misses.is_some_and(|misses| misses.contains("This metric ")));
                 let metrics = sli.bad.counters.iter().chain(&sli.events.counters);
-                assert!(metrics.map(|(_, metric)| metric).all(|it| it.starts_with(store.id())));
+                assert!(
+                    metrics.map(|(_, metric)| metric).all(|metric| metric.starts_with(store.id()))
+                );
             }
         }
     }

@@ -352,7 +352,7 @@ mod tests {
         fn short_values_are_the_same_values(runs in prop::collection::vec((0..50_u64, 0..5_u64, 1..9_u64), 0..9)) {
             let samples: Vec<u64> = runs
                 .into_iter()
-                .flat_map(|(first, step, length)| (0..length).map(move |it| first + step * it))
+                .flat_map(|(first, step, length)| (0..length).map(move |index| first + step * index))
                 .collect();
             let expected: Vec<i64> = samples.iter().map(|value| value.cast_signed()).collect();
             prop_assert_eq!(expanded(&values(&samples)), expected);

@@ -86,7 +86,10 @@ impl Yaml {
 pub(super) fn comment(indent: usize, text: &str) -> String {
     let mut out = String::new();
     let mut line = |text: &str| {
-        let text: String = text.chars().map(|it| if is_special(it) { ' ' } else { it }).collect();
+        let text: String = text
+            .chars()
+            .map(|character| if is_special(character) { ' ' } else { character })
+            .collect();
         let space = if text.is_empty() { "" } else { " " };
         // Writing to a string can't fail.
         let _ = writeln!(out, "{:indent$}#{space}{}", "", text.trim_end());
@@ -118,7 +121,9 @@ pub(super) fn comment(indent: usize, text: &str) -> String {
 fn scalar(text: &str) -> String {
     const NO_TEXTS: [&str; 9] = ["true", "false", "null", "yes", "no", "on", "off", "y", "n"];
     let is_plain = text.starts_with(|first: char| first.is_ascii_alphabetic())
-        && text.chars().all(|it| it.is_ascii_alphanumeric() || " _-./%,;:()".contains(it))
+        && text.chars().all(|character| {
+            character.is_ascii_alphanumeric() || " _-./%,;:()".contains(character)
+        })
         && !text.ends_with([' ', ':'])
         && !text.contains(": ")
         && !NO_TEXTS.contains(&text.to_ascii_lowercase().as_str());

@@ -58,7 +58,9 @@ impl FromStr for Axis {
                 None => values.push(item.to_owned()),
                 Some((first, last, step)) => {
                     let numbers = (first..=last).step_by(step);
-                    values.extend(numbers.take(room.saturating_add(1)).map(|it| it.to_string()));
+                    values.extend(
+                        numbers.take(room.saturating_add(1)).map(|number| number.to_string()),
+                    );
                 }
             }
             if values.len() > MAX_VALUES {
@@ -106,7 +108,8 @@ fn range(item: &str) -> Result<Option<(i64, i64, usize)>, AxisError> {
     if !item.contains("..") || item.starts_with(['"', '{', '[']) {
         return Ok(None);
     }
-    let numbers: Vec<Option<i64>> = item.split("..").map(|it| it.trim().parse().ok()).collect();
+    let numbers: Vec<Option<i64>> =
+        item.split("..").map(|number| number.trim().parse().ok()).collect();
     let (first, last, step) = match numbers[..] {
         [Some(first), Some(last)] => (first, last, 1),
         [Some(first), Some(last), Some(step)] => (first, last, step),

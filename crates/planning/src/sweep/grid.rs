@@ -51,7 +51,7 @@ impl Grid {
             let values = u32::try_from(axis.values.len()).ok();
             let product = values.and_then(|values| combinations.checked_mul(values));
             combinations =
-                product.filter(|it| *it <= MAX_COMBINATIONS).ok_or(GridError::TooMany)?;
+                product.filter(|product| *product <= MAX_COMBINATIONS).ok_or(GridError::TooMany)?;
         }
         Ok(Self { axes, combinations })
     }
@@ -82,7 +82,7 @@ impl Grid {
     pub fn describe(&self, combination: u32) -> String {
         let fields = self.axes.iter().map(|axis| axis.field.as_str());
         let settings =
-            fields.zip(self.values(combination)).map(|(it, value)| format!("{it}={value}"));
+            fields.zip(self.values(combination)).map(|(field, value)| format!("{field}={value}"));
         let description = settings.collect::<Vec<_>>().join(" ");
         if description.is_empty() { "the unchanged scenario".into() } else { description }
     }
@@ -113,7 +113,8 @@ mod tests {
     #[test]
     fn the_first_field_varies_slowest() {
         let grid = grid(&["cluster.r=1..2", "network.loss=0,0.1,0.2"]).expect("a grid");
-        let descriptions: Vec<_> = (0..grid.combinations()).map(|it| grid.describe(it)).collect();
+        let descriptions: Vec<_> =
+            (0..grid.combinations()).map(|combination| grid.describe(combination)).collect();
         assert_eq!(
             descriptions,
             [

@@ -243,7 +243,7 @@ impl FinishedCells {
         let mut shards = self.shards.clone();
         shards.sort_unstable();
         let shards =
-            shards.into_iter().filter_map(|it| serde_json::to_string(&Line::Shard(it)).ok());
+            shards.into_iter().filter_map(|shard| serde_json::to_string(&Line::Shard(shard)).ok());
         let mut lines: Vec<String> = Vec::new();
         for (header, cells) in &self.lines {
             lines.push(header.clone());

@@ -179,7 +179,8 @@ impl Sweep {
         let mut sweep = Self::of_header(header, String::new())?;
         if first_seed.is_none() {
             let first = sweep.rows.first().map(|row| sweep.scenario(row.combination));
-            sweep.header.first_seed = first.and_then(Result::ok).map_or(0, |it| it.seed);
+            sweep.header.first_seed =
+                first.and_then(Result::ok).map_or(0, |scenario| scenario.seed);
         }
         sweep.header.check_seeds()?;
         // Every field of a header has a JSON form.
@@ -200,7 +201,8 @@ impl Sweep {
     /// The reason why the line is not a valid header, as a clause.
     pub fn from_header(line: &str) -> Result<Self, String> {
         let format = serde_json::from_str::<Value>(line).ok();
-        let format = format.as_ref().and_then(|it| it.get("sweep_format")).and_then(Value::as_u64);
+        let format =
+            format.as_ref().and_then(|json| json.get("sweep_format")).and_then(Value::as_u64);
         match format {
             None => {
                 return Err(
@@ -227,8 +229,9 @@ impl Sweep {
             match sweep.scenario(combination) {
                 Ok(Scenario { title, cluster, .. }) => {
                     let sizes = cluster.quorum_in_force();
-                    let quorum = sizes
-                        .map_or([cluster.n, cluster.r, cluster.w], |it| [it.n(), it.r(), it.w()]);
+                    let quorum = sizes.map_or([cluster.n, cluster.r, cluster.w], |quorum| {
+                        [quorum.n(), quorum.r(), quorum.w()]
+                    });
                     sweep.rows.push(SweepRow { combination, title, quorum });
                 }
                 Err(error) if sweep.header.vary.is_empty() => {

@@ -262,15 +262,17 @@ fn background(tallies: &Tallies) -> Vec<Named> {
 }
 
 fn prediction(predicted: Option<&SweepPrediction>) -> Vec<Named> {
-    let figures = predicted.and_then(|it| it.figures);
-    let share = |it: SweepFigures| f64::from(it.fresh_at_once) / f64::from(it.trials);
-    let ms = |ns: fn(SweepFigures) -> u64| figures.map(|it| ns(it) as f64 / 1e6).into();
-    let caveats = predicted.map(|it| it.caveats.join(" ")).filter(|it| !it.is_empty());
+    let figures = predicted.and_then(|predicted| predicted.figures);
+    let share =
+        |figures: SweepFigures| f64::from(figures.fresh_at_once) / f64::from(figures.trials);
+    let ms = |ns: fn(SweepFigures) -> u64| figures.map(|figures| ns(figures) as f64 / 1e6).into();
+    let caveats =
+        predicted.map(|predicted| predicted.caveats.join(" ")).filter(|text| !text.is_empty());
     vec![
         ("predicted_fresh_at_0_ms", figures.map(share).into()),
-        ("predicted_t_visibility_p99.9_ms", ms(|it| it.t_visibility_ns)),
-        ("predicted_read_p99.9_ms", ms(|it| it.read_ns)),
-        ("predicted_write_p99.9_ms", ms(|it| it.write_ns)),
+        ("predicted_t_visibility_p99.9_ms", ms(|figures| figures.t_visibility_ns)),
+        ("predicted_read_p99.9_ms", ms(|figures| figures.read_ns)),
+        ("predicted_write_p99.9_ms", ms(|figures| figures.write_ns)),
         ("prediction_caveats", caveats.map_or(Field::None, Field::Text)),
     ]
 }

@@ -38,7 +38,9 @@ struct Mix {
 /// Whether a text is a profile or a command of cassandra-stress.
 pub(super) fn is_stress(text: &str) -> bool {
     let is_section = |line: &str| {
-        ["keyspace:", "columnspec:", "queries:", "table:"].iter().any(|it| line.starts_with(it))
+        ["keyspace:", "columnspec:", "queries:", "table:"]
+            .iter()
+            .any(|section| line.starts_with(section))
     };
     text.lines().any(|line| is_section(line) || line.contains(COMMAND))
 }
@@ -46,7 +48,7 @@ pub(super) fn is_stress(text: &str) -> bool {
 /// Returns the name of the profile that a command of cassandra-stress needs, if the text does not have its queries.
 pub fn profile_of(text: &str) -> Option<String> {
     let command =
-        last_mix(text).filter(|_| !text.lines().any(|it| it.starts_with("queries:")))?.command;
+        last_mix(text).filter(|_| !text.lines().any(|line| line.starts_with("queries:")))?.command;
     command.split_whitespace().find_map(|word| word.strip_prefix("profile=")).map(str::to_owned)
 }
 
@@ -57,7 +59,8 @@ pub(super) fn read(
     profile: Option<&str>,
 ) -> Result<Workload, WorkloadError> {
     let in_profile = |error| WorkloadError { line: None, reason: text!("its profile: {error}") };
-    let queries = profile.map_or_else(|| queries(text), |it| queries(it).map_err(in_profile))?;
+    let queries =
+        profile.map_or_else(|| queries(text), |profile| queries(profile).map_err(in_profile))?;
     let Some(Mix { line, command }) = last_mix(text) else {
         let reason = text!(
             "the profile does not say how often each query runs: give its command line, or add it \
@@ -74,7 +77,7 @@ pub(super) fn read(
     for part in ops.split(',') {
         let (operation, ratio) = part.split_once('=').unwrap_or((part, ""));
         let (operation, ratio) = (operation.trim(), ratio.trim());
-        let weight = ratio.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
+        let weight = ratio.parse().ok().filter(|weight: &f64| weight.is_finite() && *weight >= 0.0);
         let weight = weight.ok_or_else(|| {
             error(text!("{part} is not a ratio, such as insert=1", part = part.trim()))
         })?;
@@ -214,7 +217,8 @@ fn last_mix_among(text: &str, counts: fn(&str) -> bool) -> Option<Mix> {
             stated = Some(Mix { line, command });
             continue;
         }
-        let verb = command.split(COMMAND).last().and_then(|it| it.split_whitespace().next());
+        let verb =
+            command.split(COMMAND).last().and_then(|arguments| arguments.split_whitespace().next());
         command += match verb {
             Some("read" | "counter_read") => " ratio(read=1)",
             Some("write" | "counter_write") => " ratio(write=1)",

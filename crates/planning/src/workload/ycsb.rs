@@ -61,7 +61,7 @@ impl<'text> Properties<'text> {
     /// Returns a number that is zero or greater, or `missing` if the file does not have it.
     fn number(&self, name: &str, missing: f64) -> Result<f64, WorkloadError> {
         let Some(&(line, value)) = self.0.get(name) else { return Ok(missing) };
-        let number = value.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
+        let number = value.parse().ok().filter(|number: &f64| number.is_finite() && *number >= 0.0);
         number.ok_or_else(|| {
             let reason = text!("{name} must be a number of 0 or more, not {value}");
             WorkloadError::at(line, reason)
@@ -90,11 +90,11 @@ impl<'text> Properties<'text> {
             return Err(WorkloadError::at(*line, text!("{value} is not a YCSB core workload")));
         }
         if self.number("scanproportion", 0.0)? > 0.0 {
-            return Err(no_scans(self.0.get("scanproportion").map(|it| it.0)));
+            return Err(no_scans(self.0.get("scanproportion").map(|property| property.0)));
         }
         let mut names = Vec::new();
         for (&name, &(line, _)) in
-            self.0.iter().filter(|it| !READ.contains(it.0) && *it.0 != "workload")
+            self.0.iter().filter(|property| !READ.contains(property.0) && *property.0 != "workload")
         {
             let lower = name.to_lowercase();
             let is_near = |known: &&str| {

@@ -78,12 +78,16 @@ impl Cluster {
     /// Returns the heartbeat statistics that a node currently keeps about a peer, or `None` if the node is
     /// stopped or does not expect heartbeats of the peer.
     pub fn heartbeat_stats(&self, (observer, peer): (NodeId, NodeId)) -> Option<HeartbeatStats> {
-        self.hosts.get(observer).and_then(|it| it.node()?.heartbeat_stats(peer))
+        self.hosts.get(observer).and_then(|host| host.node()?.heartbeat_stats(peer))
     }
 
     /// Observes the watched failure detector, if its statistics changed.
     pub(super) fn observe_detector(&mut self) {
-        let Some(detector) = self.observations.as_ref().and_then(|it| it.detector) else { return };
+        let Some(detector) =
+            self.observations.as_ref().and_then(|observations| observations.detector)
+        else {
+            return;
+        };
         let stats = self.heartbeat_stats(detector.pair);
         if stats != detector.last {
             self.observe(ObservationKind::Detector(stats));
@@ -95,8 +99,8 @@ impl Cluster {
 
     /// Whether the failure detector of a node is watched.
     pub(super) fn is_detector_watched(&self, node: NodeId) -> bool {
-        let detector = self.observations.as_ref().and_then(|it| it.detector);
-        detector.is_some_and(|it| it.pair.0 == node)
+        let detector = self.observations.as_ref().and_then(|observations| observations.detector);
+        detector.is_some_and(|watched| watched.pair.0 == node)
     }
 
     /// Observes a message that is sent, if it belongs to an exchange.
@@ -137,7 +141,7 @@ impl Cluster {
     /// Returns the versions that a node holds of a key.
     fn held(&self, node: NodeId, key: &Key) -> Siblings {
         let host = self.hosts.get(node);
-        host.and_then(|it| it.disk().get(key)).cloned().unwrap_or_default()
+        host.and_then(|host| host.disk().get(key)).cloned().unwrap_or_default()
     }
 
     /// Describes an exchange that has just begun.
@@ -149,9 +153,12 @@ impl Cluster {
         let keys = disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));
         let allowed = self.journal.written() + KEYS_AHEAD;
         let keys_counted =
-            self.observations.as_ref().map_or(0, |it| it.keys_counted) + keys[0] + keys[1];
-        let bucket_sizes = (keys_counted <= allowed)
-            .then(|| disks.map(|it| ranges.iter().map(|&r| it.bucket_sizes(r, depth)).collect()));
+            self.observations.as_ref().map_or(0, |observations| observations.keys_counted)
+                + keys[0]
+                + keys[1];
+        let bucket_sizes = (keys_counted <= allowed).then(|| {
+            disks.map(|disk| ranges.iter().map(|&r| disk.bucket_sizes(r, depth)).collect())
+        });
         if let (true, Some(observations)) = (bucket_sizes.is_some(), &mut self.observations) {
             observations.keys_counted = keys_counted;
         }

@@ -149,7 +149,10 @@ impl Cluster {
 
     /// Takes the observations made since the last call, in the order in which they were made.
     pub fn take_observations(&mut self) -> Vec<Observation> {
-        self.observations.as_mut().map(|it| std::mem::take(&mut it.pending)).unwrap_or_default()
+        self.observations
+            .as_mut()
+            .map(|observations| std::mem::take(&mut observations.pending))
+            .unwrap_or_default()
     }
 
     /// Observes a node that has just been called.

@@ -124,7 +124,7 @@ pub(crate) fn handled_by(cluster: &Cluster, node: NodeId) -> Vec<(Instant, u64)>
 /// Returns the interventions in the journal, with their times.
 pub(crate) fn interventions(cluster: &Cluster) -> Vec<(Instant, Intervention)> {
     let intervention = |entry: &Entry| match &entry.kind {
-        EntryKind::Intervention(it) => Some((entry.at, it.clone())),
+        EntryKind::Intervention(intervention) => Some((entry.at, intervention.clone())),
         _ => None,
     };
     cluster.journal().since(0).filter_map(intervention).collect()

@@ -86,7 +86,7 @@ fn a_node_is_removed_by_another() {
     run_for(&mut cluster, 1_000);
     cluster.wipe(NodeId(0)).expect("it is known");
     cluster.remove(NodeId(0), None).expect("others are up");
-    let last = interventions(&cluster).pop().map(|(_, it)| it);
+    let last = interventions(&cluster).pop().map(|(_, intervention)| intervention);
     assert!(
         matches!(last, Some(Intervention::Remove { node: NodeId(0), by: NodeId(1) })),
         "{last:?}"

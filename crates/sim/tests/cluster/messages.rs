@@ -62,7 +62,7 @@ proptest! {
         }
         cluster.delay(target.id, Duration::from_ms(by)).expect("in flight");
         let now = cluster.now();
-        let delayed = in_flight(&cluster).into_iter().find(|it| it.id == target.id).expect("there");
+        let delayed = in_flight(&cluster).into_iter().find(|message| message.id == target.id).expect("there");
         let arrives = target.arrives + Duration::from_ms(by);
         prop_assert_eq!(delayed.arrives, arrives);
         let before_delay = progress(&target, now);
@@ -162,8 +162,9 @@ fn a_duplicate_is_lost_on_a_cut_link_and_waits_on_a_clogged_link() {
     cluster.clog(from, to).expect("free");
     cluster.duplicate(target.id).expect("between nodes");
     let waiting = in_flight(&cluster);
-    let waiting = waiting.iter().filter(|it| (it.from, it.to) == (target.from, target.to));
-    assert_eq!(waiting.map(|it| it.held).collect::<Vec<_>>(), [Some(cluster.now()); 2]);
+    let waiting =
+        waiting.iter().filter(|message| (message.from, message.to) == (target.from, target.to));
+    assert_eq!(waiting.map(|message| message.held).collect::<Vec<_>>(), [Some(cluster.now()); 2]);
 
     let mut cluster = start(config());
     put(&mut cluster, "colour", "blue", None);
@@ -174,7 +175,10 @@ fn a_duplicate_is_lost_on_a_cut_link_and_waits_on_a_clogged_link() {
     let before = losses(&cluster, Loss::Cut);
     cluster.duplicate(target.id).expect("between nodes");
     assert_eq!(losses(&cluster, Loss::Cut), before + 1);
-    assert!(in_flight(&cluster).iter().any(|it| it.id == target.id), "the held one stays held");
+    assert!(
+        in_flight(&cluster).iter().any(|message| message.id == target.id),
+        "the held one stays held"
+    );
 }
 
 #[test]
@@ -211,10 +215,16 @@ fn slow_and_lossy_links_have_a_direction_and_are_healed() {
     assert_eq!(cluster.lossy_link(a, NodeId(9), None), Err(ClusterError::UnknownNode(NodeId(9))));
     cluster.heal();
     assert!(cluster.impairments().is_empty());
-    let said: Vec<Intervention> = interventions(&cluster).into_iter().map(|(_, it)| it).collect();
+    let said: Vec<Intervention> =
+        interventions(&cluster).into_iter().map(|(_, intervention)| intervention).collect();
     assert!(
         said.iter()
-            .any(|it| matches!(it, Intervention::SlowLink { by, .. } if *by == Duration::ZERO))
+            .any(|intervention| matches!(intervention, Intervention::SlowLink { by, .. } if *by == Duration::ZERO))
     );
-    assert!(said.iter().any(|it| matches!(it, Intervention::LossyLink { share: None, .. })));
+    assert!(
+        said.iter().any(|intervention| matches!(
+            intervention,
+            Intervention::LossyLink { share: None, .. }
+        ))
+    );
 }

@@ -69,7 +69,7 @@ impl Model {
         let mut replicas = BTreeMap::new();
         for node in cluster.nodes() {
             let held = node.disk.iter();
-            replicas.extend(held.map(|(key, it)| ((node.id, key.clone()), it.clone())));
+            replicas.extend(held.map(|(key, siblings)| ((node.id, key.clone()), siblings.clone())));
             let hints = node.disk.hints();
             let hinted = self.hinted.iter().filter(|(holder, _)| *holder == node.id);
             let counts: Vec<usize> = hinted.map(|(_, key)| hints.of_key(key).count()).collect();

@@ -36,7 +36,7 @@ fn settings_reach_every_node_at_once_and_paused_ones_when_they_resume() {
     assert_eq!(*cluster.settings(), off);
     assert!(matches!(
         interventions(&cluster).last(),
-        Some((_, Intervention::Settings(it))) if **it == off
+        Some((_, Intervention::Settings(recorded))) if **recorded == off
     ));
     assert!(!repairs(&mut cluster, "two"));
     for node in (0..5).map(NodeId) {

@@ -38,8 +38,16 @@ fn nodes_are_isolated_one_by_one_and_healed_in_another_order() {
 
     let interventions = interventions(&cluster);
     assert!(matches!(&interventions[0].1, Intervention::Swizzle { nodes, .. } if *nodes == chosen));
-    assert!(interventions[1..4].iter().all(|(_, it)| matches!(it, Intervention::Cut(_))));
-    assert!(interventions[4..7].iter().all(|(_, it)| matches!(it, Intervention::Mend(_))));
+    assert!(
+        interventions[1..4]
+            .iter()
+            .all(|(_, intervention)| matches!(intervention, Intervention::Cut(_)))
+    );
+    assert!(
+        interventions[4..7]
+            .iter()
+            .all(|(_, intervention)| matches!(intervention, Intervention::Mend(_)))
+    );
     let times: Vec<u64> = interventions[1..7].iter().map(|(at, _)| at.as_us() / 1_000).collect();
     assert_eq!(times, [0, 100, 200, 300, 400, 500]);
     run_for(&mut cluster, 1_000);

@@ -75,7 +75,8 @@ fn inserts_write_new_keys_also_after_the_workload_has_changed() {
             _ => {}
         }
     }
-    let expected: Vec<Key> = (0..written.len()).map(|it| Key::new(&format!("n{it}"))).collect();
+    let expected: Vec<Key> =
+        (0..written.len()).map(|number| Key::new(&format!("n{number}"))).collect();
     assert!(written == expected && written.len() > 150, "{written:?}");
     assert!(found * 10 > reads * 8, "{found} of {reads} reads found the new keys");
 }

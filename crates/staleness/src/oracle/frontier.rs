@@ -37,11 +37,12 @@ impl<S: StoreModel> Frontier<S> {
         versions: &S::Copy,
         vanishes: u64,
     ) -> u64 {
-        let mut following = self.writes.iter().filter(|it| S::has(&it.versions, write)).peekable();
+        let mut following =
+            self.writes.iter().filter(|entry| S::has(&entry.versions, write)).peekable();
         if following.peek().is_some() {
-            return following.map(|it| it.vanishes).fold(vanishes, u64::min);
+            return following.map(|entry| entry.vanishes).fold(vanishes, u64::min);
         }
-        self.writes.retain(|it| !S::has(versions, it.write));
+        self.writes.retain(|entry| !S::has(versions, entry.write));
         if self.writes.len() == WRITES_MAX {
             self.writes.remove(0);
         }
@@ -51,8 +52,8 @@ impl<S: StoreModel> Frontier<S> {
 
     /// Records that the writes that `versions` has are deleted from time `at` on.
     pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
-        for it in self.writes.iter_mut().filter(|it| S::has(versions, it.write)) {
-            it.vanishes = it.vanishes.min(at);
+        for entry in self.writes.iter_mut().filter(|entry| S::has(versions, entry.write)) {
+            entry.vanishes = entry.vanishes.min(at);
         }
     }
 
@@ -63,7 +64,7 @@ impl<S: StoreModel> Frontier<S> {
 
     /// Removes a write.
     pub(super) fn remove(&mut self, write: S::Write) {
-        self.writes.retain(|it| it.write != write);
+        self.writes.retain(|entry| entry.write != write);
     }
 
     /// Removes the writes that satisfy `is_gone`, whose second argument says whether the write's value has vanished.
@@ -76,10 +77,11 @@ impl<S: StoreModel> Frontier<S> {
         mut on_lost: impl FnMut(u64),
     ) -> bool {
         let before = self.writes.len();
-        self.writes.retain(|it| {
-            let (has_vanished, is_gone) = (it.vanishes <= at, is_gone(it.write, it.vanishes <= at));
+        self.writes.retain(|entry| {
+            let (has_vanished, is_gone) =
+                (entry.vanishes <= at, is_gone(entry.write, entry.vanishes <= at));
             if is_gone && !has_vanished {
-                on_lost(it.request);
+                on_lost(entry.request);
             }
             !is_gone
         });
@@ -89,13 +91,18 @@ impl<S: StoreModel> Frontier<S> {
     /// Whether a version set lacks a write of the frontier. An empty set does not lack a write that has vanished.
     pub(super) fn is_lacked_by(&self, versions: &S::Copy, at: u64) -> bool {
         if is_empty::<S>(versions) {
-            return self.writes.iter().any(|it| it.vanishes > at);
+            return self.writes.iter().any(|entry| entry.vanishes > at);
         }
-        self.writes.iter().any(|it| !S::has(versions, it.write))
+        self.writes.iter().any(|entry| !S::has(versions, entry.write))
     }
 
     /// Returns the next instant after `at` at which one of the writes vanishes.
     pub(super) fn next_vanishing(&self, at: u64) -> u64 {
-        self.writes.iter().map(|it| it.vanishes).filter(|it| *it > at).min().unwrap_or(NEVER)
+        self.writes
+            .iter()
+            .map(|entry| entry.vanishes)
+            .filter(|vanishes| *vanishes > at)
+            .min()
+            .unwrap_or(NEVER)
     }
 }

@@ -32,6 +32,6 @@ impl<N: Ord> Hints<N> {
 
     /// Returns since when the oldest hint is held.
     pub(super) fn oldest(&self) -> Option<u64> {
-        self.by_node.values().filter_map(|it| it.oldest).min()
+        self.by_node.values().filter_map(|hints| hints.oldest).min()
     }
 }

@@ -22,7 +22,7 @@ impl<S: StoreModel> KeyIndex<S> {
 
     /// Lists the keys in the order of their numbers.
     pub(super) fn keys(&self) -> impl Iterator<Item = &S::Key> {
-        self.keys.iter().map(|it| &it.1)
+        self.keys.iter().map(|entry| &entry.1)
     }
 
     /// Returns the number of a key, and gives it the next one if it has none yet.

@@ -79,7 +79,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Records the versions that a node now holds.
     pub(super) fn hold(&mut self, at: u64, node: S::Node, versions: &S::Copy, ledger: &mut Ledger) {
         let branches = S::branches(versions);
-        let slot = match self.nodes.iter().position(|it| it.node == node) {
+        let slot = match self.nodes.iter().position(|holder| holder.node == node) {
             Some(slot) => slot,
             None if branches == 0 => return,
             None => {
@@ -228,13 +228,13 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Records the new intended replicas.
     pub(super) fn assign(&mut self, at: u64, replicas: &[S::Node], ledger: &mut Ledger) {
-        if self.nodes[..self.n].iter().map(|it| it.node).eq(replicas.iter().copied()) {
+        if self.nodes[..self.n].iter().map(|holder| holder.node).eq(replicas.iter().copied()) {
             self.settle(at, None, ledger);
             return;
         }
         let mut before = std::mem::take(&mut self.nodes);
         for &node in replicas {
-            let known = before.iter().position(|it| it.node == node);
+            let known = before.iter().position(|holder| holder.node == node);
             let unknown = || Holder { node, versions: S::Copy::default(), diverges: None };
             self.nodes.push(known.map_or_else(unknown, |index| before.remove(index)));
         }
@@ -264,7 +264,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Returns the next time at which a vanishing value can change the key's state, or `NEVER`.
     pub(super) fn next_wake(&self, at: u64) -> u64 {
-        if !self.nodes[..self.n].iter().any(|it| is_empty::<S>(&it.versions)) {
+        if !self.nodes[..self.n].iter().any(|holder| is_empty::<S>(&holder.versions)) {
             return NEVER;
         }
         let chains = self.chains.iter().map(WriteChain::next_vanishing);
@@ -426,7 +426,7 @@ impl<S: StoreModel> KeyState<S> {
         let Self { nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
-                && !nodes.iter().any(|it| S::has(&it.versions, write))
+                && !nodes.iter().any(|holder| S::has(&holder.versions, write))
         };
         frontier.remove_gone(at, is_gone, |request| {
             *is_lost = true;

@@ -131,7 +131,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Returns the next time at which a value vanishes, which can change the findings without any event.
     pub fn wakes_at(&self) -> Option<u64> {
-        self.wakes.first().map(|it| it.0)
+        self.wakes.first().map(|wake| wake.0)
     }
 
     /// Advances time. Every other call with a time does so too; use this method to see a change at the exact time at
@@ -379,7 +379,7 @@ impl<S: StoreModel> Oracle<S> {
         Gauges {
             debt: self.ledger.backlog,
             pending: self.ledger.pending.len() as u64,
-            oldest_pending: self.ledger.pending.first().map(|it| it.at),
+            oldest_pending: self.ledger.pending.first().map(|entry| entry.at),
             hints: self.hints.held,
             hint_bytes: self.hints.bytes,
             oldest_hint: self.hints.oldest(),

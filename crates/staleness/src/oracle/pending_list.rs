@@ -43,7 +43,7 @@ impl PendingList {
     }
 
     pub(super) fn first(&self) -> Option<PendingEntry> {
-        self.slots.get(self.first as usize).map(|it| it.entry)
+        self.slots.get(self.first as usize).map(|slot| slot.entry)
     }
 
     /// Appends an entry and returns the index of its slot.

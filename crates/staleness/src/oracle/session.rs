@@ -248,7 +248,9 @@ impl<S: StoreModel> SessionState<S> {
         let shown: SmallVec<[SeenVersion<S::Write>; 1]> = if had_value {
             S::values(answer.versions).map(|write| seen(write, SeenValue::There)).collect()
         } else {
-            let before = |write| self.seen.iter().find(|it| it.write == write).map(|it| it.value);
+            let before = |write| {
+                self.seen.iter().find(|version| version.write == write).map(|version| version.value)
+            };
             let value = |write| before(write).unwrap_or(SeenValue::Never).emptied(began);
             S::writes(answer.versions).map(|write| seen(write, value(write))).collect()
         };
@@ -265,8 +267,10 @@ impl<S: StoreModel> SessionState<S> {
             self.seen.retain(|seen| !answer.has_seen(seen));
         }
         let is_newer = !went_back && is_known;
-        for seen in self.seen.iter_mut().filter(|it| is_newer && (it.had_value() || had_value)) {
-            seen.is_left |= known.seen.iter().any(|it| it.write == seen.write);
+        for seen in
+            self.seen.iter_mut().filter(|version| is_newer && (version.had_value() || had_value))
+        {
+            seen.is_left |= known.seen.iter().any(|version| version.write == seen.write);
         }
         self.seen.extend(shown);
         let surplus = self.seen.len().saturating_sub(SEEN_MAX);
@@ -325,7 +329,7 @@ impl<S: StoreModel> SessionTable<S> {
     /// Returns the slot of a client's session at a key. `slot` is its last known slot, from which it may have been
     /// evicted.
     pub(super) fn find(&mut self, slot: u32, key: u32, client: S::Client) -> u32 {
-        let is_it = |it: &Session<S>| it.key == key && it.client == client;
+        let is_it = |session: &Session<S>| session.key == key && session.client == client;
         if self.sessions.get(slot as usize).is_some_and(is_it) {
             return slot;
         }
@@ -347,7 +351,7 @@ impl<S: StoreModel> SessionTable<S> {
 
     /// Returns all violations.
     pub(super) fn report(&self) -> Sessions {
-        let sum = |which: usize| self.violations.values().map(|it| it[which]).sum();
+        let sum = |which: usize| self.violations.values().map(|counts| counts[which]).sum();
         let mut clients: Vec<ClientSessions> = (self.violations.iter())
             .map(|(client, [monotonic_reads, read_your_writes])| ClientSessions {
                 client: (*client).into(),
@@ -355,8 +359,8 @@ impl<S: StoreModel> SessionTable<S> {
                 read_your_writes: *read_your_writes,
             })
             .collect();
-        sort_few_by_key(&mut clients, |it| {
-            (u64::MAX - it.monotonic_reads - it.read_your_writes, it.client)
+        sort_few_by_key(&mut clients, |client| {
+            (u64::MAX - client.monotonic_reads - client.read_your_writes, client.client)
         });
         Sessions { monotonic_reads: sum(0), read_your_writes: sum(1), clients }
     }

@@ -19,7 +19,7 @@ impl<W: Copy + PartialEq> VersionTimes<W> {
 
     /// Returns the instant of a version, or `None` if it is not remembered.
     pub(super) fn get(&self, write: W) -> Option<u64> {
-        self.versions.iter().find(|it| it.0 == write).map(|it| it.1)
+        self.versions.iter().find(|entry| entry.0 == write).map(|entry| entry.1)
     }
 
     /// Remembers the instant of a version, and forgets the oldest one beyond the limit.
@@ -32,7 +32,7 @@ impl<W: Copy + PartialEq> VersionTimes<W> {
 
     /// Forgets a version, and returns its instant.
     pub(super) fn take(&mut self, write: W) -> Option<u64> {
-        let index = self.versions.iter().position(|it| it.0 == write)?;
+        let index = self.versions.iter().position(|entry| entry.0 == write)?;
         Some(self.versions.remove(index).1)
     }
 }

@@ -63,18 +63,18 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Returns the number of the newest write, or 0 for an empty chain.
     pub(super) fn tail(&self) -> u64 {
-        self.writes.back().map_or(0, |it| it.number)
+        self.writes.back().map_or(0, |pending| pending.number)
     }
 
     /// Returns the number of the oldest write.
     pub(super) fn head(&self) -> Option<u64> {
-        self.writes.front().map(|it| it.number)
+        self.writes.front().map(|pending| pending.number)
     }
 
     /// Whether a new write can be appended: the chain is empty, or the write follows the chain's newest write. `versions`
     /// contains only the new write's version.
     pub(super) fn precedes(&self, versions: &S::Copy) -> bool {
-        self.writes.back().is_none_or(|it| S::has(versions, it.write))
+        self.writes.back().is_none_or(|pending| S::has(versions, pending.write))
     }
 
     /// Appends a write that the chain precedes.
@@ -84,13 +84,13 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Records that from time `at` on, an empty replica counts as having every write of the chain that `versions` has.
     pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
-        let follows = self.writes.partition_point(|it| S::has(versions, it.write));
+        let follows = self.writes.partition_point(|pending| S::has(versions, pending.write));
         let Some(last) = follows.checked_sub(1) else { return };
         let number = self.writes[last].number;
         if number <= self.vanished {
             return;
         }
-        let index = self.vanishing.partition_point(|it| it.0 < number);
+        let index = self.vanishing.partition_point(|entry| entry.0 < number);
         let mut end = index;
         if let Some(next) = self.vanishing.get(index) {
             if next.1 <= at {
@@ -98,19 +98,19 @@ impl<S: StoreModel> WriteChain<S> {
             }
             end += usize::from(next.0 == number);
         }
-        let start = self.vanishing.partition_point(|it| it.1 < at);
+        let start = self.vanishing.partition_point(|entry| entry.1 < at);
         self.vanishing.drain(start..end);
         self.vanishing.insert(start, (number, at));
     }
 
     /// Returns the next time at which an empty replica will count as having more writes.
     pub(super) fn next_vanishing(&self) -> u64 {
-        self.vanishing.front().map_or(NEVER, |it| it.1)
+        self.vanishing.front().map_or(NEVER, |entry| entry.1)
     }
 
     /// Applies the entries of `vanishing` that are due by `at`.
     fn advance_to(&mut self, at: u64) {
-        while let Some((number, _)) = self.vanishing.pop_front_if(|it| it.1 <= at) {
+        while let Some((number, _)) = self.vanishing.pop_front_if(|entry| entry.1 <= at) {
             self.vanished = number;
         }
     }
@@ -121,12 +121,14 @@ impl<S: StoreModel> WriteChain<S> {
         let before = self.had[slot] as usize;
         let has = if is_empty::<S>(versions) {
             self.advance_to(at);
-            self.writes.partition_point(|it| it.number <= self.vanished)
+            self.writes.partition_point(|pending| pending.number <= self.vanished)
         } else {
             self.prefix_len(versions, before)
         };
         if merged {
-            self.writes.range_mut(has.min(before)..before).for_each(|it| it.dropped = true);
+            self.writes
+                .range_mut(has.min(before)..before)
+                .for_each(|pending| pending.dropped = true);
         }
         self.had[slot] = has as u32;
     }
@@ -160,7 +162,7 @@ impl<S: StoreModel> WriteChain<S> {
         }
         self.had.iter_mut().for_each(|had| *had -= 1);
         let write = self.writes.pop_front()?;
-        while self.vanishing.pop_front_if(|it| it.0 <= write.number).is_some() {}
+        while self.vanishing.pop_front_if(|entry| entry.0 <= write.number).is_some() {}
         Some(write)
     }
 
@@ -195,7 +197,7 @@ impl<S: StoreModel> WriteChain<S> {
         // The write is the head of the chain, unless the key has several chains.
         let index = match self.head() {
             Some(head) if head == number => 0,
-            _ => self.writes.binary_search_by_key(&number, |it| it.number).ok()?,
+            _ => self.writes.binary_search_by_key(&number, |pending| pending.number).ok()?,
         };
         for had in &mut self.had {
             *had -= u32::from(*had as usize > index);

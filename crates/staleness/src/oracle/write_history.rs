@@ -128,7 +128,7 @@ impl<S: StoreModel> WriteHistory<S> {
 
     pub(super) fn newest(&self) -> Option<NewestWrite<S::Write>> {
         let (number, committed) = (self.newest, self.committed);
-        self.writes.back().map(|it| NewestWrite { number, acknowledged: *it, committed })
+        self.writes.back().map(|entry| NewestWrite { number, acknowledged: *entry, committed })
     }
 
     /// Appends a write, raises the key's capacity by one, and returns the write's number.
@@ -157,7 +157,7 @@ impl<S: StoreModel> WriteHistory<S> {
     fn forget(&mut self) {
         while self.writes.len() > self.allowed.max(1) {
             let forgotten = self.writes.pop_front();
-            if forgotten.is_some_and(|it| it.vanishes != NEVER) {
+            if forgotten.is_some_and(|entry| entry.vanishes != NEVER) {
                 self.vanishing -= 1;
                 self.vanishing_forgotten = true;
             }
@@ -176,13 +176,14 @@ impl<S: StoreModel> WriteHistory<S> {
 
     /// Returns the number of a write, or `None` if it is not remembered.
     pub(super) fn number(&self, write: S::Write) -> Option<u64> {
-        let since = self.writes.newest_first().position(|it| it.write == write)?;
+        let since = self.writes.newest_first().position(|entry| entry.write == write)?;
         Some(self.newest - since as u64)
     }
 
     /// Returns the instant at which a write was invoked, with or without an acknowledgement, or `None` if it is forgotten.
     pub(super) fn invoked(&self, write: S::Write) -> Option<u64> {
-        let acknowledged = || Some(self.writes.newest_first().find(|it| it.write == write)?.began);
+        let acknowledged =
+            || Some(self.writes.newest_first().find(|entry| entry.write == write)?.began);
         self.announced.get(S::announced(write)).or_else(acknowledged)
     }
 
@@ -229,7 +230,7 @@ impl<S: StoreModel> WriteHistory<S> {
                 // A forgotten write has no start time, but is certainly later than the key's initial empty state.
                 newest
                     .or_else(|| self.get(*number))
-                    .map_or(known == 0, |it| begun::<S>(answer, it.began) > known)
+                    .map_or(known == 0, |entry| begun::<S>(answer, entry.began) > known)
             };
             (had + 1..=newest.number).find(is_later)
         };
@@ -258,14 +259,14 @@ impl<S: StoreModel> WriteHistory<S> {
     /// shortly before it, and the newest writes are searched.
     fn acknowledged_near(&self, write: S::Write, number: u64) -> Option<u64> {
         // The write with this number is nearly always the match.
-        if let Some(acknowledged) = self.get(number).filter(|it| it.write == write) {
+        if let Some(acknowledged) = self.get(number).filter(|entry| entry.write == write) {
             return Some(acknowledged.known);
         }
         let newest = (number.max(self.newest.saturating_sub(NEAR)) + 1..=self.newest).rev();
         let before = (number.saturating_sub(NEAR)..number).rev();
         let numbers = std::iter::once(number).chain(newest).chain(before);
         let mut near = numbers.filter_map(|number| self.get(number));
-        near.find(|it| it.write == write).map(|it| it.known)
+        near.find(|entry| entry.write == write).map(|entry| entry.known)
     }
 
     /// Returns the highest number, up to `newest`, of a write that had vanished when a read began at `start`, or 0 if
@@ -281,7 +282,7 @@ impl<S: StoreModel> WriteHistory<S> {
             let numbers = (base + 1..newest.number).rev();
             numbers
                 .zip(self.writes.newest_first().skip((self.newest - newest.number + 1) as usize))
-                .find_map(|(number, it)| (it.vanishes <= start).then_some(number))
+                .find_map(|(number, entry)| (entry.vanishes <= start).then_some(number))
         };
         // Forgotten writes may have vanished, and are not counted as missed.
         let forgotten = if self.vanishing_forgotten { base } else { 0 };
@@ -313,7 +314,7 @@ impl<S: StoreModel> WriteHistory<S> {
 
     /// Returns the highest number above `low`, up to `high`, of a write that the answer has.
     fn highest_in(&self, answer: &S::Copy, low: u64, high: u64) -> Option<u64> {
-        let has = |number: &u64| self.get(*number).is_some_and(|it| S::has(answer, it.write));
+        let has = |number: &u64| self.get(*number).is_some_and(|entry| S::has(answer, entry.write));
         (low + 1..=high).rev().find(has)
     }
 

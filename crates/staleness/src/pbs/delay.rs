@@ -237,7 +237,7 @@ mod tests {
     #[test]
     fn impossible_distributions_are_refused_with_the_reason() {
         let nested =
-            (0..6).fold(Delay::Constant { ms: 1.0 }, |it, _| Delay::Mixture(vec![(1.0, it)]));
+            (0..6).fold(Delay::Constant { ms: 1.0 }, |inner, _| Delay::Mixture(vec![(1.0, inner)]));
         let not_positive =
             |field| DelayError::from(LatencyError::NotPositive { field, value: 0.0 });
         let not_a_delay = |field, value| DelayError::NotADelay { field, value };

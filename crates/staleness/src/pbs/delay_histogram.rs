@@ -153,10 +153,10 @@ mod tests {
 
     fn check_edges<const BITS: u32>() {
         let last = DelayHistogram::<BITS>::LAST;
-        for it in [1, 2, 3, 128, 2_048, 5_000, last - 1, last] {
-            let edge_ms = DelayHistogram::<BITS>::lower_edge_ms(it);
-            assert_eq!(u64::from(DelayHistogram::<BITS>::bucket(edge_ms)), it);
-            assert_eq!(u64::from(DelayHistogram::<BITS>::bucket(edge_ms.next_down())), it - 1);
+        for index in [1, 2, 3, 128, 2_048, 5_000, last - 1, last] {
+            let edge_ms = DelayHistogram::<BITS>::lower_edge_ms(index);
+            assert_eq!(u64::from(DelayHistogram::<BITS>::bucket(edge_ms)), index);
+            assert_eq!(u64::from(DelayHistogram::<BITS>::bucket(edge_ms.next_down())), index - 1);
         }
         assert_eq!(u64::from(DelayHistogram::<BITS>::bucket(1e300)), last);
         assert_eq!(DelayHistogram::<BITS>::bucket(1e-300), 0);
@@ -183,7 +183,7 @@ mod tests {
             zeros in 0..5_u32,
             rank in 1..70_u32,
         ) {
-            let mut delays: Vec<f64> = exponents.iter().map(|it| libm::pow(10.0, *it)).collect();
+            let mut delays: Vec<f64> = exponents.iter().map(|exponent| libm::pow(10.0, *exponent)).collect();
             delays.extend((0..zeros).map(|_| 0.0));
             let (mut whole, mut half) = (<DelayHistogram>::new(), <DelayHistogram>::new());
             for (index, &ms) in delays.iter().enumerate() {

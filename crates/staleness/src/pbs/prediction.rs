@@ -212,7 +212,7 @@ impl Prediction {
     pub fn report(&self) -> PredictionReport {
         let (n, r, w) = (self.wars.n(), self.wars.r(), self.wars.w());
         let quantiles = |histogram, quantiles: &[f64]| {
-            quantiles.iter().filter_map(|&it| self.quantile(histogram, it)).collect()
+            quantiles.iter().filter_map(|&quantile| self.quantile(histogram, quantile)).collect()
         };
         let within = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
         let versions = if self.wars.has_centres() { &[][..] } else { &[1, 2, 3, 5, 10] };

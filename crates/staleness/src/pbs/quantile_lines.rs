@@ -143,11 +143,11 @@ mod tests {
         ) {
             // No draw of a sampler is nearer to an end of its part.
             let least = 1.001 * libm::exp2(-32.0) / f64::min(width, 1.0 - width);
-            let distances = distances.map(|it| f64::max(it, least));
+            let distances = distances.map(|distance| f64::max(distance, least));
             let exponential = Delay::Exponential { mean_ms: 1.0 };
             let pareto = Delay::Pareto { scale_ms: 1.0, shape };
             let lines = QuantileLines::new(&[(width, &exponential), (1.0 - width, &pareto)]);
-            let (mut first, mut second) = (distances.map(|it| width * (1.0 - it)), distances.map(|it| width + it * (1.0 - width)));
+            let (mut first, mut second) = (distances.map(|distance| width * (1.0 - distance)), distances.map(|distance| width + distance * (1.0 - width)));
             lines.look_up(width, &mut first);
             lines.look_up(width, &mut second);
             for ((distance, first), second) in distances.into_iter().zip(first).zip(second) {

@@ -154,7 +154,8 @@ impl QuorumGrid {
     /// returns `None` before the first trial, or if fewer than R or W replicas are up.
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
         let trials = self.trials_with(r.max(w))?;
-        let shares = |pair: &Pair| pair.fresh.iter().map(|it| f64::from(*it) / trials).collect();
+        let shares =
+            |pair: &Pair| pair.fresh.iter().map(|count| f64::from(*count) / trials).collect();
         Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], shares))
     }
 
@@ -271,7 +272,7 @@ mod tests {
             single.run(0..2_000);
             assert_eq!(
                 grid.p_fresh(r, 1),
-                single.p_at_once().map(|it| vec![it.value]),
+                single.p_at_once().map(|share| vec![share.value]),
                 "{r} {nodes:?}"
             );
             let (coarse, fine) =
@@ -315,7 +316,7 @@ mod tests {
         less.run(0..40_000);
         small.run(0..40_000);
         for (r, w) in [(1, 1), (1, 2), (2, 1), (2, 2)] {
-            let [less, small] = [&less, &small].map(|it| it.p_fresh(r, w).expect("trials"));
+            let [less, small] = [&less, &small].map(|grid| grid.p_fresh(r, w).expect("trials"));
             assert!(less.iter().zip(&small).all(|(less, small)| (less - small).abs() < 0.015));
         }
         assert_eq!((less.p_fresh(4, 1), less.write_ms(4, 0.5)), (None, None), "only three are up");

@@ -74,7 +74,7 @@ impl Sampler {
             [MixturePart { pivot, quantiles: Quantiles::Lines(lines), .. }] => {
                 lines.look_up(*pivot, draws);
             }
-            parts => draws.iter_mut().for_each(|it| *it = delay_ms(parts, *it)),
+            parts => draws.iter_mut().for_each(|draw| *draw = delay_ms(parts, *draw)),
         }
     }
 }

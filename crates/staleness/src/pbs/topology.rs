@@ -82,15 +82,19 @@ impl KeyLayout {
         let n = usize::from(wars.n());
         let replicas = &regions[..n];
         let near = |region: &u16| {
-            replicas.iter().rev().fold(0, |near, it| near << 1 | u64::from(it == region))
+            replicas
+                .iter()
+                .rev()
+                .fold(0, |near, replica_region| near << 1 | u64::from(replica_region == region))
         };
         let among = match wars.coordinator() {
             Coordinator::Apart => n..regions.len(),
             Coordinator::Replica => 0..n,
             Coordinator::Any { .. } => 0..regions.len(),
         };
-        let site =
-            |node| CoordinatorSite::new(Some(node).filter(|&it| it < n), near(&regions[node]));
+        let site = |node| {
+            CoordinatorSite::new(Some(node).filter(|&index| index < n), near(&regions[node]))
+        };
         let mut sites: Vec<_> = among.map(site).collect();
         let mut by_region: Vec<u64> = replicas.iter().map(near).collect();
         let is_near = |site: &CoordinatorSite| site.near != 0;

@@ -79,7 +79,7 @@ impl Trials {
         let delays = [&legs.w, &legs.a, &legs.r, &legs.s];
         let mut distinct = Vec::new();
         let legs_of = delays.map(|delay| {
-            distinct.iter().position(|it| *it == delay).unwrap_or_else(|| {
+            distinct.iter().position(|other| *other == delay).unwrap_or_else(|| {
                 distinct.push(delay);
                 distinct.len() - 1
             })
@@ -210,7 +210,9 @@ impl Trials {
                 if chosen < last {
                     exchange(acks, [chosen, last], index);
                     exchange(answers, [chosen, last], index);
-                    if let Some(reader) = readers.get_mut(index).filter(|it| **it == Some(last)) {
+                    if let Some(reader) =
+                        readers.get_mut(index).filter(|reader| **reader == Some(last))
+                    {
                         *reader = Some(chosen);
                     }
                 }
@@ -240,7 +242,10 @@ impl Trials {
             acks.iter_mut().zip(&mut *answers).enumerate()
         {
             for (column, &leg) in legs_ms.iter_mut().zip(&self.legs) {
-                column.iter_mut().zip(&mut streams).for_each(|(it, stream)| *it = stream.draw());
+                column
+                    .iter_mut()
+                    .zip(&mut streams)
+                    .for_each(|(value, stream)| *value = stream.draw());
                 self.samplers[leg].sample(column);
             }
             if let Some(sites) = sites {
@@ -383,7 +388,8 @@ mod tests {
         acks.sort_by(f64::total_cmp);
         let committed = acks[trials.w - 1];
         let mut asked: Vec<usize> = (0..legs.len()).collect();
-        asked.sort_by_key(|&replica| sites.is_some_and(|[_, it]| it.own() != Some(replica)));
+        asked
+            .sort_by_key(|&replica| sites.is_some_and(|[_, reader]| reader.own() != Some(replica)));
         let mut answers: Vec<[f64; 4]> =
             asked[..trials.asked].iter().map(|&replica| legs[replica]).collect();
         answers.sort_by(|[.., r, s], [.., r2, s2]| (r + s).total_cmp(&(r2 + s2)));
@@ -441,7 +447,7 @@ mod tests {
             let count = count.min(items.len());
             // Each trial has the same numbers in another order, and the second column follows the first.
             let replica = |shift| {
-                let column: Column = std::array::from_fn(|it| items[(it + shift) % items.len()]);
+                let column: Column = std::array::from_fn(|index| items[(index + shift) % items.len()]);
                 [column, column.map(|item| item + 1.0)]
             };
             let mut replicas: Vec<[Column; 2]> = (0..items.len()).map(replica).collect();

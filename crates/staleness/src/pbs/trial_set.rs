@@ -36,8 +36,8 @@ impl TrialSet {
         let first = self.ranges.partition_point(|held| held.end < range.start);
         let end = self.ranges.partition_point(|held| held.start <= range.end);
         if let Some(touched) = self.ranges.get(first..end) {
-            range.start = touched.first().map_or(range.start, |it| it.start.min(range.start));
-            range.end = touched.last().map_or(range.end, |it| it.end.max(range.end));
+            range.start = touched.first().map_or(range.start, |first| first.start.min(range.start));
+            range.end = touched.last().map_or(range.end, |last| last.end.max(range.end));
         }
         self.ranges.splice(first..end, [range]);
     }
@@ -82,10 +82,10 @@ mod tests {
             prop_assert!(trials.ranges.iter().cloned().flatten().eq(naive.iter().copied()));
             prop_assert!(trials.ranges.windows(2).all(|pair| pair[0].end < pair[1].start));
             let missing = trials.missing(&(start..start + length)).into_iter().flatten();
-            prop_assert!(missing.eq((start..start + length).filter(|it| !naive.contains(it))));
+            prop_assert!(missing.eq((start..start + length).filter(|ordinal| !naive.contains(ordinal))));
             let (mut other, before) = (TrialSet::default(), trials.clone());
             other.insert(start..start + length);
-            let is_apart = (start..start + length).all(|it| !naive.contains(&it));
+            let is_apart = (start..start + length).all(|ordinal| !naive.contains(&ordinal));
             prop_assert_eq!(trials.join(&other), is_apart);
             prop_assert_eq!(trials == before, !is_apart || length == 0);
         }

@@ -81,7 +81,7 @@ impl Alerts {
     }
 
     fn position(&self, target_index: usize, severity: Severity) -> Option<usize> {
-        let is_it = |it: &Alert| it.objective == target_index && it.severity == severity;
+        let is_it = |alert: &Alert| alert.objective == target_index && alert.severity == severity;
         self.open.iter().position(is_it)
     }
 

@@ -193,7 +193,8 @@ impl<'a> Span<'a> {
     /// unknown.
     pub(super) fn value(&self) -> Option<f64> {
         let TargetCounts { events, over } = self.counted;
-        let latest = self.pending.map_or(0, |it| it.total - it.older_than(SECOND_US));
+        let latest =
+            self.pending.map_or(0, |pending| pending.total - pending.older_than(SECOND_US));
         if events == latest {
             return None;
         }

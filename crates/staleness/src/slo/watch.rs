@@ -188,7 +188,12 @@ impl SloWatch {
         SloStatus {
             window_ms: self.timing.ms(self.timing.count),
             compression: self.timing.compression,
-            objectives: self.tracks.iter().zip(open).map(|(it, open)| it.status(open)).collect(),
+            objectives: self
+                .tracks
+                .iter()
+                .zip(open)
+                .map(|(track, open)| track.status(open))
+                .collect(),
             alerts: self.alerts.list(),
         }
     }

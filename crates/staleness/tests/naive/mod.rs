@@ -28,7 +28,9 @@ pub(crate) fn pending(events: &[(u64, Finding)]) -> Vec<u64> {
         match finding {
             Finding::Write(_) => acknowledged.push(*at_us),
             Finding::Converged { took_us } => {
-                let position = acknowledged.iter().position(|it| *it == at_us - took_us);
+                let position = acknowledged
+                    .iter()
+                    .position(|acknowledged_us| *acknowledged_us == at_us - took_us);
                 acknowledged.remove(position.expect("a write that converges was acknowledged"));
             }
             _ => {}
@@ -48,13 +50,11 @@ pub(crate) fn gauges(events: &[(u64, Finding)]) -> Gauges {
     let pending = pending(events);
     let hints = events.len() as u64 * 7 % 13;
     Gauges {
-        debt: sum(
-            events,
-            |it| if let Finding::Accrued { pairs } = it { (*pairs).into() } else { 0 },
-        ) - sum(
-            events,
-            |it| if let Finding::Paid { pairs } = it { (*pairs).into() } else { 0 },
-        ),
+        debt: sum(events, |finding| {
+            if let Finding::Accrued { pairs } = finding { (*pairs).into() } else { 0 }
+        }) - sum(events, |finding| {
+            if let Finding::Paid { pairs } = finding { (*pairs).into() } else { 0 }
+        }),
         pending: pending.len() as u64,
         oldest_pending: pending.iter().min().copied(),
         hints,
@@ -69,12 +69,15 @@ pub(crate) fn sum(events: &[(u64, Finding)], of: impl Fn(&Finding) -> u64) -> u6
 
 /// Returns the number of pairs that began to diverge.
 pub(crate) fn accrued(events: &[(u64, Finding)]) -> u64 {
-    sum(events, |it| if let Finding::Accrued { pairs } = it { (*pairs).into() } else { 0 })
+    sum(
+        events,
+        |finding| if let Finding::Accrued { pairs } = finding { (*pairs).into() } else { 0 },
+    )
 }
 
 /// Returns the number of pairs that stopped diverging.
 pub(crate) fn paid(events: &[(u64, Finding)]) -> u64 {
-    sum(events, |it| if let Finding::Paid { pairs } = it { (*pairs).into() } else { 0 })
+    sum(events, |finding| if let Finding::Paid { pairs } = finding { (*pairs).into() } else { 0 })
 }
 
 pub(crate) fn count(events: &[(u64, Finding)], is_it: impl Fn(&Finding) -> bool) -> u64 {
@@ -162,19 +165,18 @@ fn window(events: &[(u64, Finding)], from_us: u64, to_us: u64, gauges: Gauges) -
         pending: gauges.pending,
         oldest_pending_ms: gauges.oldest_pending.map(|at_us| ms(to_us - at_us)),
         conflicts: reads(events, |read| u64::from(read.branches > 1)).iter().sum(),
-        conflict_merges: count(events, |it| matches!(it, Finding::Merged { .. })),
+        conflict_merges: count(events, |finding| matches!(finding, Finding::Merged { .. })),
         debt: gauges.debt,
-        accrued: sum(
-            events,
-            |it| if let Finding::Accrued { pairs } = it { (*pairs).into() } else { 0 },
-        ),
+        accrued: sum(events, |finding| {
+            if let Finding::Accrued { pairs } = finding { (*pairs).into() } else { 0 }
+        }),
         paid: paid(events),
         hints: gauges.hints,
         hint_bytes: gauges.hint_bytes,
-        failed: count(events, |it| {
-            matches!(it, Finding::Failed(OperationKind::Read | OperationKind::Write))
+        failed: count(events, |finding| {
+            matches!(finding, Finding::Failed(OperationKind::Read | OperationKind::Write))
         }),
-        writes: count(events, |it| matches!(it, Finding::Write(_))),
+        writes: count(events, |finding| matches!(finding, Finding::Write(_))),
         read_ms: tail(&reads(events, |read| read.latency_us)),
         write_ms: tail(&write_latencies(events)),
     }

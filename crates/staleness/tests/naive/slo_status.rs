@@ -41,10 +41,14 @@ impl Span {
             Indicator::StalenessAge { .. } => reads(inside, |read| read.age_us),
             Indicator::StaleReadRate => reads(inside, |read| u64::from(read.lag > 0)),
             Indicator::LostWrites => {
-                let count =
-                    |is_it: fn(&Finding) -> bool| inside.iter().filter(|it| is_it(&it.1)).count();
-                let mut values = vec![1; count(|it| matches!(it, Finding::Lost { .. }))];
-                values.resize(values.len().max(count(|it| matches!(it, Finding::Write(_)))), 0);
+                let count = |is_it: fn(&Finding) -> bool| {
+                    inside.iter().filter(|event| is_it(&event.1)).count()
+                };
+                let mut values = vec![1; count(|finding| matches!(finding, Finding::Lost { .. }))];
+                values.resize(
+                    values.len().max(count(|finding| matches!(finding, Finding::Write(_)))),
+                    0,
+                );
                 values
             }
             Indicator::Convergence { .. } => {
@@ -65,8 +69,9 @@ impl Span {
             return None;
         }
         match self.indicator {
-            Indicator::StalenessAge { quantile: it } | Indicator::Convergence { quantile: it } => {
-                quantile(&self.values_us, (it * 1_000.0).round() as u64).map(ms)
+            Indicator::StalenessAge { quantile: share }
+            | Indicator::Convergence { quantile: share } => {
+                quantile(&self.values_us, (share * 1_000.0).round() as u64).map(ms)
             }
             Indicator::StaleReadRate | Indicator::LostWrites => {
                 let stale: u64 = self.values_us.iter().sum();
@@ -142,8 +147,9 @@ impl Naive {
             {
                 above[rule].push(latest.is_above(limit));
                 let in_us = |parts: usize| parts as u64 * part_us * compression;
-                let within = above[rule].iter().rev().take(parts as usize).filter(|it| **it);
-                let running = above[rule].iter().rev().take_while(|it| **it);
+                let within =
+                    above[rule].iter().rev().take(parts as usize).filter(|is_above| **is_above);
+                let running = above[rule].iter().rev().take_while(|is_above| **is_above);
                 let (is_broken, seen) = match lasting {
                     Lasting::AtOnce => (!has_few && window.is_above(limit), &window),
                     Lasting::Within { ms } => (in_us(within.count()) >= ms as u64 * 1_000, &latest),

@@ -230,7 +230,7 @@ impl World {
     /// Returns one of the operations in progress.
     fn pick_live(&self, operation: u8) -> Option<usize> {
         let live: Vec<usize> =
-            (0..self.operations.len()).filter(|it| !self.operations[*it].over).collect();
+            (0..self.operations.len()).filter(|index| !self.operations[*index].over).collect();
         live.get(usize::from(operation).checked_rem(live.len())?).copied()
     }
 
@@ -271,7 +271,7 @@ impl World {
         let request = self.pick(operation)?;
         self.name(request, sees, stamp);
         let version = self.operations[request].write.as_ref();
-        let write = version.and_then(|it| it.0.keys().next().copied());
+        let write = version.and_then(|versions| versions.0.keys().next().copied());
         Some(Call::Coordinated { request: request as u32, write })
     }
 

@@ -241,7 +241,7 @@ impl Node {
                 // The replicas of other data centres were not asked, and a write may need them.
                 let ring = self.cluster_view.ring();
                 let all = ring.preference_list(key.position(), config.quorum.n());
-                let is_new = |it: &NodeId| !tally.has_answered(*it) && !more.contains(it);
+                let is_new = |node: &NodeId| !tally.has_answered(*node) && !more.contains(node);
                 let others: PreferenceList = all.into_iter().filter(is_new).collect();
                 more.extend(others);
             }

@@ -200,12 +200,12 @@ mod tests {
                     let differing = get.check_digests(ORDER);
                     prop_assert_eq!(differing.as_slice(), if agrees { &[][..] } else { &[node][..] });
                     full_reads += differing.len();
-                    differing.iter().for_each(|&it| get.add_answer(it, set.clone(), ORDER));
+                    differing.iter().for_each(|&node| get.add_answer(node, set.clone(), ORDER));
                 } else {
                     get.add_answer(node, set, ORDER);
                 }
             }
-            prop_assert!(full_reads <= replicas.iter().filter(|it| it.1).count());
+            prop_assert!(full_reads <= replicas.iter().filter(|replica| replica.1).count());
             prop_assert_eq!(&get.merged, &plain.merged);
             prop_assert!(get.check_digests(ORDER).is_empty(), "each digest is compared once");
             let lacks = |repairs: read_repair::Repairs| {
@@ -243,7 +243,7 @@ mod tests {
             let more = [NodeId(6), NodeId(7)];
             let repairs = get.take_write_backs(&more, ORDER);
             for (node, lack) in &repairs {
-                let known = first.get(usize::from(node.0)).map_or(0, |it| it.0);
+                let known = first.get(usize::from(node.0)).map_or(0, |replica| replica.0);
                 let mut after = held(known);
                 after.merge(lack, ORDER);
                 prop_assert!(after.covers(&result, ORDER));

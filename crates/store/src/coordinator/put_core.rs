@@ -193,7 +193,7 @@ mod tests {
             let mut put = PutCore::new(dot, None, past, None);
             let written = |of: Actor| Instant::from_us(stamps[&of.node.0]);
             prop_assert_eq!(put.truncate(rule, wall, written), expected);
-            let named: Vec<Actor> = put.past.actors().filter(|it| *it != dot.actor).collect();
+            let named: Vec<Actor> = put.past.actors().filter(|actor| *actor != dot.actor).collect();
             prop_assert_eq!(named, left.keys().map(|&node| actor(node)).collect::<Vec<_>>());
             let own_past = put.past.contains(Dot { actor: dot.actor, counter: 1 });
             prop_assert_eq!(own_past, stamps.contains_key(&own), "the writer's entry is kept");

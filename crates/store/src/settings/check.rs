@@ -59,22 +59,22 @@ impl Settings {
         };
         let count = |number: u32, field| holds(number > 0, field, SettingsBound::Count);
         holds(
-            truncation.is_none_or(|it| it.entries > 0),
+            truncation.is_none_or(|rule| rule.entries > 0),
             "versions.truncation.entries",
             SettingsBound::ClockEntries,
         )?;
         holds(
-            truncation.is_none_or(|it| it.age <= DURATION_MAX),
+            truncation.is_none_or(|rule| rule.age <= DURATION_MAX),
             "versions.truncation.age",
             SettingsBound::Time,
         )?;
         holds(
-            quorum.speculation.is_none_or(|it| (0.0..1.0).contains(&it)),
+            quorum.speculation.is_none_or(|quantile| (0.0..1.0).contains(&quantile)),
             "quorum.speculation",
             SettingsBound::Quantile,
         )?;
         holds(
-            quorum.most_in_progress.is_none_or(|it| it > 0),
+            quorum.most_in_progress.is_none_or(|limit| limit > 0),
             "quorum.most_in_progress",
             SettingsBound::CountOrNone,
         )?;
@@ -97,8 +97,8 @@ impl Settings {
         }
         count(streaming.keys_per_second, "streaming.keys_per_second")?;
         count(u32::from(streaming.keys_per_message), "streaming.keys_per_message")?;
-        deletes.grace.map_or(Ok(()), |it| period(it, "deletes.grace"))?;
-        deletes.default_ttl.map_or(Ok(()), |it| period(it, "deletes.default_ttl"))
+        deletes.grace.map_or(Ok(()), |grace| period(grace, "deletes.grace"))?;
+        deletes.default_ttl.map_or(Ok(()), |ttl| period(ttl, "deletes.default_ttl"))
     }
 }
 
@@ -119,40 +119,40 @@ mod tests {
     fn each_field_at_fault_is_named() {
         let truncation = |entries, age| Some(Truncation { entries, age });
         let faults: [(&str, Change); 22] = [
-            ("versions.truncation.entries", |it| {
-                it.versions.truncation = Some(Truncation { entries: 0, age: Duration::ZERO });
+            ("versions.truncation.entries", |settings| {
+                settings.versions.truncation = Some(Truncation { entries: 0, age: Duration::ZERO });
             }),
-            ("versions.truncation.age", |it| {
-                it.versions.truncation =
+            ("versions.truncation.age", |settings| {
+                settings.versions.truncation =
                     Some(Truncation { entries: 1, age: Duration::from_us(u64::MAX) });
             }),
-            ("quorum.speculation", |it| it.quorum.speculation = Some(1.0)),
-            ("quorum.speculation", |it| it.quorum.speculation = Some(f64::NAN)),
-            ("quorum.most_in_progress", |it| it.quorum.most_in_progress = Some(0)),
-            ("hints.window", |it| it.hints.window = Duration::ZERO),
-            ("hints.most_per_target", |it| it.hints.most_per_target = 0),
-            ("hints.period", |it| it.hints.period = Duration::from_us(999)),
-            ("hints.keys_per_second", |it| it.hints.keys_per_second = 0),
-            ("anti_entropy.period", |it| it.anti_entropy.period = Duration::ZERO),
-            ("anti_entropy.concurrency", |it| it.anti_entropy.concurrency = 0),
-            ("anti_entropy.keys_per_second", |it| it.anti_entropy.keys_per_second = 0),
-            ("anti_entropy.depth", |it| it.anti_entropy.depth = 13),
-            ("gossip.period", |it| it.gossip.period = Duration::from_us(u64::MAX)),
-            ("gossip.detection.phi_accrual.threshold", |it| {
-                it.gossip.detection = Detection::PhiAccrual { threshold: f64::NAN };
+            ("quorum.speculation", |settings| settings.quorum.speculation = Some(1.0)),
+            ("quorum.speculation", |settings| settings.quorum.speculation = Some(f64::NAN)),
+            ("quorum.most_in_progress", |settings| settings.quorum.most_in_progress = Some(0)),
+            ("hints.window", |settings| settings.hints.window = Duration::ZERO),
+            ("hints.most_per_target", |settings| settings.hints.most_per_target = 0),
+            ("hints.period", |settings| settings.hints.period = Duration::from_us(999)),
+            ("hints.keys_per_second", |settings| settings.hints.keys_per_second = 0),
+            ("anti_entropy.period", |settings| settings.anti_entropy.period = Duration::ZERO),
+            ("anti_entropy.concurrency", |settings| settings.anti_entropy.concurrency = 0),
+            ("anti_entropy.keys_per_second", |settings| settings.anti_entropy.keys_per_second = 0),
+            ("anti_entropy.depth", |settings| settings.anti_entropy.depth = 13),
+            ("gossip.period", |settings| settings.gossip.period = Duration::from_us(u64::MAX)),
+            ("gossip.detection.phi_accrual.threshold", |settings| {
+                settings.gossip.detection = Detection::PhiAccrual { threshold: f64::NAN };
             }),
-            ("gossip.detection.phi_accrual.threshold", |it| {
-                it.gossip.detection = Detection::PhiAccrual { threshold: 0.0 };
+            ("gossip.detection.phi_accrual.threshold", |settings| {
+                settings.gossip.detection = Detection::PhiAccrual { threshold: 0.0 };
             }),
-            ("gossip.detection.timeout.after", |it| {
-                it.gossip.detection = Detection::Timeout { after: Duration::ZERO };
+            ("gossip.detection.timeout.after", |settings| {
+                settings.gossip.detection = Detection::Timeout { after: Duration::ZERO };
             }),
-            ("streaming.keys_per_second", |it| it.streaming.keys_per_second = 0),
-            ("streaming.keys_per_message", |it| it.streaming.keys_per_message = 0),
-            ("deletes.grace", |it| it.deletes.grace = Some(Duration::ZERO)),
-            ("deletes.default_ttl", |it| it.deletes.default_ttl = Some(Duration::ZERO)),
-            ("deletes.default_ttl", |it| {
-                it.deletes.default_ttl = Some(Duration::from_us(u64::MAX));
+            ("streaming.keys_per_second", |settings| settings.streaming.keys_per_second = 0),
+            ("streaming.keys_per_message", |settings| settings.streaming.keys_per_message = 0),
+            ("deletes.grace", |settings| settings.deletes.grace = Some(Duration::ZERO)),
+            ("deletes.default_ttl", |settings| settings.deletes.default_ttl = Some(Duration::ZERO)),
+            ("deletes.default_ttl", |settings| {
+                settings.deletes.default_ttl = Some(Duration::from_us(u64::MAX));
             }),
         ];
         for (field, change) in faults {

@@ -73,7 +73,9 @@ fn an_exchange_repairs_both_sides() {
         );
     }
     let received = |changed: bool| {
-        cluster.count(|it| matches!(it, Event::Exchanged { changed: did, .. } if *did == changed))
+        cluster.count(
+            |event| matches!(event, Event::Exchanged { changed: did, .. } if *did == changed),
+        )
     };
     assert_eq!((received(true), received(false)), (5, 0), "exactly these keys are sent, once each");
 }

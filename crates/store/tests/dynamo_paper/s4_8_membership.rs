@@ -12,7 +12,7 @@ fn cluster(nodes: u16) -> TestCluster {
 }
 
 fn status(cluster: &TestCluster, by: u16, of: u16) -> Option<Status> {
-    cluster.node(by).members().find(|it| it.node == NodeId(of)).map(|it| it.status)
+    cluster.node(by).members().find(|member| member.node == NodeId(of)).map(|member| member.status)
 }
 
 /// 4.8.1: "a node outage rarely signifies a permanent departure", so it changes no ring.

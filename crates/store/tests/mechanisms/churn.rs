@@ -90,7 +90,8 @@ impl Churn {
         for (id, response) in std::mem::take(&mut self.cluster.replies) {
             if let Some((key, acknowledged)) = self.reads.remove(&id) {
                 if let Response::Found { siblings, .. } = &response {
-                    let values = siblings.values().filter_map(|it| it.as_str().parse::<u32>().ok());
+                    let values =
+                        siblings.values().filter_map(|value| value.as_str().parse::<u32>().ok());
                     let latest = values.max().unwrap_or(0);
                     assert!(
                         latest >= acknowledged,
@@ -99,14 +100,14 @@ impl Churn {
                         self.cluster
                             .events
                             .iter()
-                            .filter(|it| it.1.request() == Some(id))
+                            .filter(|entry| entry.1.request() == Some(id))
                             .collect::<Vec<_>>()
                     );
                     self.found += 1;
                 }
                 continue;
             }
-            let register = self.registers.iter_mut().find(|it| it.writing == Some(id));
+            let register = self.registers.iter_mut().find(|register| register.writing == Some(id));
             let Some(register) = register else { continue };
             register.writing = None;
             if response.is_ok() {
@@ -144,7 +145,9 @@ impl Churn {
             self.step();
             let is_there = |node: &Node| {
                 let moves = node.members().any(|member| member.status.is_moving());
-                let gone = node.members().any(|it| it.node == node.id() && it.status.is_gone());
+                let gone = node
+                    .members()
+                    .any(|member| member.node == node.id() && member.status.is_gone());
                 gone || !moves && node.ring().nodes().iter().map(|id| id.0).eq(ring.iter().copied())
             };
             if self.cluster.nodes.values().all(is_there) {

@@ -122,7 +122,8 @@ fn no_hints_are_kept_for_a_node_away_longer_than_the_window() {
     let coordinator = primary(&cluster, &all[1]);
     cluster.complete(coordinator, put(&all[1], "v"));
     cluster.run(Duration::from_secs(1));
-    let refused = |it: &Event| matches!(it, Event::HintRefused { why: HintRefusal::Window, .. });
+    let refused =
+        |event: &Event| matches!(event, Event::HintRefused { why: HintRefusal::Window, .. });
     assert_eq!((cluster.count(refused), held(&cluster)), (1, 0));
 }
 
@@ -151,7 +152,8 @@ fn a_holder_keeps_hints_up_to_its_limit() {
         cluster.complete(0, put(key, "v"));
     }
     assert_eq!(cluster.node(0).disk().hints().len(), 2);
-    let refused = |it: &Event| matches!(it, Event::HintRefused { why: HintRefusal::Full, .. });
+    let refused =
+        |event: &Event| matches!(event, Event::HintRefused { why: HintRefusal::Full, .. });
     assert_eq!(cluster.count(refused), 3);
 }
 

@@ -55,17 +55,17 @@ proptest! {
     ) {
         let (mut cluster, mut rng) = (TestCluster::placed(8, levels(level, level), |_| {}), Rng(seed));
         let replicas = cluster.preference_list(&key);
-        prop_assert_eq!(replicas.iter().filter(|it| **it % 2 == 0).count(), 3);
+        prop_assert_eq!(replicas.iter().filter(|replica| **replica % 2 == 0).count(), 3);
         let kind = if writes { MessageKind::Write } else { MessageKind::Read };
         let id = cluster.begin(node, if writes { put(&key, "v") } else { get(&key) });
-        let is_asked = |it: u16| writes || !level.is_local() || it % 2 == node % 2;
+        let is_asked = |replica: u16| writes || !level.is_local() || replica % 2 == node % 2;
         let expected: BTreeSet<u16> =
-            replicas.iter().copied().filter(|it| *it != node && is_asked(*it)).collect();
+            replicas.iter().copied().filter(|replica| *replica != node && is_asked(*replica)).collect();
         let sent = cluster.in_flight.iter().filter(|envelope| envelope.message.kind() == kind);
         prop_assert_eq!(sent.map(|envelope| envelope.to.0).collect::<BTreeSet<_>>(), expected);
         cluster.deliver_where(|envelope| envelope.message.kind() == kind);
         let mut voters: BTreeSet<NodeId> =
-            Some(NodeId(node)).filter(|it| replicas.contains(&it.0)).into_iter().collect();
+            Some(NodeId(node)).filter(|coordinator| replicas.contains(&coordinator.0)).into_iter().collect();
         loop {
             prop_assert_eq!(cluster.replies.contains_key(&id), is_enough(level, node, &voters));
             if cluster.in_flight.is_empty() {
@@ -197,7 +197,9 @@ fn a_fallback_is_of_the_same_data_centre() {
     assert!(cluster.complete(other, put("k", "v")).is_ok());
     let holds = |node: &u16| {
         let running = cluster.nodes.get(&NodeId(*node));
-        running.is_some_and(|it| it.disk().hints().targets().any(|(target, _)| target.0 == down))
+        running.is_some_and(|holder| {
+            holder.disk().hints().targets().any(|(target, _)| target.0 == down)
+        })
     };
     let holders: Vec<u16> = (0..10).filter(holds).collect();
     assert_eq!(holders.len(), 1);
@@ -212,7 +214,9 @@ fn a_hint_in_another_data_centre_does_not_count() {
     let outsider = |centre: u16| {
         let list = cluster.preference_list("k");
         (0..10)
-            .find(|it| it % 2 == centre && *it != down && !list.contains(it))
+            .find(|candidate| {
+                candidate % 2 == centre && *candidate != down && !list.contains(candidate)
+            })
             .expect("five nodes")
     };
     let (near, far) = (outsider(0), outsider(1));

@@ -64,7 +64,9 @@ fn a_blocking_repair_does_not_let_a_read_go_back() {
 type Tag = (u64, Instant, Option<Dot>);
 
 fn tag(version: Option<&Version>) -> Tag {
-    version.map_or((0, Instant::ZERO, None), |it| (it.rank, it.written, Some(it.dot)))
+    version.map_or((0, Instant::ZERO, None), |version| {
+        (version.rank, version.written, Some(version.dot))
+    })
 }
 
 /// A cluster whose messages are delivered in random order, lost and repeated, with requests in
@@ -123,7 +125,9 @@ fn check_register(cluster: TestCluster, seed: u64) -> Result<(), TestCaseError> 
         }
         for (writes, begun, response) in schedule.step() {
             let returned = match &response {
-                Response::Found { siblings, .. } => tag(siblings.iter().next().map(|it| &**it)),
+                Response::Found { siblings, .. } => {
+                    tag(siblings.iter().next().map(|version| &**version))
+                }
                 Response::Stored { version } => tag(Some(version)),
                 Response::Unavailable { .. } => continue,
             };
@@ -157,7 +161,8 @@ fn check_monotonic_reads(cluster: TestCluster, seed: u64) -> Result<(), TestCase
             idle |= writes;
             context.merge(&context_of(&response));
             if let Response::Found { siblings, .. } = &response {
-                let values = siblings.values().filter_map(|it| it.as_str().parse::<u32>().ok());
+                let values =
+                    siblings.values().filter_map(|value| value.as_str().parse::<u32>().ok());
                 let found = values.max().unwrap_or(0);
                 prop_assert!(found >= begun, "{} after {}", found, begun);
                 latest = latest.max(found);

@@ -168,7 +168,9 @@ fn a_late_answer_does_not_change_the_result() {
     let id = cluster.begin(outsider, get("k"));
     let to_c =
         |envelope: &crate::harness::Envelope| [envelope.from, envelope.to].contains(&NodeId(c));
-    cluster.deliver_where(|it| !to_c(it) && it.message.kind() != MessageKind::Repair);
+    cluster.deliver_where(|envelope| {
+        !to_c(envelope) && envelope.message.kind() != MessageKind::Repair
+    });
     cluster
         .deliver_where(|envelope| to_c(envelope) && envelope.message.kind() != MessageKind::Repair);
     cluster.deliver_all();

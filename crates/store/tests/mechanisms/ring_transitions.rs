@@ -21,7 +21,7 @@ fn cluster(nodes: u16) -> TestCluster {
 }
 
 fn status(cluster: &TestCluster, by: u16, of: u16) -> Option<Status> {
-    cluster.node(by).members().find(|it| it.node == NodeId(of)).map(|it| it.status)
+    cluster.node(by).members().find(|member| member.node == NodeId(of)).map(|member| member.status)
 }
 
 fn leave(cluster: &mut TestCluster, node: u16) {
@@ -46,7 +46,7 @@ fn runs_until(cluster: &mut TestCluster, holds: impl Fn(&TestCluster) -> bool) {
         cluster.run(Duration::from_ms(250));
     }
     for node in cluster.nodes.values() {
-        let members: Vec<_> = node.members().map(|it| (it.node, it.status)).collect();
+        let members: Vec<_> = node.members().map(|member| (member.node, member.status)).collect();
         eprintln!("{} fetches {}: {members:?}", node.id(), node.fetching());
     }
     panic!("the condition does not hold after 150 seconds");
@@ -85,7 +85,7 @@ fn a_node_that_crashes_while_leaving_resumes() {
     let mut cluster = cluster(4);
     leave(&mut cluster, 2);
     runs_until(&mut cluster, |cluster| {
-        cluster.count(|it| matches!(it, Event::StreamEnded { .. })) > 3
+        cluster.count(|event| matches!(event, Event::StreamEnded { .. })) > 3
     });
     cluster.crash(2);
     cluster.run(Duration::from_secs(10));

@@ -140,7 +140,7 @@ fn known(name: &str) -> Result<&'static str, ConditionError> {
         "siblings" => "conflict",
         other => other,
     };
-    let found = Moment::VARIANTS.iter().find(|it| **it == plain);
+    let found = Moment::VARIANTS.iter().find(|variant| **variant == plain);
     found.copied().ok_or_else(|| ConditionError::Unknown(name.trim().to_owned()))
 }
 

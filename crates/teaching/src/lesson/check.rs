@@ -205,7 +205,8 @@ impl Lesson {
         let missing = wanted.iter().filter(|key| self.text.find(key).is_none());
         let mut flaws: Vec<Flaw> = missing.map(|key| flaw(key, "is missing")).collect();
         for key in self.text.keys() {
-            let is_numbered = ["rule.", "note.", "wrong."].iter().any(|it| key.starts_with(it));
+            let is_numbered =
+                ["rule.", "note.", "wrong."].iter().any(|prefix| key.starts_with(prefix));
             if !is_numbered && !wanted.contains(key) {
                 flaws.push(flaw(key, "is not used"));
             }
@@ -260,9 +261,10 @@ impl super::LessonRun {
             }
             for (choice_index, choice) in question.choices.iter().enumerate() {
                 let inside =
-                    |it: ScenarioError| within(it.within(format!("choices[{choice_index}]")));
-                choice.when.check().map_err(|it| inside(it.within("when")))?;
-                let other = choice.refuted_by.as_deref().filter(|it| BuiltIn::find(it).is_none());
+                    |error: ScenarioError| within(error.within(format!("choices[{choice_index}]")));
+                choice.when.check().map_err(|error| inside(error.within("when")))?;
+                let other =
+                    choice.refuted_by.as_deref().filter(|name| BuiltIn::find(name).is_none());
                 if let Some(other) = other {
                     let reason = text!("there is no built-in scenario {name}", name = other);
                     return Err(inside(ScenarioError::new("refuted_by", reason)));

@@ -142,10 +142,10 @@ impl QuorumClaim {
     pub(super) fn holds(&self) -> Result<bool, ScenarioError> {
         let facts = QuorumFacts::new(self.n, self.r, self.w)?;
         let survived = facts.reads_survive.min(facts.writes_survive);
-        Ok(self.overlaps.is_none_or(|it| it == (facts.overlap > 0))
+        Ok(self.overlaps.is_none_or(|expected| expected == (facts.overlap > 0))
             && self.miss_min.is_none_or(|min| facts.p_miss >= min)
             && self.miss_max.is_none_or(|max| facts.p_miss <= max)
-            && self.survives.is_none_or(|it| it == survived))
+            && self.survives.is_none_or(|expected| expected == survived))
     }
 }
 
@@ -173,7 +173,9 @@ impl Condition {
     /// `Not`.
     pub(super) fn leaves<'a>(&'a self, leaves: &mut Vec<&'a Self>) {
         match self {
-            Self::All(all) | Self::Any(all) => all.iter().for_each(|it| it.leaves(leaves)),
+            Self::All(all) | Self::Any(all) => {
+                all.iter().for_each(|condition| condition.leaves(leaves))
+            }
             Self::Not(condition) => condition.leaves(leaves),
             leaf => leaves.push(leaf),
         }

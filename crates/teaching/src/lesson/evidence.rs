@@ -20,10 +20,11 @@ impl Finding {
 
     /// Combines the findings of subconditions. If `all` is true, all of them must hold; otherwise at least one must.
     fn combine(findings: &[Self], all: bool, end: Instant) -> Self {
-        let decisive = findings.iter().filter(|it| it.holds != all).map(|it| it.at).min();
+        let decisive =
+            findings.iter().filter(|finding| finding.holds != all).map(|finding| finding.at).min();
         match decisive {
             Some(at) => Self::new(!all, at),
-            None => Self::new(all, findings.iter().map(|it| it.at).max().unwrap_or(end)),
+            None => Self::new(all, findings.iter().map(|finding| finding.at).max().unwrap_or(end)),
         }
     }
 }
@@ -37,7 +38,8 @@ impl Condition {
     ) -> Finding {
         match self {
             Self::All(all) | Self::Any(all) => {
-                let findings: Vec<Finding> = all.iter().map(|it| it.evaluate(found, end)).collect();
+                let findings: Vec<Finding> =
+                    all.iter().map(|condition| condition.evaluate(found, end)).collect();
                 Finding::combine(&findings, matches!(self, Self::All(_)), end)
             }
             Self::Not(condition) => {

@@ -102,19 +102,19 @@ pub enum Refused {
 /// Returns the name of the lesson whose challenge the link attempts, if the link names a lesson.
 fn lesson_of(link: &str) -> Option<&str> {
     let view = link.split_once('?')?.1;
-    let mut parameters = view.split('&').filter_map(|it| it.split_once('='));
+    let mut parameters = view.split('&').filter_map(|parameter| parameter.split_once('='));
     marked_challenge(parameters.find(|(name, _)| *name == PARAMETER)?.1)
 }
 
 impl Grading {
     /// Whether all criteria are met.
     pub fn passed(&self) -> bool {
-        self.verdicts.iter().all(|it| it.met)
+        self.verdicts.iter().all(|verdict| verdict.met)
     }
 
     /// Returns the criterion that failed earliest, if any failed.
     pub fn failed(&self) -> Option<&CriterionVerdict> {
-        self.verdicts.iter().filter(|it| !it.met).min_by_key(|it| it.at)
+        self.verdicts.iter().filter(|verdict| !verdict.met).min_by_key(|verdict| verdict.at)
     }
 }
 
@@ -182,7 +182,7 @@ impl Grader {
                 ),
                 None => text!("Only allowed actions were used").to_owned(),
             };
-            let at = other.map_or(trial.until(), |it| it.0);
+            let at = other.map_or(trial.until(), |timed_command| timed_command.0);
             verdicts.push(CriterionVerdict { description, met: other.is_none(), at });
         }
         let description = text!("The run lasts {length}", length = challenge.lasts);
@@ -198,8 +198,10 @@ impl Grader {
         }));
         let score = challenge.score.map(|figure| {
             let value = figure.value(trial.lab(), &Placement::default());
-            let value = value
-                .map_or_else(|| text!("unknown").to_owned(), |it| rounded(it, 3) + figure.unit());
+            let value = value.map_or_else(
+                || text!("unknown").to_owned(),
+                |value| rounded(value, 3) + figure.unit(),
+            );
             format!("{}: {value}", capital(figure.describe()))
         });
         Grading { verdicts, score }

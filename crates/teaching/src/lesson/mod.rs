@@ -211,14 +211,14 @@ impl Challenge {
 
     /// Whether the challenge allows a command. Commands that the app issues by itself are always allowed.
     pub fn allows(&self, command: &Command) -> bool {
-        let is_allowed = |name: &str| self.allowed.iter().any(|it| it == name);
+        let is_allowed = |name: &str| self.allowed.iter().any(|allowed| allowed == name);
         match command {
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
             Command::Plan(planned) => self.allows(&planned.command),
             // A detailed request can set its own quorum and faults, so allowing `put` or `get` does not allow it.
             Command::Request(_) => self.allowed.is_empty() || is_allowed(command.name()),
             command => {
-                let operation = command.request().map(|it| it.operation.to_string());
+                let operation = command.request().map(|request| request.operation.to_string());
                 let name = operation.as_deref().unwrap_or_else(|| command.name());
                 self.allowed.is_empty() || is_allowed(name)
             }

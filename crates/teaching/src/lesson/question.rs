@@ -59,7 +59,7 @@ pub struct Answer {
 impl Answer {
     /// Returns the index of the correct choice, or `None` unless exactly one choice is correct.
     pub fn right(&self) -> Option<usize> {
-        let mut right = self.findings.iter().enumerate().filter(|(_, it)| it.holds);
+        let mut right = self.findings.iter().enumerate().filter(|(_, finding)| finding.holds);
         let first = right.next()?.0;
         right.next().is_none().then_some(first)
     }

@@ -66,9 +66,12 @@ impl Trial {
     pub(super) fn of(lab: Lab, from: Instant, until: Instant, conditions: Vec<Condition>) -> Self {
         let mut found = Vec::new();
         conditions.iter().for_each(|condition| condition.leaves(&mut found));
-        let has_figures = found.iter().any(|it| matches!(it, Condition::Figure(_)));
-        let leaf =
-            |it: &&Condition| Leaf { condition: (**it).clone(), decided: None, returned: None };
+        let has_figures = found.iter().any(|condition| matches!(condition, Condition::Figure(_)));
+        let leaf = |condition: &&Condition| Leaf {
+            condition: (**condition).clone(),
+            decided: None,
+            returned: None,
+        };
         let leaves = found.iter().map(leaf).collect();
         let look = has_figures.then_some(from + LOOK_EVERY);
         let watched = Watched::default();
@@ -181,7 +184,7 @@ impl Trial {
                 is_same(&held.unwrap_or_default(), values)
             }
             Condition::Replicas { key, nodes } => self.key(key).is_some_and(|frame| {
-                frame.replicas.iter().map(|it| it.node).eq(nodes.iter().copied())
+                frame.replicas.iter().map(|replica| replica.node).eq(nodes.iter().copied())
             }),
             Condition::Keeps { invariant, key } => {
                 let broken = self.broken(*invariant, key);

@@ -66,7 +66,8 @@ impl Measurements {
             Some((text(0)?, text(1)?))
         });
         let digests = json["digests"].as_object()?.iter();
-        let digests = digests.map(|(name, it)| Some((name.clone(), it.as_str()?.to_owned())));
+        let digests =
+            digests.map(|(name, digest)| Some((name.clone(), digest.as_str()?.to_owned())));
         Some(Self {
             rates: numbers("rates")?,
             ratios: ratios.collect::<Option<_>>()?,
@@ -130,7 +131,8 @@ fn table(native: &Measurements, wasm: &Measurements) -> String {
     let rate = |measurements: &Measurements, name: &str| measurements.rates.get(name).copied();
     for name in native.rates.keys() {
         let rates = (rate(native, name), rate(wasm, name));
-        let show = |rate: Option<f64>| rate.map_or("-".into(), |it| format!("{:.2} M", it / 1e6));
+        let show =
+            |rate: Option<f64>| rate.map_or("-".into(), |rate| format!("{:.2} M", rate / 1e6));
         let times = show_ratio(rates.0, rates.1);
         rows.push([name.clone(), show(rates.0), show(rates.1), times]);
     }

@@ -161,7 +161,7 @@ fn files(folder: &Path) -> Result<Vec<PathBuf>> {
     let unreadable = |error| anyhow!("{} can't be read ({error}).", folder.display());
     let entries = fs::read_dir(folder).map_err(unreadable)?;
     let mut files: Vec<PathBuf> = entries
-        .map(|entry| entry.map(|it| it.path()))
+        .map(|entry| entry.map(|entry| entry.path()))
         .collect::<Result<_, _>>()
         .map_err(unreadable)?;
     files.sort();

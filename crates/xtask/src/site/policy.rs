@@ -47,7 +47,8 @@ mod tests {
     #[test]
     fn no_other_host_and_no_text_may_run() {
         for policy in [of_site("a{}"), of_single("a{}", &["b"])] {
-            let scripts = policy.split("; ").find(|it| it.starts_with("script-src")).unwrap();
+            let scripts =
+                policy.split("; ").find(|directive| directive.starts_with("script-src")).unwrap();
             assert!(!scripts.contains("unsafe-inline") && !scripts.contains("'unsafe-eval'"));
             assert!(!policy.contains("http") && policy.starts_with("default-src 'none'"));
         }

@@ -44,7 +44,8 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     if WHOLE_SYSTEM.contains(&member) {
         return Vec::new();
     }
-    let allowed = ARROWS.iter().find(|(name, _)| *name == member).map_or(&[][..], |(_, it)| *it);
+    let allowed =
+        ARROWS.iter().find(|(name, _)| *name == member).map_or(&[][..], |(_, allowed)| *allowed);
     let forbidden =
         |name: &String| !COMMON.contains(&name.as_str()) && !allowed.contains(&name.as_str());
     let finding = |name: String| {

@@ -85,8 +85,9 @@ fn colour(declaration: &str) -> Option<String> {
     let value = without_urls(&value.to_lowercase());
     let is_word = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');
     for (at, _) in value.match_indices('#') {
-        let digits: String = value[at + 1..].chars().take_while(|&it| is_word(it)).collect();
-        let is_hex = digits.chars().all(|it| it.is_ascii_hexdigit());
+        let digits: String =
+            value[at + 1..].chars().take_while(|&character| is_word(character)).collect();
+        let is_hex = digits.chars().all(|character| character.is_ascii_hexdigit());
         if is_hex && matches!(digits.len(), 3 | 4 | 6 | 8) {
             return Some(format!("#{digits}"));
         }

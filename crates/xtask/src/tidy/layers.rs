@@ -66,8 +66,10 @@ const WIDGETS: [&str; 2] = ["components", "widgets"];
 
 /// Finds the paths of the app's modules that lead up.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
-    let layered = [&PAGE, &LAB].into_iter().find(|it| file.path.starts_with(it.folder));
-    let Some((layered, module)) = layered.and_then(|it| Some((it, it.module(file)?))) else {
+    let layered = [&PAGE, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
+    let Some((layered, module)) =
+        layered.and_then(|layered| Some((layered, layered.module(file)?)))
+    else {
         return Vec::new();
     };
     let layer = layered.layer_of(&module);
@@ -152,7 +154,7 @@ fn collect(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
     while let Some(token) = tokens.next() {
         match token {
             TokenTree::Ident(word) if word == "mod" => {
-                inline_module = tokens.next_if(|it| matches!(it, TokenTree::Ident(_)));
+                inline_module = tokens.next_if(|token| matches!(token, TokenTree::Ident(_)));
             }
             TokenTree::Ident(word) => {
                 if let Some(start) = start(&word, module) {
@@ -243,8 +245,8 @@ fn branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
 fn skip_colons(tokens: &mut Peekable<token_stream::IntoIter>) -> bool {
     // A single colon, as in `self: &Self`, stays.
     let mut ahead = tokens.clone();
-    let is_there = ahead.next().is_some_and(|it| is_colon(&it))
-        && ahead.next().is_some_and(|it| is_colon(&it));
+    let is_there = ahead.next().is_some_and(|token| is_colon(&token))
+        && ahead.next().is_some_and(|token| is_colon(&token));
     if is_there {
         *tokens = ahead;
     }

@@ -97,7 +97,8 @@ mod tests {
     fn findings_come_in_order_of_path_and_line() {
         let bad = ".a {\n  color: #fff;\n  fill: #000;\n}\n";
         let findings = check(&[file("static/b.css", bad), file("static/a.css", bad)]);
-        let locations: Vec<_> = findings.iter().map(|it| (it.path.as_str(), it.line)).collect();
+        let locations: Vec<_> =
+            findings.iter().map(|finding| (finding.path.as_str(), finding.line)).collect();
         let expected =
             [("static/a.css", 2), ("static/a.css", 3), ("static/b.css", 2), ("static/b.css", 3)];
         assert_eq!(locations, expected);

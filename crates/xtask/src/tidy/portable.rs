@@ -34,8 +34,8 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
 /// do not count.
 fn has_path(line: &str, folder: &str) -> bool {
     let is_inside = |before: &str| {
-        before.ends_with(|it: char| {
-            it.is_alphanumeric() || matches!(it, '.' | '-' | '_' | '/' | '~' | '}')
+        before.ends_with(|character: char| {
+            character.is_alphanumeric() || matches!(character, '.' | '-' | '_' | '/' | '~' | '}')
         })
     };
     line.match_indices(folder).any(|(at, _)| !is_inside(&line[..at]))

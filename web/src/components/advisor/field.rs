@@ -28,7 +28,7 @@ pub(super) fn AdvisorTextField(props: &AdvisorTextFieldProps) -> Html {
     let is_wide = field == Field::Slo;
     let id = format!("advisor-hint-{field:?}");
     let on_change = Callback::from(move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         if let Some(input) = input {
             runtime.send(AdvisorMessage::Set(field, input.value()));
         }

@@ -53,7 +53,7 @@ pub(super) fn Form(props: &FormProps) -> Html {
     let runtime = use_runtime();
     let state = &props.state.0;
     let number = |field: Field, label: &'static str, from: u16, to: u16| {
-        let choices = (from..=to).map(|it| Choice::new(it.to_string(), it.to_string()));
+        let choices = (from..=to).map(|number| Choice::new(number.to_string(), number.to_string()));
         select_field(&runtime, state, field, label, choices.collect())
     };
     let asked = [

@@ -21,7 +21,7 @@ const LEAST_MS: f64 = 0.001;
 pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> Html {
     let on_front = advice.rows.iter().filter(|row| row.is_on_front);
     let names: Vec<String> =
-        on_front.filter_map(quorum).map(|it| format!("({})", sizes(it))).collect();
+        on_front.filter_map(quorum).map(|quorum| format!("({})", sizes(quorum))).collect();
     html! {
         <figure class="chart">
             <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} paint_index={0}
@@ -37,7 +37,8 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
 fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let point = |(row, ms): (&AdviceRow, f64)| {
         let value = row.whole.p_stale.high;
-        let label = quorum(row).filter(|it| row.is_on_front || Some(*it) == selected).map(sizes);
+        let label =
+            quorum(row).filter(|quorum| row.is_on_front || Some(*quorum) == selected).map(sizes);
         let at = ms.max(LEAST_MS);
         Point { at, value, low: value, high: value, is_faint: !row.is_on_front, label }
     };
@@ -46,7 +47,7 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
         advice.slowness().filter(move |(row, _)| (quorum(row) == selected) == is_selected)
     };
     let points: Vec<Point> = rows(true).chain(rows(false)).map(point).collect();
-    let latencies = || points.iter().map(|it| it.at);
+    let latencies = || points.iter().map(|point| point.at);
     let slowest = latencies().fold(LEAST_MS, f64::max);
     let fastest = latencies().fold(slowest, f64::min);
     let title = if advice.has_p99() {
@@ -55,11 +56,17 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
         text!("p50 of a read and a write")
     };
     let mut across = Axis::ms(title, slowest);
-    across.from =
-        across.ticks.iter().map(|it| it.value).filter(|it| *it < fastest).fold(0.0, f64::max);
-    across.ticks.retain(|it| it.value >= across.from);
-    let up =
-        Axis::shares(text!("stale reads"), points.iter().map(|it| it.value).fold(0.0, f64::max));
+    across.from = across
+        .ticks
+        .iter()
+        .map(|tick| tick.value)
+        .filter(|value| *value < fastest)
+        .fold(0.0, f64::max);
+    across.ticks.retain(|tick| tick.value >= across.from);
+    let up = Axis::shares(
+        text!("stale reads"),
+        points.iter().map(|point| point.value).fold(0.0, f64::max),
+    );
     let points = vec![Points { name: String::new(), stroke: Stroke::Solid, points }];
     Plot { points, ..Plot::of_lines(across, up, Vec::new()) }
 }

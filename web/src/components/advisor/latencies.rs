@@ -39,9 +39,9 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let input = use_node_ref();
     let state = &props.state.0;
     let mut choices = vec![Choice::new("", text!("Choose\u{2026}"))];
-    choices.extend(Preset::ALL.into_iter().map(|it| Choice::new(it.name(), it.name())));
+    choices.extend(Preset::ALL.into_iter().map(|preset| Choice::new(preset.name(), preset.name())));
     choices.push(Choice::new(NETWORK, text!("This run\u{2019}s network")));
-    choices.extend(state.file.iter().map(|it| Choice::new(FILE, it.job.name.clone())));
+    choices.extend(state.file.iter().map(|file| Choice::new(FILE, file.job.name.clone())));
     let value = match &state.latencies {
         None => "",
         Some((LatencySource::Preset(preset), _)) => preset.name(),
@@ -64,7 +64,8 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let on_file = Callback::from({
         let runtime = runtime.clone();
         move |event: Event| {
-            let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let input =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             if let Some(input) = input {
                 let file = input.files().and_then(|files| files.get(0));
                 file.into_iter().for_each(|file| open(runtime.clone(), file));
@@ -125,12 +126,14 @@ fn choose(runtime: &Runtime, value: &str) {
 fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, .. } = file;
     let models = content.models.as_ref().ok();
-    let splittings = models.map_or(&[][..], |it| &it.all[..]);
-    let assumed =
-        splittings.iter().map(|it| &it.assumption).filter(|assumption| !assumption.is_empty());
-    let notes = || content.notes.iter().chain(models.iter().flat_map(|it| &it.notes));
-    let question = content.models.as_ref().err().map(|it| &it.reason);
-    let problems = notes().filter(|it| it.is_doubt).map(|it| &it.message).chain(question);
+    let splittings = models.map_or(&[][..], |models| &models.all[..]);
+    let assumed = splittings
+        .iter()
+        .map(|model| &model.assumption)
+        .filter(|assumption| !assumption.is_empty());
+    let notes = || content.notes.iter().chain(models.iter().flat_map(|models| &models.notes));
+    let question = content.models.as_ref().err().map(|error| &error.reason);
+    let problems = notes().filter(|note| note.is_doubt).map(|note| &note.message).chain(question);
     let problem = |message: &String| {
         let end = if message.ends_with('?') { "" } else { "." };
         html! { <p class="advisor-problem" role="alert">{ brief(&format!("{}: {message}{end}", job.name)) }</p> }
@@ -146,7 +149,7 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
             <details>
                 <summary>{ text!("Assumptions") }</summary>
                 <ul class="advisor-notes">
-                    { for notes().filter(|it| !it.is_doubt).map(item) }
+                    { for notes().filter(|note| !note.is_doubt).map(item) }
                     { for assumed.map(|assumption| html! { <li>{ assumption }</li> }) }
                 </ul>
                 if splittings.len() > 1 {
@@ -173,16 +176,16 @@ fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
     html! {
         <div class="advisor-form">
             if content.asks(Setting::Format) || !job.format.is_empty() {
-                { select(Field::Format, text!("Read it as"), text!("Choose\u{2026}"), Format::ALL.map(|it| Choice::new(it.id(), it.name())).into()) }
+                { select(Field::Format, text!("Read it as"), text!("Choose\u{2026}"), Format::ALL.map(|format| Choice::new(format.id(), format.name())).into()) }
             }
             if content.asks(Setting::Unit) || !job.unit.is_empty() {
-                { select(Field::Unit, text!("Time unit"), text!("Choose\u{2026}"), Unit::ALL.map(|it| Choice::new(it.symbol(), it.name())).into()) }
+                { select(Field::Unit, text!("Time unit"), text!("Choose\u{2026}"), Unit::ALL.map(|unit| Choice::new(unit.symbol(), unit.name())).into()) }
             }
             if !columns.is_empty() {
                 { select(Field::Column, text!("Latency column"), text!("Choose\u{2026}"), columns.iter().map(|name| Choice::new(name.clone(), name.clone())).collect()) }
             }
             if tags.len() > 1 {
-                { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|it| Choice::new(it.clone(), it.clone())).collect()) }
+                { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|tag| Choice::new(tag.clone(), tag.clone())).collect()) }
             }
             if content.has_round_trips {
                 { select(Field::Location, text!("Measured at"), by_file, measuring_points.map(|(id, name)| Choice::new(id, name)).into()) }

@@ -50,13 +50,14 @@ fn unmeasured(cell: &mut Cell) {
 
 /// Lists the shares of fresh reads at the times after a write that the SLO names.
 fn later(row: &AdviceRow) -> impl Iterator<Item = &FreshAfter> {
-    row.whole.p_fresh.iter().filter(|it| it.t_ms > 0.0)
+    row.whole.p_fresh.iter().filter(|fresh| fresh.t_ms > 0.0)
 }
 
 fn heads(advice: &Advice) -> Vec<Head> {
     let (fresh, both) = (text!("fresh reads"), text!("a read and a write"));
-    let after =
-        |it: &FreshAfter| Head::new(fresh, &text!("after {time}", time = format::span_ms(it.t_ms)));
+    let after = |after: &FreshAfter| {
+        Head::new(fresh, &text!("after {time}", time = format::span_ms(after.t_ms)))
+    };
     let mut heads = vec![Head::new("", text!("meets the SLO"))];
     heads.extend(common_heads());
     heads.extend(advice.rows.iter().take(1).flat_map(later).map(after));
@@ -71,19 +72,19 @@ fn heads(advice: &Advice) -> Vec<Head> {
 
 fn cells(row: &AdviceRow, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cell> {
     let whole = &row.whole;
-    let at_once = whole.p_fresh.iter().find(|it| it.t_ms <= 0.0);
-    let old = at_once.map(|it| (1.0 - it.share.high, 1.0 - it.share.low));
-    let p99_ms = [whole.read_ms, whole.write_ms].map(|it| it.p99.map(span));
+    let at_once = whole.p_fresh.iter().find(|fresh| fresh.t_ms <= 0.0);
+    let old = at_once.map(|fresh| (1.0 - fresh.share.high, 1.0 - fresh.share.low));
+    let p99_ms = [whole.read_ms, whole.write_ms].map(|percentiles| percentiles.p99.map(span));
     let share = |band| Cell::figure(Some(span(band)), format::percent);
     let mut cells = vec![Cell::word(row.verdict(), row.failures.len())];
     cells.extend(common_cells(quorum, Figures { old, p99_ms, measured }));
-    cells.extend(later(row).map(|it| share(it.share)));
+    cells.extend(later(row).map(|fresh| share(fresh.share)));
     cells.extend([
         Cell::figure(whole.t_visibility_ms.p99_9.map(span), format::length_ms),
         share(whole.p_stale),
         Cell::count(row.messages.read + row.messages.write),
         Cell::count(row.bytes.read + row.bytes.write),
     ]);
-    cells.iter_mut().filter(|it| it.order.is_none()).for_each(unmeasured);
+    cells.iter_mut().filter(|cell| cell.order.is_none()).for_each(unmeasured);
     cells
 }

@@ -86,7 +86,9 @@ pub(crate) fn common_heads() -> [Head; 6] {
 /// Returns what a choice buys and what it costs.
 pub(crate) fn common_cells(quorum: Quorum, figures: Figures<'_>) -> [Cell; 6] {
     let Figures { old, p99_ms: [read, write], measured } = figures;
-    let stale = measured.filter(|it| it.reads > 0).map(|it| format::share_of(it.stale, it.reads));
+    let stale = measured
+        .filter(|figures| figures.reads > 0)
+        .map(|figures| format::share_of(figures.stale, figures.reads));
     let latency = |span, measured: Option<f64>| Cell {
         measured: measured.map(|ms| text!("measured {time}", time = format::length_ms(ms))),
         ..Cell::figure(span, format::length_ms)
@@ -99,8 +101,8 @@ pub(crate) fn common_cells(quorum: Quorum, figures: Figures<'_>) -> [Cell; 6] {
         Cell::count((quorum.n() - quorum.r()).into()),
         Cell::count((quorum.n() - quorum.w()).into()),
         Cell::count((quorum.w() - 1).into()),
-        latency(read, measured.and_then(|it| it.read_p99_ms)),
-        latency(write, measured.and_then(|it| it.write_p99_ms)),
+        latency(read, measured.and_then(|figures| figures.read_p99_ms)),
+        latency(write, measured.and_then(|figures| figures.write_p99_ms)),
     ]
 }
 
@@ -130,8 +132,11 @@ mod tests {
         let figures =
             Figures { old: Some((0.25, 0.25)), measured: Some(&measured), ..Figures::default() };
         let cells = common_cells(quorum, figures);
-        assert_eq!(cells.clone().map(|it| it.text), ["25%", "2", "1", "1", "\u{2013}", "\u{2013}"]);
-        let seen: Vec<String> = cells.into_iter().filter_map(|it| it.measured).collect();
+        assert_eq!(
+            cells.clone().map(|cell| cell.text),
+            ["25%", "2", "1", "1", "\u{2013}", "\u{2013}"]
+        );
+        let seen: Vec<String> = cells.into_iter().filter_map(|cell| cell.measured).collect();
         assert_eq!(seen, ["of all reads: 0.75%", "measured 21.3 ms"]);
     }
 }

@@ -25,7 +25,8 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
     let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
     let row = |quorum: Quorum| {
         let strength = guarantee_for(quorum).map(ReadGuarantee::strength);
-        let measured = details.and_then(|it| it.by_quorum.iter().find(|it| it.quorum == quorum));
+        let measured = details
+            .and_then(|details| details.by_quorum.iter().find(|figures| figures.quorum == quorum));
         let figures = Figures { measured, ..predicted(model, quorum) };
         let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
         let cells = cells
@@ -33,7 +34,9 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
             .collect();
         ChoiceRow {
             quorum,
-            title: guarantee_for(quorum).map(|it| it.effect(quorum)).unwrap_or_default(),
+            title: guarantee_for(quorum)
+                .map(|guarantee| guarantee.effect(quorum))
+                .unwrap_or_default(),
             cells,
         }
     };
@@ -43,8 +46,9 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
     let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
     let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
     let runtime = runtime.clone();
-    let on_press =
-        move |it: Quorum| runtime.send(Command::Quorum { n: it.n(), r: it.r(), w: it.w() });
+    let on_press = move |quorum: Quorum| {
+        runtime.send(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() })
+    };
     html! {
         <div class="view-room">
             <ChoiceTable {heads} {rows} {in_force} {on_press} />
@@ -79,12 +83,14 @@ fn effect(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", guarantee.effect(quorum))];
     sentences.extend(guarantee.exceptions.iter().map(Exception::describe));
-    sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|it| it.overlap <= 0).map(|facts| {
-        text!(
-            "Random read and write quorums fail to overlap with a chance of {chance}.",
-            chance = format::percent(facts.p_miss)
-        )
-    }));
+    sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|facts| facts.overlap <= 0).map(
+        |facts| {
+            text!(
+                "Random read and write quorums fail to overlap with a chance of {chance}.",
+                chance = format::percent(facts.p_miss)
+            )
+        },
+    ));
     sentences.join(" ")
 }
 
@@ -144,7 +150,7 @@ fn figures_of(
 ) -> Figures<'static> {
     let Some(forecast) = forecast else { return Figures::default() };
     let p99 = |quantiles: &[Quantile]| {
-        let found = quantiles.iter().find(|it| (it.quantile - 0.99).abs() < 1e-9);
+        let found = quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
         found.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
     };
     let old = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);

@@ -43,19 +43,24 @@ pub(crate) fn ChoiceTable(props: &ChoiceTableProps) -> Html {
     let shows_all = use_state(|| false);
     let mut rows: Vec<&ChoiceRow> = props.rows.iter().collect();
     if let Some((head, descends)) = &*sorting
-        && let Some(column) = props.heads.iter().position(|it| it == head)
+        && let Some(column) = props.heads.iter().position(|other| other == head)
     {
         // Unknown figures are last in either direction.
         let sign = if *descends { -1.0 } else { 1.0 };
-        let key = |row: &ChoiceRow| row.cells[column].order.map_or(f64::INFINITY, |it| sign * it);
+        let key =
+            |row: &ChoiceRow| row.cells[column].order.map_or(f64::INFINITY, |order| sign * order);
         sort_by(&mut rows, |one, other| key(one).total_cmp(&key(other)));
     }
     let is_shown = |(index, row): &(usize, &ChoiceRow)| {
         let is_marked = row.quorum == props.in_force || Some(row.quorum) == props.selected;
         *shows_all || *index < props.first || is_marked
     };
-    let shown: Vec<Html> =
-        rows.into_iter().enumerate().filter(is_shown).map(|(_, it)| row(props, it)).collect();
+    let shown: Vec<Html> = rows
+        .into_iter()
+        .enumerate()
+        .filter(is_shown)
+        .map(|(_, choice)| row(props, choice))
+        .collect();
     let group = |heads: &[Head]| {
         html! { <td colspan={heads.len().to_string()} aria-hidden="true">{ heads[0].group }</td> }
     };
@@ -66,7 +71,7 @@ pub(crate) fn ChoiceTable(props: &ChoiceTableProps) -> Html {
                 <table>
                     <thead>
                         <tr aria-hidden="true"><td />{ for props.heads.chunk_by(|one, next| one.group == next.group).map(group) }</tr>
-                        <tr><th scope="col">{ text!("N, R, W") }</th>{ for props.heads.iter().map(|it| head(it, &sorting)) }</tr>
+                        <tr><th scope="col">{ text!("N, R, W") }</th>{ for props.heads.iter().map(|column_head| head(column_head, &sorting)) }</tr>
                     </thead>
                     <tbody>{ shown }</tbody>
                 </table>
@@ -110,7 +115,7 @@ fn row(props: &ChoiceTableProps, row: &ChoiceRow) -> Html {
             <th scope="row">
                 <button type="button" title={row.title.clone()} onclick={props.on_press.reform(move |_| quorum)}
                     aria-label={props.selected.is_none().then(|| text!("Apply {n}, {r}, {w} as N, R, W"))}
-                    aria-pressed={props.selected.map(|it| (it == quorum).to_string())}>
+                    aria-pressed={props.selected.map(|selected| (selected == quorum).to_string())}>
                     { sizes(quorum) }
                 </button>
                 <small>{ level_names(quorum) }</small>

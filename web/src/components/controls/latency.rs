@@ -82,7 +82,7 @@ pub(crate) fn mean_ms(model: &LatencyModel) -> f64 {
 /// Scales a model to another mean and keeps its distribution.
 pub(crate) fn scaled_to(model: &LatencyModel, to_mean_ms: f64) -> LatencyModel {
     let factor = to_mean_ms / mean_ms(model);
-    let scale = |it: Duration| duration(it.as_ms() * factor);
+    let scale = |delay: Duration| duration(delay.as_ms() * factor);
     match model {
         LatencyModel::Constant(delay) => LatencyModel::Constant(scale(*delay)),
         LatencyModel::Uniform { min, max } => {

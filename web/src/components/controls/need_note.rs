@@ -25,7 +25,8 @@ pub(super) struct NeedNoteProps {
 pub(super) fn NeedNote(props: &NeedNoteProps) -> Html {
     let runtime = use_runtime();
     let NeedNoteProps { of, settings, quorum, centres } = props;
-    let Some(need) = needs(settings, *quorum, *centres).into_iter().find(|it| it.of == *of) else {
+    let Some(need) = needs(settings, *quorum, *centres).into_iter().find(|need| need.of == *of)
+    else {
         return Html::default();
     };
     let command = need.command(settings, *quorum);

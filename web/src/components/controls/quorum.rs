@@ -76,11 +76,11 @@ fn level_choices(runtime: &Runtime, levels: Levels) -> Html {
                   level: Option<Level>,
                   command: fn(Option<Level>) -> Command| {
         let none = level.is_none().then(|| Choice::new(size, size));
-        let named = Level::ALL.into_iter().map(|it| Choice::new(it.name(), it.name()));
+        let named = Level::ALL.into_iter().map(|level| Choice::new(level.name(), level.name()));
         let choices: Vec<Choice> = none.into_iter().chain(named).collect();
         let runtime = runtime.clone();
         let on_choose = Callback::from(move |name: String| {
-            runtime.send(command(Level::ALL.into_iter().find(|it| it.name() == name)));
+            runtime.send(command(Level::ALL.into_iter().find(|level| level.name() == name)));
         });
         html! { <Select {label} {choices} value={level.map_or(size, Level::name)} {on_choose} /> }
     };

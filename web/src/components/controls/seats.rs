@@ -13,20 +13,24 @@ const NAMED: usize = 10;
 pub(super) fn seats(frame: &RingFrame) -> Html {
     let holders = &frame.holders;
     let names = |has: fn(&HolderFrame) -> bool| {
-        let nodes: Vec<_> = holders.iter().filter(|it| has(it)).map(|it| it.node).collect();
+        let nodes: Vec<_> =
+            holders.iter().filter(|holder| has(holder)).map(|holder| holder.node).collect();
         if nodes.is_empty() { text!("none").to_owned() } else { format::first_few(&nodes, NAMED) }
     };
-    let (read, written, shared) =
-        (names(|it| it.is_read), names(|it| it.is_written), names(HolderFrame::is_shared));
+    let (read, written, shared) = (
+        names(|holder| holder.is_read),
+        names(|holder| holder.is_written),
+        names(HolderFrame::is_shared),
+    );
     let sentence = if frame.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
     } else {
         text!("R: {read}. W: {written}. In both: {shared}.")
     };
     let row = |letter: &'static str, class: &'static str, has: fn(&HolderFrame) -> bool| {
-        let seat = |it: &HolderFrame| {
+        let seat = |holder: &HolderFrame| {
             html! {
-                <i class={classes!(has(it).then_some(class), it.fallback_for.map(|_| "is-fallback"))} />
+                <i class={classes!(has(holder).then_some(class), holder.fallback_for.map(|_| "is-fallback"))} />
             }
         };
         html! { <div><b>{ letter }</b>{ for holders.iter().map(seat) }</div> }
@@ -35,10 +39,10 @@ pub(super) fn seats(frame: &RingFrame) -> Html {
         <div class={classes!("seats", frame.is_forecast.then_some("is-forecast"))} role="img"
             aria-label={sentence.clone()} title={sentence}>
             if holders.len() <= NAMED {
-                <div><b />{ for holders.iter().map(|it| html! { <span>{ it.node.to_string() }</span> }) }</div>
+                <div><b />{ for holders.iter().map(|holder| html! { <span>{ holder.node.to_string() }</span> }) }</div>
             }
-            { row("R", "is-read", |it| it.is_read) }
-            { row("W", "is-written", |it| it.is_written) }
+            { row("R", "is-read", |holder| holder.is_read) }
+            { row("W", "is-written", |holder| holder.is_written) }
         </div>
     }
 }

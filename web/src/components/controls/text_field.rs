@@ -40,7 +40,8 @@ pub(super) fn TextField(props: &TextFieldProps) -> Html {
         let (label, before, max_length, on_text) =
             (label.clone(), text.clone(), *max_length, on_text.clone());
         Callback::from(move |event: InputEvent| {
-            let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let input =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             let Some(input) = input else { return };
             let (text, cursor, left_out) = fitted(&before, &input.value(), max_length);
             if left_out > 0 {

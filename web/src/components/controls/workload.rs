@@ -88,7 +88,7 @@ pub(crate) fn WorkloadPanel(props: &WorkloadPanelProps) -> Html {
 fn workloads(runtime: &Runtime, workload: &Workload) -> Html {
     let present = preset_of(workload);
     let other = present.is_none().then(|| Choice::new(OWN, text!("own" in "workload")));
-    let presets = PRESETS.iter().map(|it| Choice::new(it.name, it.title.text()));
+    let presets = PRESETS.iter().map(|preset| Choice::new(preset.name, preset.title.text()));
     let choices: Vec<Choice> = other.into_iter().chain(presets).collect();
     let on_choose = Callback::from(change(runtime, workload, |workload, name: String| {
         if let Some(Ok(preset_workload)) = workload::preset(&name) {
@@ -96,7 +96,7 @@ fn workloads(runtime: &Runtime, workload: &Workload) -> Html {
         }
     }));
     html! {
-        <Select label={text!("Preset")} {choices} value={present.map_or(OWN, |it| it.name)} {on_choose} />
+        <Select label={text!("Preset")} {choices} value={present.map_or(OWN, |preset| preset.name)} {on_choose} />
     }
 }
 
@@ -137,7 +137,7 @@ mod tests {
                 workload.over(&Workload { rate: 500.0, clients: 9, ..Workload::default() });
             let other = Workload { on: false, keys: 5, ..applied.clone() };
             assert_eq!(
-                [&applied, &other].map(|it| preset_of(it).map(|it| it.name)),
+                [&applied, &other].map(|workload| preset_of(workload).map(|preset| preset.name)),
                 [Some(preset.name); 2]
             );
             assert!(preset_of(&Workload { delete_share: 0.5, ..applied }).is_none());

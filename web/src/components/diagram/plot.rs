@@ -102,7 +102,7 @@ pub(super) fn Plot(props: &PlotProps) -> Html {
 
 /// Returns the place of a pointer on the canvas, and the canvas's width and height.
 fn place_of(event: &MouseEvent) -> Option<(f64, f64, (f64, f64))> {
-    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok())?;
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok())?;
     let canvas = target.closest(".diagram-room").ok()??.query_selector("canvas").ok()??;
     let edge = canvas.get_bounding_client_rect();
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));

@@ -48,7 +48,8 @@ pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
         let dialog = dialog.clone();
         Callback::from(move |_: MouseEvent| {
             opened.set(true);
-            if let Some(dialog) = dialog.cast::<HtmlDialogElement>().filter(|it| !it.open()) {
+            if let Some(dialog) = dialog.cast::<HtmlDialogElement>().filter(|dialog| !dialog.open())
+            {
                 // This fails only if the dialog is already open or not in the document, and neither is the case here.
                 let _ = dialog.show_modal();
             }

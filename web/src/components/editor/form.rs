@@ -37,7 +37,7 @@ const FIELDS: [(Label, &str, bool); 10] = [
 pub(super) fn ShortForm(props: &ShortFormProps) -> Html {
     html! {
         <div class="editor-form" role="group" aria-label={text!("Main settings")}>
-            { for FIELDS.into_iter().map(|it| field(props, it)) }
+            { for FIELDS.into_iter().map(|spec| field(props, spec)) }
         </div>
     }
 }
@@ -48,7 +48,7 @@ fn field(props: &ShortFormProps, (label, path, is_text): (Label, &'static str, b
     let text = props.text.clone();
     let on_edit = props.on_edit.clone();
     let on_change = Callback::from(move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         let Some(input) = input else { return };
         if let Some(changed) = scenario::replace(&text, path, input.value().trim(), is_text) {
             on_edit.emit(changed);

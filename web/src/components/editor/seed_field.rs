@@ -36,7 +36,8 @@ pub(crate) fn SeedField(props: &SeedFieldProps) -> Html {
         let (wrong, on_set, on_refuse) =
             (wrong.clone(), props.on_set.clone(), props.on_refuse.clone());
         Callback::from(move |event: Event| {
-            let Some(input) = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok())
+            let Some(input) =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
             else {
                 return;
             };

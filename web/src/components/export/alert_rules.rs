@@ -30,14 +30,17 @@ pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
         Callback::from(move |name: String| {
             RulesFormat::ALL
                 .into_iter()
-                .filter(|it| it.name() == name)
-                .for_each(|it| format.set(it));
+                .filter(|candidate| candidate.name() == name)
+                .for_each(|chosen| format.set(chosen));
         })
     };
     let on_store = {
         let store = store.setter();
         Callback::from(move |name: String| {
-            Store::ALL.into_iter().filter(|it| it.name() == name).for_each(|it| store.set(it));
+            Store::ALL
+                .into_iter()
+                .filter(|candidate| candidate.name() == name)
+                .for_each(|chosen| store.set(chosen));
         })
     };
     let on_save = {
@@ -60,8 +63,8 @@ pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
         format!("{} {}", format.describe(), store.describe())
     };
     let choice = |name: &'static str| Choice::new(name, name);
-    let formats: Vec<Choice> = RulesFormat::ALL.map(|it| choice(it.name())).into();
-    let stores: Vec<Choice> = Store::ALL.map(|it| choice(it.name())).into();
+    let formats: Vec<Choice> = RulesFormat::ALL.map(|format| choice(format.name())).into();
+    let stores: Vec<Choice> = Store::ALL.map(|store| choice(store.name())).into();
     html! {
         <>
             <div class="export-row">

@@ -147,18 +147,20 @@ fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -
     };
     let on_choose = Callback::from(|event: MouseEvent| {
         // A file input looks different in each browser, so it is hidden and this button clicks it.
-        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        let part = target.and_then(|it| it.closest(".export-part").ok().flatten());
-        let input = part.and_then(|it| it.query_selector("input[type=file]").ok().flatten());
-        if let Some(input) = input.and_then(|it| it.dyn_into::<HtmlInputElement>().ok()) {
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let part = target.and_then(|element| element.closest(".export-part").ok().flatten());
+        let input =
+            part.and_then(|element| element.query_selector("input[type=file]").ok().flatten());
+        if let Some(input) = input.and_then(|element| element.dyn_into::<HtmlInputElement>().ok()) {
             input.click();
         }
     });
     let on_file = {
         let (runtime, close) = (runtime.clone(), close.clone());
         Callback::from(move |event: Event| {
-            let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
-            let file = input.and_then(|it| it.files()).and_then(|files| files.get(0));
+            let input =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+            let file = input.and_then(|input| input.files()).and_then(|files| files.get(0));
             if let Some(file) = file {
                 drop::open(runtime.clone(), file);
                 close.emit(());

@@ -41,7 +41,7 @@ fn listeners(runtime: &Runtime, dragging: &UseStateSetter<bool>) -> [EventListen
     let on = |name: &'static str, act: Box<dyn Fn(&DragEvent)>| {
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(&document, name, options, move |event: &Event| {
-            if let Some(event) = event.dyn_ref::<DragEvent>().filter(|it| has_files(it)) {
+            if let Some(event) = event.dyn_ref::<DragEvent>().filter(|event| has_files(event)) {
                 act(event);
             }
         })
@@ -67,7 +67,7 @@ fn listeners(runtime: &Runtime, dragging: &UseStateSetter<bool>) -> [EventListen
         Box::new(move |event: &DragEvent| {
             event.prevent_default();
             dragging.set(false);
-            let files = event.data_transfer().and_then(|it| it.files());
+            let files = event.data_transfer().and_then(|transfer| transfer.files());
             if let Some(file) = files.and_then(|files| files.get(0)) {
                 open(runtime.clone(), file);
             }
@@ -93,6 +93,6 @@ pub(super) fn open(runtime: Runtime, file: File) {
 
 /// Whether the user is dragging files, rather than text or an element.
 fn has_files(event: &DragEvent) -> bool {
-    let types = event.data_transfer().map(|it: DataTransfer| it.types());
-    types.is_some_and(|types| types.iter().any(|it| it.as_string().as_deref() == Some("Files")))
+    let types = event.data_transfer().map(|transfer: DataTransfer| transfer.types());
+    types.is_some_and(|types| types.iter().any(|kind| kind.as_string().as_deref() == Some("Files")))
 }

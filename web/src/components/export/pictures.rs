@@ -33,8 +33,9 @@ pub(super) fn PictureExport(props: &PictureExportProps) -> Html {
     let runtime = use_runtime();
     let chosen = use_state(String::new);
     let shown = shown(*view);
-    let index = shown.iter().position(|it| it.name == *chosen).unwrap_or_default();
-    let choices = shown.iter().map(|it| Choice::new(it.name.clone(), it.title.clone()));
+    let index = shown.iter().position(|subject| subject.name == *chosen).unwrap_or_default();
+    let choices =
+        shown.iter().map(|subject| Choice::new(subject.name.clone(), subject.title.clone()));
     let choices: Vec<Choice> = choices.collect();
     let Some(Subject { name, element, .. }) = shown.get(index).cloned() else {
         return Html::default();
@@ -47,7 +48,9 @@ pub(super) fn PictureExport(props: &PictureExportProps) -> Html {
         let (runtime, scenario) = (runtime.clone(), scenario.clone());
         let (name, element) = (name.clone(), element.clone());
         Callback::from(move |_: MouseEvent| {
-            let slug = name.to_lowercase().replace(|it: char| !it.is_ascii_alphanumeric(), "-");
+            let slug = name
+                .to_lowercase()
+                .replace(|character: char| !character.is_ascii_alphanumeric(), "-");
             let file = |ending: &str| files::name(&scenario, &format!("-{slug}.{ending}"));
             save_picture(
                 runtime.clone(),

@@ -98,7 +98,7 @@ pub(super) fn Records(props: &RecordsProps) -> Html {
 
 /// Writes for one slice of time, and again once the browser has painted.
 fn write_slice(current: CurrentJob, part: UseStateSetter<Option<f64>>, runtime: Runtime) {
-    let now = || gloo::utils::window().performance().map_or(0.0, |it| it.now());
+    let now = || gloo::utils::window().performance().map_or(0.0, |performance| performance.now());
     let began_ms = now();
     let (done, so_far) = {
         let mut current = current.borrow_mut();

@@ -35,7 +35,8 @@ pub(crate) struct InvariantsPanelProps {
 pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
     let runtime = use_runtime();
     let list = props.list.as_deref().map_or(&[][..], Vec::as_slice);
-    let (of_key, of_all): (Vec<_>, Vec<_>) = list.iter().partition(|it| it.invariant.is_of_key());
+    let (of_key, of_all): (Vec<_>, Vec<_>) =
+        list.iter().partition(|status| status.invariant.is_of_key());
     let on_find = runtime.sends(FindMessage::Open(None));
     html! {
         <Panel name="invariants" title={text!("Invariants")}>
@@ -43,14 +44,14 @@ pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
                 { exceptions() }
                 <h3>{ text!("All keys, up to now") }</h3>
                 <ul aria-label={text!("Invariants of all keys")}>
-                    { for of_all.into_iter().map(|it| row(&runtime, it, props)) }
+                    { for of_all.into_iter().map(|status| row(&runtime, status, props)) }
                 </ul>
                 if of_key.is_empty() {
                     <p class="invariants-note">{ no_key(&props.selected) }</p>
                 } else {
                     <h3>{ text!("Key “") }{ client_text(&props.selected) }{ text!("”") }</h3>
                     <ul aria-label={text!("Invariants of the selected key")}>
-                        { for of_key.into_iter().map(|it| row(&runtime, it, props)) }
+                        { for of_key.into_iter().map(|status| row(&runtime, status, props)) }
                     </ul>
                 }
                 <button type="button" class="invariants-find" aria-haspopup="dialog" onclick={on_find}>

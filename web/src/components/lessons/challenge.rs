@@ -63,7 +63,7 @@ pub(super) fn challenge(
 
 /// Renders the ways to the allowed commands that the main view lacks.
 fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
-    let has = |names: &[&str]| allowed.iter().any(|it| names.contains(&it.as_str()));
+    let has = |names: &[&str]| allowed.iter().any(|name| names.contains(&name.as_str()));
     let panel = |panel: SidePanel| {
         html! {
             <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>

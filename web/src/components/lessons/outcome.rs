@@ -91,7 +91,7 @@ fn why(text: &Text, choice: &Choice) -> String {
 /// Renders a wrong idea, with the scenario that refutes it if that is another one.
 fn idea(text: &Text, choice: &Choice) -> Html {
     let other = choice.refuted_by.as_deref().and_then(BuiltIn::find);
-    let other = other.and_then(|it| Some((it.name, it.scenario().ok()?.title)));
+    let other = other.and_then(|built_in| Some((built_in.name, built_in.scenario().ok()?.title)));
     html! {
         <div class="lesson-idea">
             <p><b>{ translated(text.get(&choice.id)) }</b></p>

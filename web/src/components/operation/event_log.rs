@@ -40,7 +40,8 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let on_scroll = {
         let (held, newest, on_more) = (held.clone(), props.lines.clone(), props.on_more.clone());
         Callback::from(move |event: Event| {
-            let Some(list) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) else {
+            let Some(list) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
+            else {
                 return;
             };
             // The stylesheet lays the list out from the bottom, so `scroll_top` is zero at the end and negative above it.
@@ -138,7 +139,7 @@ fn unseen(held: &[LogLine], newest: &[LogLine]) -> u64 {
 /// Moves the focus between the buttons of the lines with the arrow keys.
 fn move_between_rows(event: &KeyboardEvent) {
     let Some(key) = keys::within(KeyScope::Log, &event.key()) else { return };
-    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     if matches!(key, Navigation::First | Navigation::Last) {
         move_to_end(event, target.as_ref(), key == Navigation::Last);
         return;
@@ -163,12 +164,12 @@ fn move_between_rows(event: &KeyboardEvent) {
 
 /// Moves the focus to the first or the last line that has a button.
 fn move_to_end(event: &KeyboardEvent, target: Option<&Element>, last: bool) {
-    let log = target.and_then(|it| it.closest("[role=log]").ok().flatten());
+    let log = target.and_then(|element| element.closest("[role=log]").ok().flatten());
     let Some(buttons) = log.and_then(|log| log.query_selector_all("button.log-time").ok()) else {
         return;
     };
     let index = if last { buttons.length().saturating_sub(1) } else { 0 };
-    if let Some(button) = buttons.item(index).and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+    if let Some(button) = buttons.item(index).and_then(|node| node.dyn_into::<HtmlElement>().ok()) {
         event.prevent_default();
         let _ = button.focus();
     }

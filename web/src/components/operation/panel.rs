@@ -126,7 +126,8 @@ fn neighbours(runtime: &Runtime, operation: &OperationFrame) -> Html {
     let button = |to: Option<RequestId>, name: &'static str, picture: Picture| {
         let runtime = runtime.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
-            to.into_iter().for_each(|it| runtime.send(SelectionMessage::SelectOperation(it)));
+            to.into_iter()
+                .for_each(|request| runtime.send(SelectionMessage::SelectOperation(request)));
         });
         html! {
             <button type="button" class="icon-button operation-step" aria-label={name} title={name}
@@ -203,7 +204,8 @@ fn path(operation: &OperationFrame) -> String {
 
 /// Describes the anomalies of the answer.
 fn anomalies(operation: &OperationFrame) -> String {
-    let descriptions: Vec<String> = operation.anomalies.iter().map(|it| it.describe()).collect();
+    let descriptions: Vec<String> =
+        operation.anomalies.iter().map(|anomaly| anomaly.describe()).collect();
     capital(&descriptions.join("; "))
 }
 

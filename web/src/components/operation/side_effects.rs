@@ -29,8 +29,8 @@ pub(crate) fn SideEffects(props: &SideEffectsProps) -> Html {
             </li>
         }
     };
-    let hints = hints.iter().map(|it| (text!("Hint"), hint(it, *invoked)));
-    let repairs = repairs.iter().map(|it| (text!("Repair"), repair(it, *invoked)));
+    let hints = hints.iter().map(|caused| (text!("Hint"), hint(caused, *invoked)));
+    let repairs = repairs.iter().map(|caused| (text!("Repair"), repair(caused, *invoked)));
     html! {
         <ul class="caused" aria-label={text!("Hints and repairs it caused")}>
             { for hints.chain(repairs).enumerate().map(line) }

@@ -129,7 +129,7 @@ fn asked_for(operation: &OperationFrame, replica: &ReplicaProgress) -> Option<&'
         Ask::Digest => Some(text!("digest")),
         Ask::Both => Some(text!("digest, then full")),
         Ask::Hint => Some(text!("hint")),
-        Ask::Versions if operation.replicas.iter().any(|it| it.ask != Ask::Versions) => {
+        Ask::Versions if operation.replicas.iter().any(|replica| replica.ask != Ask::Versions) => {
             Some(text!("full"))
         }
         Ask::Versions | Ask::Write => None,

@@ -56,9 +56,9 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
         Some(arrangement.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
     // A node that is drawn away from its position on the ring gets a line to that position.
-    let inside = arrangement.spots.iter().filter(|it| it.anchor != it.centre);
+    let inside = arrangement.spots.iter().filter(|spot| spot.anchor != spot.centre);
     let tethers: Vec<String> =
-        inside.map(|it| format!("M{}L{}", pair(it.anchor), pair(it.centre))).collect();
+        inside.map(|spot| format!("M{}L{}", pair(spot.anchor), pair(spot.centre))).collect();
     let node = |look: &NodeLook| {
         Some(node(props, arrangement.spot(look.id)?, look, asked == Some(look.id)))
     };
@@ -78,7 +78,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
                 { path("severed", arrangement.gaps.clone()) }
             }
             { path("severed is-link", links.iter().filter_map(way).collect()) }
-            if let Some(spot) = asked.and_then(|it| arrangement.spot(it)) {
+            if let Some(spot) = asked.and_then(|node| arrangement.spot(node)) {
                 { path("wire is-used", format!("M{}L{}", pair(arrangement.seats[arrangement.seat_of(spot.node)].centre), pair(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
@@ -102,13 +102,14 @@ pub(super) fn label(class: &'static str, x: f64, y: f64, text: String) -> Html {
 }
 
 fn node(props: &RingDrawingProps, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
-    let holder = props.ring.holders.iter().find(|it| it.node == look.id).filter(|_| spot.is_large);
+    let holder =
+        props.ring.holders.iter().find(|holder| holder.node == look.id).filter(|_| spot.is_large);
     let class = classes!(
         "spot",
         look.is_silent.then_some("is-silent"),
         look.is_marked.then_some("is-marked"),
         is_asked.then_some("is-asked"),
-        holder.and_then(|it| it.fallback_for).map(|_| "is-fallback"),
+        holder.and_then(|holder| holder.fallback_for).map(|_| "is-fallback"),
     );
     html! {
         <g key={look.id.0} {class} transform={format!("translate({})", pair(spot.centre))}>
@@ -141,7 +142,7 @@ fn held(holder: &HolderFrame) -> Html {
             html! { <g><g key={value} class="held">{ mark(Some(value), 0.0, 0.0, 36.0) }</g></g> }
         }
         None => values(
-            &holder.versions.iter().map(|it| it.value.clone()).collect::<Vec<_>>(),
+            &holder.versions.iter().map(|version| version.value.clone()).collect::<Vec<_>>(),
             -10.0,
             LETTERS_MAX,
         ),
@@ -151,7 +152,7 @@ fn held(holder: &HolderFrame) -> Html {
 /// Returns the node's value if it has exactly one, and that value is too long for the disc.
 fn long_value(holder: &HolderFrame) -> Option<&str> {
     let [only] = holder.versions.as_slice() else { return None };
-    only.value.as_deref().filter(|it| it.chars().count() > LETTERS_MAX)
+    only.value.as_deref().filter(|value| value.chars().count() > LETTERS_MAX)
 }
 
 /// Lists the notes to show below a node's name.
@@ -166,7 +167,7 @@ fn notes(
         notes.extend(is_asked.then(|| text!("forwards it").to_owned()));
         return notes;
     };
-    notes.extend(long_value(holder).map(|it| shortened(&format::client_text(it), 14)));
+    notes.extend(long_value(holder).map(|value| shortened(&format::client_text(value), 14)));
     if props.ring.holders.len() <= WORDED_MAX && !props.ring.is_forecast {
         notes.extend(holder.is_written.then(|| text!("written").to_owned()));
         notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));
@@ -242,8 +243,8 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
 /// Renders the coloured shape that represents a value, or a tombstone for `None`.
 pub(super) fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
     let corner = pair(Point { x: x - size / 2.0, y: y - size / 2.0 });
-    let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |it| {
-        (it.hue.class(), it.outline.path())
+    let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |mark| {
+        (mark.hue.class(), mark.outline.path())
     });
     html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
 }

@@ -33,13 +33,16 @@ pub(crate) fn FlyingMessages(FlyingMessagesProps { ring, playing }: &FlyingMessa
         runtime.add_painter(&painter);
         move || drop(painter)
     });
-    let placed =
-        || messages.iter().filter_map(|it| Some((it, ring.way(it.flight.from, it.flight.to)?)));
-    let wires = placed().filter(|(it, _)| it.contents.is_some()).map(|(_, way)| way.path());
+    let placed = || {
+        messages
+            .iter()
+            .filter_map(|shown| Some((shown, ring.way(shown.flight.from, shown.flight.to)?)))
+    };
+    let wires = placed().filter(|(shown, _)| shown.contents.is_some()).map(|(_, way)| way.path());
     html! {
         <>
             <svg class="ring-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires.collect()) }</svg>
-            <div>{ for placed().map(|(it, way)| message(&runtime, it, over(way.at(it.part), 13.0), *playing)) }</div>
+            <div>{ for placed().map(|(shown, way)| message(&runtime, shown, over(way.at(shown.part), 13.0), *playing)) }</div>
         </>
     }
 }

@@ -61,8 +61,8 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
     });
     let mut replicas = frame.key.iter().flat_map(|key| &key.replicas).zip(1..);
     let (held, rank) = replicas
-        .find(|(it, _)| it.node == node.id)
-        .map(|(it, rank)| (&it.versions, format::ordinal(rank)))
+        .find(|(replica, _)| replica.node == node.id)
+        .map(|(replica, rank)| (&replica.versions, format::ordinal(rank)))
         .unzip();
     parts.extend(rank.map(|rank| text!("{rank} replica of the selected key")));
     parts.extend(

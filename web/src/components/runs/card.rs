@@ -38,9 +38,11 @@ pub(super) struct Card {
 pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
     let shown: Vec<_> =
         themes().unwrap_or_default().into_iter().flat_map(|theme| theme.cards).collect();
-    let pictured = shown.iter().filter_map(|it| Card::of_run(it.built_in()?, Some(&it.shows)));
-    let others =
-        BUILT_IN.into_iter().filter(|built_in| shown.iter().all(|it| it.scenario != built_in.name));
+    let pictured =
+        shown.iter().filter_map(|card| Card::of_run(card.built_in()?, Some(&card.shows)));
+    let others = BUILT_IN
+        .into_iter()
+        .filter(|built_in| shown.iter().all(|card| card.scenario != built_in.name));
     [
         (
             text!("Teach: with a presenter\u{2019}s remote"),
@@ -51,7 +53,7 @@ pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
             LESSONS.iter().copied().filter_map(Card::of_lesson).collect(),
         ),
         (text!("See: runs worth knowing"), pictured.collect()),
-        (text!("More runs"), others.filter_map(|it| Card::of_run(it, None)).collect()),
+        (text!("More runs"), others.filter_map(|built_in| Card::of_run(built_in, None)).collect()),
     ]
 }
 

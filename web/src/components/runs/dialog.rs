@@ -23,7 +23,7 @@ pub(crate) fn RunsDialog() -> Html {
     let search = use_state(String::new);
     use_effect_with(dialog.clone(), |dialog| {
         // This fails only for a dialog that is not in the document.
-        let _ = dialog.cast::<HtmlDialogElement>().map(|it| it.show_modal());
+        let _ = dialog.cast::<HtmlDialogElement>().map(|dialog| dialog.show_modal());
     });
     let oninput = search.setter().to_callback().reform(|event: InputEvent| {
         event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase()
@@ -42,7 +42,7 @@ pub(crate) fn RunsDialog() -> Html {
             <section aria-label={*heading} hidden={found.is_empty()}><h3>{ heading }</h3><ul>{ found }</ul></section>
         }
     };
-    let is_empty = !sections.iter().flat_map(|it| &it.1).any(|it| it.has(&search));
+    let is_empty = !sections.iter().flat_map(|section| &section.1).any(|card| card.has(&search));
     let shown = dialog.clone();
     html! {
         <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={runtime.sends(LayoutMessage::ShowDialog(None))}>
@@ -89,6 +89,6 @@ fn Appendix() -> Html {
 }
 
 fn difference(row: &Simplified) -> Html {
-    let [about, here, there] = [&row.about, &row.here, &row.there].map(|it| translated(it));
+    let [about, here, there] = [&row.about, &row.here, &row.there].map(|text| translated(text));
     html! { <tr><th scope="row">{ about }</th><td>{ here }</td><td>{ there }</td></tr> }
 }

@@ -45,7 +45,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                     </button>
                 </div>
                 <div class="help-groups">
-                    { for Group::ALL.into_iter().map(|it| group(it, on)) }
+                    { for Group::ALL.into_iter().map(|key_group| group(key_group, on)) }
                 </div>
                 <div class="help-switches">
                     <label class="check">

@@ -38,8 +38,8 @@ pub(super) fn more(runtime: &Runtime) -> Html {
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.sends(LayoutMessage::ShowView(*view)))
     };
-    let panel = |it: SidePanel| {
-        entry(MORE_MENU, it.title(), runtime.sends(LayoutMessage::ShowPanel(Some(it))))
+    let panel = |panel: SidePanel| {
+        entry(MORE_MENU, panel.title(), runtime.sends(LayoutMessage::ShowPanel(Some(panel))))
     };
     let entries = html! {
         <>

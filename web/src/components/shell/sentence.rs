@@ -27,9 +27,12 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
         && model.following == Some(true)
         && model.snapshot.frame.workload.on;
     // The longest caption keeps the room for all of them, so that the picture does not jump.
-    let steps =
-        model.story.iter().filter_map(|it| it.prepared.as_ref()).flat_map(|it| &it.story.steps);
-    let longest = steps.map(|it| translated(&it.caption)).max_by_key(|it| it.len());
+    let steps = model
+        .story
+        .iter()
+        .filter_map(|story| story.prepared.as_ref())
+        .flat_map(|timed| &timed.story.steps);
+    let longest = steps.map(|step| translated(&step.caption)).max_by_key(|caption| caption.len());
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
@@ -56,7 +59,8 @@ fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
         match (&story.prepared, story.step()) {
             _ if story.phase == Phase::Left => {}
             (Some(timed), _) if is_over => {
-                let rules: Vec<&str> = timed.story.rules.iter().map(|it| translated(it)).collect();
+                let rules: Vec<&str> =
+                    timed.story.rules.iter().map(|rule| translated(rule)).collect();
                 return html! {
                     <p class="caption-rules">
                         <span class="visually-hidden">{ format!("{}. {}: ", text!("The end"), text!("To remember")) }</span>

@@ -97,7 +97,7 @@ fn switch_by_key(
             _ => return,
         };
         event.prevent_default();
-        wanted.set(Some(view).filter(|it| *it != shown));
+        wanted.set(Some(view).filter(|view| *view != shown));
         runtime.send(LayoutMessage::ShowView(view));
     })
 }

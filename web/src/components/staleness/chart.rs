@@ -192,7 +192,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
         let resizing = Resizing::watch(element.as_ref(), on_resize);
         let observer = IntersectionObserver::new(on_intersect.as_ref().unchecked_ref()).ok();
         if let Some(element) = &element {
-            observer.iter().for_each(|it| it.observe(element));
+            observer.iter().for_each(|observer| observer.observe(element));
         }
         move || {
             observer.iter().for_each(IntersectionObserver::disconnect);

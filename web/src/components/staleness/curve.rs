@@ -94,7 +94,7 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
                 { table_of(title, &freshness.table()) }
             }
             { facts(&freshness) }
-            <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|it| Rc::new(it.clone()))}
+            <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|parameters| Rc::new(parameters.clone()))}
                 broken={!exceptions.is_empty()} />
         </section>
     }
@@ -104,10 +104,10 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
 fn facts(freshness: &Freshness<'_>) -> Html {
     let fact =
         |name: String, value: String| html! { <div><dt>{ name }</dt><dd>{ value }</dd></div> };
-    let visibility = freshness.predicted.map(|it| it.t_visibility_ms.as_slice());
-    let visible = visibility.unwrap_or_default().iter().map(|it| {
-        let name = text!("{share} fresh after", share = format::percent(it.quantile));
-        fact(name, format::length_ms(it.value_ms))
+    let visibility = freshness.predicted.map(|forecast| forecast.t_visibility_ms.as_slice());
+    let visible = visibility.unwrap_or_default().iter().map(|quantile| {
+        let name = text!("{share} fresh after", share = format::percent(quantile.quantile));
+        fact(name, format::length_ms(quantile.value_ms))
     });
     let reads: u64 = freshness.measured.iter().map(|point| point.reads).sum();
     html! {

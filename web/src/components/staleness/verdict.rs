@@ -51,7 +51,7 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
                 <>
                     { linearizable(verdict, &props.verdict, &on_select, &on_breach) }
                     <ul class="sessions" aria-label={text!("Session guarantees")}>
-                        { for verdict.sessions.iter().map(|it| session(it, &on_select)) }
+                        { for verdict.sessions.iter().map(|result| session(result, &on_select)) }
                     </ul>
                     if let Some(clients) = verdict.clients {
                         <p class="session-clients">{ clients }</p>
@@ -143,8 +143,9 @@ fn session(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
 /// Renders a witness, which is a set of operations that proves a violation. Each operation is a bar over time, in the
 /// order in which they began, and a sentence explains why they contradict each other.
 fn witness(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
-    let begin = frame.operations.iter().map(|it| it.invoked).min();
-    let ends = frame.operations.iter().map(|it| it.returned.unwrap_or(it.invoked));
+    let begin = frame.operations.iter().map(|operation| operation.invoked).min();
+    let ends =
+        frame.operations.iter().map(|operation| operation.returned.unwrap_or(operation.invoked));
     let (Some(begin), Some(end)) = (begin, ends.max()) else {
         return html! { <p class="why">{ &frame.why }</p> };
     };

@@ -41,12 +41,12 @@ pub(super) fn Columns(ColumnsProps { line, behind, alerts }: &ColumnsProps) -> H
         <div style={format!("--columns:{};--behind:{behind}", line.len() + 1)}>
             <div class="line-columns" aria-hidden="true">
                 <svg viewBox={format!("-1.5 0 {} 54", line.len() + 1)} preserveAspectRatio="none">
-                    <path d={strokes(line, LOW, |it| (it.reads > 0 && it.stale + it.failed == 0).then_some(0.0))} />
-                    <path d={strokes(line, HIGH, |it| (it.writes > 0 && it.reads == 0 && !has_value(it)).then_some(0.0))} />
+                    <path d={strokes(line, LOW, |column| (column.reads > 0 && column.stale + column.failed == 0).then_some(0.0))} />
+                    <path d={strokes(line, HIGH, |column| (column.writes > 0 && column.reads == 0 && !has_value(column)).then_some(0.0))} />
                     <path class="is-stale" d={strokes(line, LOW, stale_height)} />
                 </svg>
                 // Yew matches keys only in a list in which every child has one.
-                <>{ for line.iter().enumerate().filter_map(|(index, it)| signs(it, index, alerts.contains(&index), labels[index].clone())) }</>
+                <>{ for line.iter().enumerate().filter_map(|(index, column)| signs(column, index, alerts.contains(&index), labels[index].clone())) }</>
             </div>
             <input type="range" aria-label={text!("Operations")} min="0" max={line.len().to_string()}
                 value={behind.to_string()} {oninput}
@@ -101,7 +101,7 @@ fn signs(column: &Column, index: usize, has_alert: bool, label: Option<String>) 
         <span key={column.entry} style={format!("--index:{index}")}
             class={classes!(has_failure.then_some("has-failure"), (column.has_fault || column.quorum.is_some()).then_some("has-fault"))}>
             if has_value {
-                { column.value.as_ref().map_or_else(|| icon(Picture::Tombstone), |it| value_mark(it.as_str())) }
+                { column.value.as_ref().map_or_else(|| icon(Picture::Tombstone), |value| value_mark(value.as_str())) }
             }
             if has_alert {
                 <small class="line-alert">{ "!" }</small>

@@ -29,7 +29,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     let runtime = use_runtime();
     let ScrubberProps { position, now, seeking } = props;
     let on_input = use_callback(runtime.clone(), |event: InputEvent, runtime| {
-        if let Some(us) = event.target().and_then(|it| sought(&it)) {
+        if let Some(us) = event.target().and_then(|target| sought(&target)) {
             runtime.send(TimeMessage::Scrub(us));
         }
     });

@@ -36,7 +36,8 @@ pub(crate) fn SpeedControl(props: &SpeedControlProps) -> Html {
     let on_input = {
         let on_set = on_set.clone();
         Callback::from(move |event: InputEvent| {
-            let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let input =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             if let Some(detent) = input.and_then(|input| input.value().parse().ok()) {
                 on_set.emit(speed.at(detent));
             }

@@ -181,7 +181,9 @@ fn use_width(element: &NodeRef) -> u32 {
         let measure = {
             let element = element.clone();
             move || {
-                let sides = element.as_ref().map(|it| (it.client_width(), it.client_height()));
+                let sides = element
+                    .as_ref()
+                    .map(|element| (element.client_width(), element.client_height()));
                 let (wide, high) = sides.unwrap_or_default();
                 setter.set((f64::from(wide) * HEIGHT / f64::from(high.max(1))) as u32);
             }

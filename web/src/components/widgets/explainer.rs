@@ -53,7 +53,7 @@ pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
     let on_click = {
         let explainer = explainer.clone();
         Callback::from(move |event: MouseEvent| {
-            let opener = event.target().and_then(|it| it.dyn_into::<HtmlElement>().ok());
+            let opener = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
             explainer.opener.replace(opener);
             explainer.walk(Walk::First);
         })
@@ -100,7 +100,7 @@ impl Shown {
     fn renew(&self, snapshot: &Rc<Snapshot>) {
         self.snapshot.replace(Some(snapshot.clone()));
         let mut tip = self.tip.borrow_mut();
-        if let Some(shown) = tip.as_mut().filter(|it| it.is_about_something()) {
+        if let Some(shown) = tip.as_mut().filter(|tip| tip.is_about_something()) {
             if let Some(texts) = self.texts(&shown.about) {
                 shown.update(texts);
             }
@@ -188,9 +188,9 @@ impl Shown {
         self.pointer.set((mouse.client_x(), mouse.client_y()));
         self.by_touch.set(is_touch(event));
         self.by_keys.set(false);
-        let is_within = |tip: &Tip| target(event).is_some_and(|it| tip.contains(&it));
+        let is_within = |tip: &Tip| target(event).is_some_and(|element| tip.contains(&element));
         let hidden =
-            self.tip.borrow().as_ref().filter(|it| !is_within(it)).map(|it| it.about.clone());
+            self.tip.borrow().as_ref().filter(|tip| !is_within(tip)).map(|tip| tip.about.clone());
         if hidden.is_some() {
             self.hide();
         }
@@ -271,13 +271,16 @@ impl Shown {
         let Ok(found) = document.query_selector_all(TERMS) else { return };
         let terms = (0..found.length())
             .filter_map(|index| found.item(index)?.dyn_into::<HtmlElement>().ok());
-        let is_free = |it: &HtmlElement| {
-            let is_visible = it.get_bounding_client_rect().width() > 0.0;
-            is_visible && it.closest(CONTROLS).is_ok_and(|control| control.is_none())
+        let is_free = |element: &HtmlElement| {
+            let is_visible = element.get_bounding_client_rect().width() > 0.0;
+            is_visible && element.closest(CONTROLS).is_ok_and(|control| control.is_none())
         };
         let terms: Vec<HtmlElement> = terms.filter(is_free).collect();
-        let now =
-            self.walked.borrow().as_ref().and_then(|it| terms.iter().position(|other| other == it));
+        let now = self
+            .walked
+            .borrow()
+            .as_ref()
+            .and_then(|focused| terms.iter().position(|other| other == focused));
         let last = terms.len().saturating_sub(1);
         let index = match (walk, now) {
             (Walk::Next, Some(now)) => (now + 1).min(last),

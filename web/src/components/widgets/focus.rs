@@ -22,19 +22,20 @@ pub(crate) fn use_focus_inside(
             Timeout::new(0, move || {
                 let is_lost = gloo::utils::document()
                     .active_element()
-                    .is_none_or(|it| it.tag_name() == "BODY");
+                    .is_none_or(|element| element.tag_name() == "BODY");
                 focus(before.filter(|_| is_lost));
             })
             .forget();
         }
     });
     use_effect_with((element.clone(), subject), |(element, _)| {
-        element.cast::<Element>().inspect(|it| it.set_scroll_top(0));
+        element.cast::<Element>().inspect(|element| element.set_scroll_top(0));
         focus(element.cast());
     });
     let on_key = Callback::from(move |event: KeyboardEvent| {
-        let dialog =
-            event.target_dyn_into::<Element>().and_then(|it| it.closest("dialog").ok().flatten());
+        let dialog = event
+            .target_dyn_into::<Element>()
+            .and_then(|element| element.closest("dialog").ok().flatten());
         if dialog.is_none()
             && keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave)
         {
@@ -54,7 +55,7 @@ fn opener() -> Option<Element> {
 
 /// Moves the focus to an element, if there is one.
 pub(crate) fn focus(element: Option<Element>) {
-    if let Some(element) = element.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+    if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
         // This fails only for an element that is no longer in the document.
         let _ = element.focus();
     }

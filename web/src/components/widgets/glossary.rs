@@ -445,7 +445,8 @@ mod tests {
         sources(&folder, &mut components).expect("the sources are there");
         for (term, ..) in ENTRIES {
             let used = format!("Term::{term:?}");
-            let ends = |rest: &str| !rest.starts_with(|it: char| it.is_alphanumeric());
+            let ends =
+                |rest: &str| !rest.starts_with(|character: char| character.is_alphanumeric());
             let is_used = components.split(&used).skip(1).any(ends);
             assert!(is_used, "{used} explains nothing");
         }

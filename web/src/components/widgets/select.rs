@@ -23,7 +23,8 @@ pub(crate) fn Select(props: &ChoiceProps) -> Html {
     let on_change = {
         let on_choose = props.on_choose.clone();
         Callback::from(move |event: Event| {
-            let select = event.target().and_then(|it| it.dyn_into::<HtmlSelectElement>().ok());
+            let select =
+                event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
             if let Some(select) = select {
                 on_choose.emit(select.value());
                 tries.set(tries.wrapping_add(1));

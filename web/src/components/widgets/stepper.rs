@@ -51,7 +51,8 @@ pub(crate) fn Stepper(props: &StepperProps) -> Html {
     let on_change = {
         let on_set = on_set.clone();
         Callback::from(move |event: Event| {
-            let Some(input) = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok())
+            let Some(input) =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
             else {
                 return;
             };

@@ -50,7 +50,7 @@ impl TextWriter {
     }
 
     pub(super) fn width(&self, text: &str) -> f64 {
-        self.context.measure_text(text).map_or(0.0, |it| it.width())
+        self.context.measure_text(text).map_or(0.0, |metrics| metrics.width())
     }
 
     /// Writes a text, outlined in the background colour so that it stays legible across lines.

@@ -60,8 +60,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Stale reads"),
         empty: NO_READS,
         plot: stale_reads,
-        sentence: |it| {
-            let staleness = &it.measured.staleness;
+        sentence: |data| {
+            let staleness = &data.measured.staleness;
             let (stale, reads) = (staleness.stale, staleness.reads);
             let rate = format::share_of(stale, reads);
             if rate.ends_with('%') {
@@ -75,8 +75,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Staleness age"),
         empty: NO_READS,
         plot: staleness_age,
-        sentence: |it| {
-            let ages = it.measured.staleness.age_ms;
+        sentence: |data| {
+            let ages = data.measured.staleness.age_ms;
             text!(
                 "So far, 95% of reads were at most {p95} stale, and 99% at most {p99}. The maximum \
                  was {max}.",
@@ -91,8 +91,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Convergence"),
         empty: NO_WRITES,
         plot: convergence,
-        sentence: |it| {
-            let convergence = &it.measured.convergence_ms;
+        sentence: |data| {
+            let convergence = &data.measured.convergence_ms;
             let (writes, pending) = (convergence.writes, convergence.pending);
             let lost = convergence.lost;
             match convergence.oldest_pending.map(format::length_ms) {
@@ -112,8 +112,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Repair backlog"),
         empty: NO_WRITES,
         plot: backlog,
-        sentence: |it| {
-            let backlog = &it.measured.debt;
+        sentence: |data| {
+            let backlog = &data.measured.debt;
             count!(
                 backlog.pairs,
                 "{pairs} replica is stale now. Over the last minute, {accrued} replicas a second \
@@ -131,8 +131,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Hints"),
         empty: label!("No hints yet: switch hinted handoff on (M) and crash a node."),
         plot: hints,
-        sentence: |it| {
-            let queue = &it.measured.hint_queue;
+        sentence: |data| {
+            let queue = &data.measured.hint_queue;
             let (held, bytes, most) = (queue.held, queue.bytes, queue.most);
             match queue.oldest_ms.map(format::length_ms) {
                 Some(oldest) => {
@@ -149,8 +149,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Conflicts"),
         empty: NO_OPERATIONS,
         plot: conflicts,
-        sentence: |it| {
-            let conflicts = &it.measured.conflicts;
+        sentence: |data| {
+            let conflicts = &data.measured.conflicts;
             text!(
                 "{reads} reads returned siblings, and {merges} merges left siblings: {branches} \
                  versions in all.",
@@ -165,8 +165,8 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         title: label!("Latency"),
         empty: NO_OPERATIONS,
         plot: latency,
-        sentence: |it| {
-            let quorums = &it.measured.quorums;
+        sentence: |data| {
+            let quorums = &data.measured.quorums;
             text!(
                 "{met} operations met their quorum; {reads} reads and {writes} writes did not.",
                 met = quorums.met,
@@ -178,61 +178,63 @@ pub(crate) static CHARTS: [OverTime; 7] = [
 ];
 
 fn stale_reads(source: &ChartData<'_>) -> Plot {
-    let rate = line(source, text!("stale"), Stroke::Solid, |it| {
-        (it.reads > 0).then(|| it.stale as f64 / it.reads as f64)
+    let rate = line(source, text!("stale"), Stroke::Solid, |window| {
+        (window.reads > 0).then(|| window.stale as f64 / window.reads as f64)
     });
     let alerts = |standing: &TargetStatus| alerts(standing, format::percent);
-    let limits = limits(source, |it| matches!(it, Indicator::StaleReadRate), alerts);
+    let limits = limits(source, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
     let max_value = highest(values(std::slice::from_ref(&rate)), &limits);
     over_time(source, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
 }
 
 fn staleness_age(source: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, "p99", Stroke::Dashed, |it| it.age_ms.p99),
-        line(source, "p95", Stroke::Solid, |it| it.age_ms.p95),
-        line(source, "p50", Stroke::Dotted, |it| it.age_ms.p50),
-        line(source, text!("max"), Stroke::TableOnly, |it| it.age_ms.max),
+        line(source, "p99", Stroke::Dashed, |window| window.age_ms.p99),
+        line(source, "p95", Stroke::Solid, |window| window.age_ms.p95),
+        line(source, "p50", Stroke::Dotted, |window| window.age_ms.p50),
+        line(source, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
     ];
     let target = |standing: &TargetStatus| {
         let value = standing.objective.target;
         let name = text!("p95 at most {target}", target = format::span_ms(value));
         vec![Limit { name, value }]
     };
-    let limits = limits(source, |it| matches!(it, Indicator::StalenessAge { .. }), target);
+    let limits =
+        limits(source, |indicator| matches!(indicator, Indicator::StalenessAge { .. }), target);
     let max_value = highest(values(&lines[..3]), &limits);
     over_time(source, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
 }
 
 fn convergence(source: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, "p99.9", Stroke::Dashed, |it| it.convergence_ms[2]),
-        line(source, "p99", Stroke::Solid, |it| it.convergence_ms[1]),
-        line(source, "p50", Stroke::Dotted, |it| it.convergence_ms[0]),
-        line(source, text!("waiting"), Stroke::Thin, |it| it.oldest_pending_ms),
+        line(source, "p99.9", Stroke::Dashed, |window| window.convergence_ms[2]),
+        line(source, "p99", Stroke::Solid, |window| window.convergence_ms[1]),
+        line(source, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
+        line(source, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
     ];
     let alerts = |standing: &TargetStatus| alerts(standing, format::span_ms);
-    let limits = limits(source, |it| matches!(it, Indicator::Convergence { .. }), alerts);
+    let limits =
+        limits(source, |indicator| matches!(indicator, Indicator::Convergence { .. }), alerts);
     let up = decades(text!("until all replicas have it"), &lines, &limits);
     over_time(source, up, lines, limits)
 }
 
 fn backlog(source: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("backlog"), Stroke::Solid, |it| Some(it.debt as f64)),
-        line(source, text!("added"), Stroke::Dashed, |it| Some(it.accrued as f64)),
-        line(source, text!("repaired"), Stroke::Dotted, |it| Some(it.paid as f64)),
+        line(source, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),
+        line(source, text!("added"), Stroke::Dashed, |window| Some(window.accrued as f64)),
+        line(source, text!("repaired"), Stroke::Dotted, |window| Some(window.paid as f64)),
     ];
     let max_value = values(&lines).fold(0.0, f64::max);
     let plot =
         over_time(source, Axis::counts(text!("stale replicas"), max_value), lines, Vec::new());
-    only_after(plot, source.windows.iter().any(|it| it.writes > 0 || it.debt > 0))
+    only_after(plot, source.windows.iter().any(|window| window.writes > 0 || window.debt > 0))
 }
 
 fn hints(source: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("held" in "hints"), Stroke::Solid, |it| Some(it.hints as f64)),
-        line(source, text!("bytes"), Stroke::TableOnly, |it| Some(it.hint_bytes as f64)),
+        line(source, text!("held" in "hints"), Stroke::Solid, |window| Some(window.hints as f64)),
+        line(source, text!("bytes"), Stroke::TableOnly, |window| Some(window.hint_bytes as f64)),
     ];
     let max_value = values(&lines[..1]).fold(0.0, f64::max);
     let plot = over_time(source, Axis::counts(text!("hints held"), max_value), lines, Vec::new());
@@ -241,8 +243,8 @@ fn hints(source: &ChartData<'_>) -> Plot {
 
 fn conflicts(source: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("reads"), Stroke::Solid, |it| Some(it.conflicts as f64)),
-        line(source, text!("merges"), Stroke::Dashed, |it| Some(it.conflict_merges as f64)),
+        line(source, text!("reads"), Stroke::Solid, |window| Some(window.conflicts as f64)),
+        line(source, text!("merges"), Stroke::Dashed, |window| Some(window.conflict_merges as f64)),
     ];
     let max_value = values(&lines).fold(0.0, f64::max);
     let plot = over_time(
@@ -251,17 +253,17 @@ fn conflicts(source: &ChartData<'_>) -> Plot {
         lines,
         Vec::new(),
     );
-    only_after(plot, source.windows.iter().any(|it| it.reads > 0 || it.writes > 0))
+    only_after(plot, source.windows.iter().any(|window| window.reads > 0 || window.writes > 0))
 }
 
 fn latency(source: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("write p99"), Stroke::Dashed, |it| it.write_ms[1]),
-        line(source, text!("read p99"), Stroke::Solid, |it| it.read_ms[1]),
-        line(source, text!("write p50"), Stroke::Dotted, |it| it.write_ms[0]),
-        line(source, text!("read p50"), Stroke::Thin, |it| it.read_ms[0]),
-        line(source, text!("write p99.9"), Stroke::TableOnly, |it| it.write_ms[2]),
-        line(source, text!("read p99.9"), Stroke::TableOnly, |it| it.read_ms[2]),
+        line(source, text!("write p99"), Stroke::Dashed, |window| window.write_ms[1]),
+        line(source, text!("read p99"), Stroke::Solid, |window| window.read_ms[1]),
+        line(source, text!("write p50"), Stroke::Dotted, |window| window.write_ms[0]),
+        line(source, text!("read p50"), Stroke::Thin, |window| window.read_ms[0]),
+        line(source, text!("write p99.9"), Stroke::TableOnly, |window| window.write_ms[2]),
+        line(source, text!("read p99.9"), Stroke::TableOnly, |window| window.read_ms[2]),
     ];
     let up = decades(text!("client latency"), &lines[..4], &[]);
     over_time(source, up, lines, Vec::new())
@@ -274,7 +276,7 @@ fn line(
     stroke: Stroke,
     value: impl Fn(&Window) -> Option<f64>,
 ) -> Line {
-    Line::new(name, stroke, source.windows.iter().map(|it| (it.to_ms, value(it))))
+    Line::new(name, stroke, source.windows.iter().map(|window| (window.to_ms, value(window))))
 }
 
 fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
@@ -287,14 +289,15 @@ fn limits(
     is_it: impl Fn(&Indicator) -> bool,
     rules: impl Fn(&TargetStatus) -> Vec<Limit>,
 ) -> Vec<Limit> {
-    let standing = source.slo_status.objectives.iter().find(|it| is_it(&it.objective.indicator));
+    let standing =
+        source.slo_status.objectives.iter().find(|status| is_it(&status.objective.indicator));
     standing.map(rules).unwrap_or_default()
 }
 
 /// Returns the thresholds of an SLO's paging alert and of its warning.
 fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Limit> {
     let [page, warning] =
-        [&standing.objective.page, &standing.objective.warning].map(|it| it.above);
+        [&standing.objective.page, &standing.objective.warning].map(|rule| rule.above);
     vec![
         Limit { name: text!("page above {limit}", limit = written(page)), value: page },
         Limit { name: text!("warning above {limit}", limit = written(warning)), value: warning },
@@ -311,8 +314,8 @@ fn decades(name: &str, lines: &[Line], limits: &[Limit]) -> Axis {
 
 fn over_time(source: &ChartData<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>) -> Plot {
     let windows = source.windows;
-    let from = windows.first().map_or(0.0, |it| it.from_ms);
-    let to = windows.last().map_or(1.0, |it| it.to_ms);
+    let from = windows.first().map_or(0.0, |window| window.from_ms);
+    let to = windows.last().map_or(1.0, |window| window.to_ms);
     let plot = Plot::of_lines(Axis::virtual_time(from, to), up, lines);
     Plot { limits, ..plot }
 }

@@ -68,7 +68,8 @@ impl PlotPainter<'_> {
         };
         let ticks = widest(&mut self.plot.up.ticks.iter().map(|tick| tick.text.as_str()));
         let names = widest(&mut self.drawn().map(|line| line.name.as_str()));
-        let names = names.max(widest(&mut self.points().filter_map(|it| it.label.as_deref())));
+        let names =
+            names.max(widest(&mut self.points().filter_map(|point| point.label.as_deref())));
         let gap = 8.0 * self.density;
         let end =
             self.plot.across.ticks.last().map_or(0.0, |tick| self.text_writer.width(&tick.text));
@@ -83,7 +84,7 @@ impl PlotPainter<'_> {
     }
 
     fn points(&self) -> impl Iterator<Item = &Point> {
-        self.plot.points.iter().flat_map(|it| &it.points)
+        self.plot.points.iter().flat_map(|series| &series.points)
     }
 
     /// Converts a data point to chart coordinates, clamped to the vertical axis.

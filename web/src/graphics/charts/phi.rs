@@ -106,7 +106,7 @@ mod tests {
             let plot = phi_plot(&phi_trace(Detection::PhiAccrual { threshold: 8.0 }, silent));
             assert!(plot.up.to >= 8.0 && plot.up.to <= 40.0, "{silent}: {}", plot.up.to);
             assert!(plot.limits[0].name.contains("from 8"));
-            let highest = plot.lines[0].known().map(|it| it.1).fold(0.0, f64::max);
+            let highest = plot.lines[0].known().map(|point| point.1).fold(0.0, f64::max);
             assert!(highest <= plot.up.to + 1e-9);
             assert!(plot.lines[0].values.iter().all(|(at, _)| *at >= plot.across.from - 1e-9));
         }
@@ -116,7 +116,7 @@ mod tests {
     fn a_timeout_is_drawn_as_silence() {
         let detection = Detection::Timeout { after: Duration::from_ms(500) };
         let plot = phi_plot(&phi_trace(detection, 700));
-        assert_eq!(plot.lines[0].values.last().map(|it| it.1), Some(Some(700.0)));
+        assert_eq!(plot.lines[0].values.last().map(|point| point.1), Some(Some(700.0)));
         assert!(plot.limits[0].name.ends_with("500 ms"), "{}", plot.limits[0].name);
         assert!(phi_summary(&phi_trace(detection, 700)).starts_with("a silence of 700 ms now"));
         let second = Detection::Timeout { after: Duration::from_ms(1_000) };

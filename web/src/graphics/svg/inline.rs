@@ -53,8 +53,8 @@ pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> 
 fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration>) {
     let style = style_of(element);
     if let Some(style) = &style {
-        let inherited =
-            INHERITED.map(|name| (name, parent.map(|it| read(it, name)).unwrap_or_default()));
+        let inherited = INHERITED
+            .map(|name| (name, parent.map(|parent| read(parent, name)).unwrap_or_default()));
         let own = OWN.map(|(name, usual)| (name, usual.to_owned()));
         let declared = inherited.into_iter().chain(own).filter_map(|(name, usual)| {
             let value = read(style, name);

@@ -54,7 +54,9 @@ impl EdnReader<'_> {
     fn octal(&mut self, first: char) -> char {
         let mut code = first.to_digit(8).unwrap_or_default();
         for _ in 0..2 {
-            let Some(digit) = self.peek().and_then(|it| it.to_digit(8)) else { break };
+            let Some(digit) = self.peek().and_then(|character| character.to_digit(8)) else {
+                break;
+            };
             self.take();
             code = 8 * code + digit;
         }
@@ -87,8 +89,11 @@ impl EdnReader<'_> {
     }
 
     fn unit(&mut self) -> Result<u16, ReadError> {
-        let digits = self.rest().get(..4).filter(|it| it.chars().all(|it| it.is_ascii_hexdigit()));
-        let unit = digits.and_then(|it| u16::from_str_radix(it, 16).ok());
+        let digits = self
+            .rest()
+            .get(..4)
+            .filter(|digits| digits.chars().all(|character| character.is_ascii_hexdigit()));
+        let unit = digits.and_then(|digits| u16::from_str_radix(digits, 16).ok());
         let unit = unit.ok_or_else(|| self.error("\\u needs four hexadecimal digits"))?;
         self.at += 4;
         Ok(unit)
@@ -106,11 +111,13 @@ impl EdnReader<'_> {
             (Some(letter), "") => Some(letter),
             (Some('u'), digits) if digits.len() == 4 => code(digits, 16),
             (Some('o'), digits) => code(digits, 8),
-            _ => NAMED.iter().find(|(it, _)| *it == name).map(|(_, letter)| *letter),
+            _ => {
+                NAMED.iter().find(|(known_name, _)| *known_name == name).map(|(_, letter)| *letter)
+            }
         };
         let letter =
             letter.ok_or_else(|| self.error(format!("\\{name} is not a character name")))?;
-        let named = NAMED.iter().find(|(_, it)| *it == letter);
+        let named = NAMED.iter().find(|(_, named_character)| *named_character == letter);
         Ok(Datum::Word(
             named.map_or_else(|| format!("\\{letter}"), |(name, _)| format!("\\{name}")),
         ))
@@ -141,7 +148,7 @@ pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
 /// Parses a number, or returns `None` if the token is not a number.
 fn number(word: &str) -> Option<Datum> {
     let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
-    if !digits.starts_with(|it: char| it.is_ascii_digit()) {
+    if !digits.starts_with(|character: char| character.is_ascii_digit()) {
         return None;
     }
     let sign = if word.starts_with('-') { "-" } else { "" };
@@ -150,7 +157,9 @@ fn number(word: &str) -> Option<Datum> {
         return reduced(ratio.0, ratio.1);
     }
     let whole = digits.strip_suffix('N').unwrap_or(digits);
-    if whole.chars().all(|it| it.is_ascii_digit()) && (whole == "0" || !whole.starts_with('0')) {
+    if whole.chars().all(|character| character.is_ascii_digit())
+        && (whole == "0" || !whole.starts_with('0'))
+    {
         let text = format!("{sign}{whole}");
         return Some(text.parse().map_or_else(|_| Datum::Word(text), Datum::Int));
     }
@@ -178,7 +187,7 @@ fn radix(word: &str) -> Option<(u32, &str)> {
         return Some((radix, digits));
     }
     let digits = word.strip_prefix('0')?;
-    digits.chars().all(|it| it.is_digit(8)).then_some((8, digits))
+    digits.chars().all(|character| character.is_digit(8)).then_some((8, digits))
 }
 
 /// Reduces a ratio to lowest terms. Returns `None` if the denominator is not positive.

@@ -79,7 +79,8 @@ impl Progress {
         }
         let read = first.value.as_ref()?.as_str();
         let mut own = self.own.values().filter_map(Command::request);
-        own.any(|it| it.key == asked.key && it.value == Some(read)).then_some(Task::ReadBack)
+        own.any(|request| request.key == asked.key && request.value == Some(read))
+            .then_some(Task::ReadBack)
     }
 
     /// Whether a node's event brings a replica what it lacked, by a read of the user or of a key that the user has
@@ -87,7 +88,7 @@ impl Progress {
     fn is_repair(&self, event: &Event) -> bool {
         let is_own = |key: &ringside_store::Key| {
             let mut own = self.own.values().filter_map(Command::request);
-            own.any(|it| it.operation == Operation::Put && it.key == key.name())
+            own.any(|request| request.operation == Operation::Put && request.key == key.name())
         };
         match event {
             Event::Repaired { changed: true, .. } => {

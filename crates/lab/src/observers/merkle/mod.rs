@@ -180,6 +180,8 @@ impl Exchanges {
     pub(crate) fn find(&self, exchange: RequestId) -> Option<&ExchangeRecord> {
         let ended = self.differing.iter().chain(&self.equal);
         let record = self.running.get(&exchange);
-        record.or_else(|| ended.rev().find(|it| it.id() == exchange)).map(|record| &**record)
+        record
+            .or_else(|| ended.rev().find(|record| record.id() == exchange))
+            .map(|record| &**record)
     }
 }

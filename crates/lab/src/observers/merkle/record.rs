@@ -158,7 +158,7 @@ impl ExchangeRecord {
     }
 
     pub(crate) fn bring(&mut self, at: Instant, to: NodeId, key: &Key, changed: bool) {
-        if let Some(differing) = self.keys.iter_mut().find(|it| it.key == *key) {
+        if let Some(differing) = self.keys.iter_mut().find(|differing| differing.key == *key) {
             differing.brought.push((to, at, changed));
         }
     }

@@ -117,12 +117,14 @@ impl QuorumMeter {
 
     /// Returns the stale reads and all reads under the (N, R, W) in force.
     pub(crate) fn reads(&self) -> (u64, u64) {
-        self.counted.get(&quorum_key(self.now)).map_or((0, 0), |it| (it.stale, it.reads_us.count()))
+        self.counted
+            .get(&quorum_key(self.now))
+            .map_or((0, 0), |counts| (counts.stale, counts.reads_us.count()))
     }
 
     /// Lists the measurements since the counts began, in the order of N, R and W.
     pub(crate) fn figures(&self, now: Instant) -> Vec<QuorumFigures> {
-        let p99 = |it: &Histogram| it.quantile(0.99).map(|us| us as f64 / 1e3);
+        let p99 = |histogram: &Histogram| histogram.quantile(0.99).map(|us| us as f64 / 1e3);
         let row = |(sizes, counted): (&(u16, u16, u16), &Counted)| {
             let &(n, r, w) = sizes;
             let quorum = Quorum::new(n, r, w).ok()?;

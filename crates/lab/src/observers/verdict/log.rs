@@ -66,7 +66,8 @@ mod tests {
         clone.push(record(1, 88_888));
         log.push(record(1, 99_999));
         for (log, last) in [(&copy, 77_777), (&clone, 88_888), (&log, 99_999)] {
-            let expected: Vec<u64> = (0..written).filter(|it| it % 3 == 1).chain([last]).collect();
+            let expected: Vec<u64> =
+                (0..written).filter(|number| number % 3 == 1).chain([last]).collect();
             let found: Vec<u64> = log.of(1).iter().map(|record| record.request.0).collect();
             assert_eq!(found, expected);
             assert!(log.of(3).is_empty());

@@ -245,7 +245,7 @@ impl Histories {
         let OpenOperation { slot, operation, dot, .. } = open;
         let kind = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                let surplus = siblings.iter().map(|it| 1 + surplus(it)).sum::<u32>();
+                let surplus = siblings.iter().map(|version| 1 + surplus(version)).sum::<u32>();
                 self.weight = self.weight.saturating_add(surplus.saturating_sub(1));
                 RecordKind::found(siblings)
             }
@@ -343,9 +343,11 @@ mod tests {
     fn the_beginning_of_each_history_is_kept() {
         let mut histories = Histories::new(&Settings::default());
         let most = MAX_OPERATIONS_PER_KEY as usize;
-        ask(&mut histories, ClientId(1), (0..).map(|it| it % 2).take(2 * most + 14));
+        ask(&mut histories, ClientId(1), (0..).map(|index| index % 2).take(2 * most + 14));
         assert_eq!([kept(&histories, 0), kept(&histories, 1)], [(most, 7), (most, 7)]);
-        let last = histories.show(&key_of(0), |it| it.operations.last().map(|it| it.request));
+        let last = histories.show(&key_of(0), |history| {
+            history.operations.last().map(|operation| operation.request)
+        });
         let last = last.flatten().expect("operations are kept");
         assert_eq!(ClientId::ordinal(last), 2 * u64::from(MAX_OPERATIONS_PER_KEY) - 2);
         assert_eq!(histories.length(&key_of(0)), 2 * u64::from(MAX_OPERATIONS_PER_KEY) + 7);
@@ -359,7 +361,7 @@ mod tests {
         ask(
             &mut histories,
             ClientId(1),
-            (0..).map(|it| it % keys).take(MAX_OPERATIONS as usize + 500),
+            (0..).map(|index| index % keys).take(MAX_OPERATIONS as usize + 500),
         );
         assert_eq!(kept(&histories, 7), ((MAX_OPERATIONS / keys) as usize, 10));
         // Some operations of this key were left out, so all later ones are as well.

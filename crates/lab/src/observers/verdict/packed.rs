@@ -200,7 +200,7 @@ impl Before {
     /// Returns how many versions were added after `version`, or `None` if it is not among the recent versions.
     fn ago(&self, version: &Arc<Version>) -> Option<u32> {
         let mut recent = self.versions.iter().rev().take(RECENT).zip(0..);
-        recent.find_map(|(it, ago)| (it == version).then_some(ago))
+        recent.find_map(|(candidate, ago)| (candidate == version).then_some(ago))
     }
 
     fn encode<'record>(&self, record: &'record HistoryRecord) -> PackedRecord<'record> {
@@ -293,7 +293,9 @@ impl Before {
             past: self.past(&version.past),
             rank: version.rank,
             written_us: difference(version.written.as_us(), at.as_us()),
-            expires_us: version.expires.map(|it| difference(it.as_us(), version.written.as_us())),
+            expires_us: version
+                .expires
+                .map(|expires| difference(expires.as_us(), version.written.as_us())),
             value,
         }
     }
@@ -322,7 +324,8 @@ impl Before {
             },
             rank,
             written: Instant::from_us(written),
-            expires: expires_us.map(|it| Instant::from_us(written.wrapping_add_signed(it))),
+            expires: expires_us
+                .map(|offset_us| Instant::from_us(written.wrapping_add_signed(offset_us))),
             value,
         })
     }
@@ -330,7 +333,8 @@ impl Before {
     fn past(&self, past: &Context) -> Past {
         let latest = self.versions.last().map(|version| &version.past);
         let like = latest.filter(|latest| {
-            let [one, other] = [latest, past].map(|it| it.vector().iter().map(|(actor, _)| actor));
+            let [one, other] =
+                [latest, past].map(|context| context.vector().iter().map(|(actor, _)| actor));
             past.beyond().is_empty() && one.eq(other)
         });
         like.map_or_else(
@@ -345,7 +349,8 @@ impl Before {
     /// Adds a change to each counter of the latest version's vector.
     fn further(&self, steps: &[i64]) -> VersionVector {
         let mut vector = VersionVector::new();
-        let latest = self.versions.last().into_iter().flat_map(|it| it.past.vector().iter());
+        let latest =
+            self.versions.last().into_iter().flat_map(|version| version.past.vector().iter());
         for ((actor, counter), step) in latest.zip(steps) {
             vector.raise(actor, counter.wrapping_add_signed(*step));
         }
@@ -412,7 +417,7 @@ mod tests {
                 let (slot, client, ordinal): (u32, u16, u64) = operation_ref;
                 let (what, at, indices): (u8, Instant, [prop::sample::Index; 3]) = what;
                 let (value, dot, [lives, latest_wins]): (Option<Value>, _, _) = kind;
-                let [one, two, three] = indices.map(|it| Arc::clone(it.get(&versions)));
+                let [one, two, three] = indices.map(|index| Arc::clone(index.get(&versions)));
                 let operation = if value.is_none() { Operation::Get } else { Operation::Put };
                 let kind = match what {
                     0 | 1 => RecordKind::Asked { operation, value, lives, latest_wins },

@@ -163,7 +163,8 @@ impl Lab {
     fn pace_of_any(&self) -> Stretch {
         let is_moving = |flight: &InFlight| flight.held.is_none();
         let is_client = |flight: &InFlight| !ClientId::of(flight.request).is_background();
-        let of_clients = self.in_flight().filter(|it| is_moving(it) && is_client(it));
+        let of_clients =
+            self.in_flight().filter(|message| is_moving(message) && is_client(message));
         self.show(of_clients, |_| OTHER_MS)
             .or_else(|| self.show(self.in_flight().filter(is_moving), |_| OTHER_MS))
             .unwrap_or_else(|| self.pass_gap())

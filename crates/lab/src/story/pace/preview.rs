@@ -68,7 +68,8 @@ impl Preview {
             let ahead = if has_any { PREFERENCE } else { FARTHEST };
             let end = (self.rest + ahead).max(self.lab.now());
             let mut entries = Vec::new();
-            let arrived = self.lab.advance_with(end, SLICE, &mut |it| entries.push(it.clone()));
+            let arrived =
+                self.lab.advance_with(end, SLICE, &mut |entry| entries.push(entry.clone()));
             entries.iter().for_each(|entry| self.examine(entry));
             for mark in self.lab.take_marks() {
                 self.examine_mark(mark);
@@ -95,7 +96,8 @@ impl Preview {
             EntryKind::Node { event, .. } => {
                 if let Some(kind) = name_of(event) {
                     // What a client's write has caused later is not a part of that operation.
-                    let task = event.request().filter(|it| ClientId::of(*it).is_background());
+                    let task =
+                        event.request().filter(|request| ClientId::of(*request).is_background());
                     self.find(entry.at, task.filter(|task| self.begun.contains_key(task)), kind);
                 }
                 return;

@@ -147,7 +147,7 @@ impl Diagram {
             .filter(|bar| bar.from <= to && bar.end.at().is_none_or(|at| at >= from));
         clients.extend(bars.filter_map(|bar| client(bar.host)));
         let messages = self.messages.iter().filter(|message| message.is_between(from, to));
-        clients.extend(messages.flat_map(|it| [it.from, it.to]).filter_map(client));
+        clients.extend(messages.flat_map(|message| [message.from, message.to]).filter_map(client));
         let mut clients: Vec<ClientId> = clients.into_iter().collect();
         sort_by_key(&mut clients, |client| (!client.is_user(), *client));
         clients

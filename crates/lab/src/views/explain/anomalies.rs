@@ -25,7 +25,7 @@ impl Explanation {
                 continue;
             }
             let mut known = evidence.known_before().into_iter().rev();
-            let missing = known.find(|it| it.own == own && !contains(answer, it.version));
+            let missing = known.find(|seen| seen.own == own && !contains(answer, seen.version));
             if let Some(SeenVersion { entry, version, .. }) = missing {
                 let (name, at) = (name(version), moment(entry.at));
                 let text = if own {

@@ -35,7 +35,8 @@ pub(super) fn why_unseen<'lab>(
     later: &Version,
     begun: &'lab Entry,
 ) -> Cause<'lab> {
-    let Some(stored) = stored(evidence, node, write).filter(|it| it.number < begun.number) else {
+    let Some(stored) = stored(evidence, node, write).filter(|entry| entry.number < begun.number)
+    else {
         return why_without(evidence, node, earlier, write, begun.number);
     };
     let text = text!(
@@ -101,7 +102,7 @@ fn stored_before<'lab>(
 ) -> Cause<'lab> {
     let wiped = evidence.intervention(
         u64::MAX,
-        |intervention| matches!(intervention, Intervention::Wipe(it) if *it == node),
+        |intervention| matches!(intervention, Intervention::Wipe(wiped_node) if *wiped_node == node),
     );
     let at = moment(stored.at);
     match wiped.filter(|entry| entry.number > stored.number) {
@@ -281,11 +282,14 @@ fn lost<'lab>(
             };
             let stopped = evidence.intervention(
                 before,
-                |intervention| matches!(intervention, Intervention::Crash(it) | Intervention::Wipe(it) if *it == to),
+                |intervention| matches!(intervention, Intervention::Crash(stopped_node) | Intervention::Wipe(stopped_node) if *stopped_node == to),
             );
             let text = match stopped {
-                Some(it) => {
-                    text!("because {to} had been stopped since {since}", since = moment(it.at))
+                Some(intervention) => {
+                    text!(
+                        "because {to} had been stopped since {since}",
+                        since = moment(intervention.at)
+                    )
                 }
                 None => text!("because {to} was stopped"),
             };

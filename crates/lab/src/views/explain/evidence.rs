@@ -24,7 +24,8 @@ impl<'lab> OperationEvidence<'lab> {
     /// Collects the evidence, or returns `None` if the journal no longer has the operation's invocation.
     pub(super) fn new(lab: &'lab Lab, request: RequestId) -> Option<Self> {
         let all: Vec<&Entry> = lab.journal(0..u64::MAX).collect();
-        let of_request = || all.iter().copied().filter(|it| it.kind.request() == Some(request));
+        let of_request =
+            || all.iter().copied().filter(|entry| entry.kind.request() == Some(request));
         let kept = lab.observers.user_operations.get(request);
         let own: Vec<&Entry> =
             kept.map_or_else(|| of_request().collect(), |entries| entries.iter().collect());

@@ -60,7 +60,11 @@ impl Lab {
             nodes: cluster.nodes().map(|node| self.node_frame(&node)).collect(),
             cuts: links(cluster.cuts()),
             clogs: links(cluster.clogs()),
-            impairments: cluster.impairments().iter().map(|(link, it)| (*link, *it)).collect(),
+            impairments: cluster
+                .impairments()
+                .iter()
+                .map(|(link, impairment)| (*link, *impairment))
+                .collect(),
             own_losses: self.own_losses(),
             plans: self.plans(),
             planned: self.run.schedule.iter().len(),

@@ -297,7 +297,7 @@ impl OperationFrame {
     fn counted_fallbacks(&self) -> usize {
         let is_one = |vote: &&CountedVote| {
             let mut replicas = self.replicas.iter();
-            replicas.any(|it| it.node == vote.node && it.ask == Ask::Hint)
+            replicas.any(|replica| replica.node == vote.node && replica.ask == Ask::Hint)
         };
         self.counted_votes.iter().filter(is_one).count()
     }

@@ -72,7 +72,7 @@ impl TrueNodeState {
             return Some(PeerViewError::OldStanding);
         }
         // Liveness is compared only for nodes that are in the cluster.
-        match (standing.is_some_and(|it| !it.is_gone()), self.answers(), suspected) {
+        match (standing.is_some_and(|status| !status.is_gone()), self.answers(), suspected) {
             (true, true, true) => Some(PeerViewError::TakenForDown),
             (true, false, false) => Some(PeerViewError::TakenForUp),
             _ => None,
@@ -123,7 +123,9 @@ impl Lab {
         }
         let truth = |view: &NodeView<'_>| {
             let node = view.id;
-            let own = view.node.and_then(|it| it.members().find(|member| member.node == node));
+            let own = view
+                .node
+                .and_then(|running_node| running_node.members().find(|member| member.node == node));
             TrueNodeState {
                 node,
                 up: view.up,

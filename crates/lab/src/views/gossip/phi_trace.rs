@@ -95,8 +95,9 @@ impl Lab {
     /// for longer.
     pub(crate) fn adopt_phi_trace(&mut self, other: Self) {
         let since = self.observers.phi.as_ref().and_then(PhiRecorder::since);
-        let is_longer =
-            |it: &PhiRecorder| it.since() < since && self.watched_phi() == Some(it.pair());
+        let is_longer = |recorder: &PhiRecorder| {
+            recorder.since() < since && self.watched_phi() == Some(recorder.pair())
+        };
         if let Some(longer) = other.observers.phi.filter(is_longer) {
             self.observers.phi = Some(longer);
         }

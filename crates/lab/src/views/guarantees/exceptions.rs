@@ -119,7 +119,8 @@ impl Lab {
 
     /// Whether some replica holds a value that will expire.
     fn values_expire(&self) -> bool {
-        let expires = |versions: &Siblings| versions.iter().any(|it| it.expires.is_some());
+        let expires =
+            |versions: &Siblings| versions.iter().any(|version| version.expires.is_some());
         self.member_views().any(|view| view.disk.iter().any(|(_, versions)| expires(versions)))
     }
 

@@ -153,7 +153,7 @@ fn register(
     centres: Option<CentresGuarantee>,
 ) -> Option<Need> {
     let rules = &settings.quorum;
-    let shared = centres.map(|it| it.shared());
+    let shared = centres.map(|guarantee| guarantee.shared());
     let (reason, remedy, change) = match () {
         () if !rules.register => return None,
         () if shared.is_some_and(|shared| shared <= 0) => (

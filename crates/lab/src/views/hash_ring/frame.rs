@@ -118,20 +118,21 @@ impl Lab {
             disagreeing += u64::from(!is_full);
             keys.push((is_full, Reverse(status.asked()), status.key().position(), status));
         }
-        let rank =
-            |it: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| (it.0, it.1, it.2);
+        let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
+            (candidate.0, candidate.1, candidate.2)
+        };
         if max_keys < keys.len() {
             keys.select_nth_unstable_by_key(max_keys, rank);
             keys.truncate(max_keys);
         }
-        sort_by_key(&mut keys, |it| it.2);
+        sort_by_key(&mut keys, |candidate| candidate.2);
         let node = |id: NodeId| {
             let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
             let [primary, share] = self.shares.of_node(id);
             HashRingNode { id, primary, share, backlog, overdue }
         };
         HashRingData {
-            keys: keys.iter().map(|it| key_point(&it.3)).collect(),
+            keys: keys.iter().map(|candidate| key_point(&candidate.3)).collect(),
             held,
             disagreeing,
             nodes: self.run.cluster.nodes().map(|view| node(view.id)).collect(),
@@ -146,7 +147,7 @@ impl Lab {
             ring.nodes().contains(&view.id) || view.disk.status() == Status::Joining
         };
         let running = self.run.cluster.nodes().filter(takes_part).filter_map(|view| view.node);
-        running.flat_map(|node| node.fetches().map(|it| fetch_frame(node, it))).collect()
+        running.flat_map(|node| node.fetches().map(|fetch| fetch_frame(node, fetch))).collect()
     }
 }
 

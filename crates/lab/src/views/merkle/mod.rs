@@ -213,7 +213,7 @@ fn range_line(
 ) -> RangeLine {
     RangeLine {
         bounds: [range.start, range.end].map(|position| position as f64 / FULL_TURN),
-        keys: [0, 1].map(|end| holdings[end][index].iter().map(|it| it.keys).sum()),
+        keys: [0, 1].map(|end| holdings[end][index].iter().map(|bucket| bucket.keys).sum()),
         differs,
         differing: keys.iter().filter(|key| key.range == index).count() as u32,
     }
@@ -225,30 +225,30 @@ fn bytes(moved: u64, holdings: &BucketSizesByNode, counted: Instant) -> BytesFra
     let more = |of: fn(&BucketSize) -> u64| sum(0, of).max(sum(1, of));
     BytesFrame {
         moved,
-        listed: more(|it| it.listed_bytes),
-        full: more(|it| it.bytes),
-        keys: more(|it| u64::from(it.keys)),
+        listed: more(|bucket| bucket.listed_bytes),
+        full: more(|bucket| bucket.bytes),
+        keys: more(|bucket| u64::from(bucket.keys)),
         counted,
     }
 }
 
 fn differing(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
     let begun = &record.begun;
-    let keys = record.keys.iter().filter_map(|it| {
-        let position = it.key.position();
+    let keys = record.keys.iter().filter_map(|differing_key| {
+        let position = differing_key.key.position();
         let range = begun.ranges.iter().position(|range| range.contains(position))?;
-        let mut held = [0, 1].map(|end| versions(&it.held[end]));
-        if it.by != begun.ends[0] {
+        let mut held = [0, 1].map(|end| versions(&differing_key.held[end]));
+        if differing_key.by != begun.ends[0] {
             held.swap(0, 1);
         }
         Some(DifferingFrame {
-            key: it.key.name().to_owned(),
+            key: differing_key.key.name().to_owned(),
             range,
             leaf: Tree::new(begun.ranges[range], begun.depth).leaf_at(position),
-            at: it.at,
+            at: differing_key.at,
             held,
-            held_now: lab.held_at(begun.ends, &it.key),
-            brought: it.brought.clone(),
+            held_now: lab.held_at(begun.ends, &differing_key.key),
+            brought: differing_key.brought.clone(),
         })
     });
     keys.collect()
@@ -275,22 +275,28 @@ fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
 fn found(record: &ExchangeRecord, message: &SentMessage, at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {
-            let looks = record.comparisons.iter().filter(|it| (it.at, it.by) == (at, message.to));
-            looks.fold([0, 0], |[same, differs], it| {
-                [same + it.all - it.different, differs + it.different]
+            let looks = record
+                .comparisons
+                .iter()
+                .filter(|comparison| (comparison.at, comparison.by) == (at, message.to));
+            looks.fold([0, 0], |[same, differs], comparison| {
+                [same + comparison.all - comparison.different, differs + comparison.different]
             })
         }
         MessageKind::TreeKeys => {
-            let looks = record.buckets.iter().filter(|it| (it.at, it.by) == (at, message.to));
-            looks.fold([0, 0], |[same, differs], it| [same + it.same, differs + it.different])
+            let looks =
+                record.buckets.iter().filter(|bucket| (bucket.at, bucket.by) == (at, message.to));
+            looks.fold([0, 0], |[same, differs], bucket| {
+                [same + bucket.same, differs + bucket.different]
+            })
         }
         _ => {
             let brought = record.keys.iter().flat_map(|key| &key.brought);
             let here = brought.filter(|(to, when, _)| (*to, *when) == (message.to, at));
             here.fold(
                 [0, 0],
-                |[same, changed], (_, _, it)| {
-                    if *it { [same, changed + 1] } else { [same + 1, changed] }
+                |[same, changed], (_, _, has_changed)| {
+                    if *has_changed { [same, changed + 1] } else { [same + 1, changed] }
                 },
             )
         }

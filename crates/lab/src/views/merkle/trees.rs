@@ -62,7 +62,10 @@ impl TreesFrame {
             let below = depth.saturating_sub(level);
             let is_under = |leaf: u32| leaf >> below == node;
             let keys = holdings.map(|held| {
-                held.iter().filter(|it| is_under(it.leaf)).map(|it| it.keys).sum::<u32>()
+                held.iter()
+                    .filter(|bucket| is_under(bucket.leaf))
+                    .map(|bucket| bucket.keys)
+                    .sum::<u32>()
             });
             let hashes_now = trees_now.map(|tree| tree.hash(node));
             nodes.push(TreeNode {

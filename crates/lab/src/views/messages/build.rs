@@ -35,10 +35,10 @@ impl Steps<'_> {
     fn arrow(&self, entry: &Entry) -> Option<Arrow> {
         let EntryKind::Sent { message, arrives } = &entry.kind else { return None };
         let end = self.entries.iter().find_map(|later| match &later.kind {
-            EntryKind::Delivered { message: it } if it.id == message.id => {
+            EntryKind::Delivered { message: delivered } if delivered.id == message.id => {
                 Some((later.at, MessageEnding::Delivered))
             }
-            EntryKind::Lost { message: it, .. } if it.id == message.id => {
+            EntryKind::Lost { message: lost, .. } if lost.id == message.id => {
                 Some((later.at, MessageEnding::Lost))
             }
             _ => None,

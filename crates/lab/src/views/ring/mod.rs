@@ -119,7 +119,7 @@ impl Lab {
                 is_written: false,
                 is_read: false,
             };
-            if let Some(replica) = key.replicas.iter().find(|it| it.node == view.id) {
+            if let Some(replica) = key.replicas.iter().find(|replica| replica.node == view.id) {
                 replicas.push(new_holder(replica.versions.clone(), None));
             } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&name).next() {
                 fallbacks.push(new_holder(versions(siblings), Some(target)));
@@ -184,12 +184,14 @@ impl Lab {
             None => Vec::new(),
         };
         let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
-        let returned = read.outcome.as_ref().map_or(&[][..], |it| &it.versions);
+        let returned = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
         for holder in holders {
             holder.is_read = has_counted(read, holder.node);
-            let answer = read.replicas.iter().find(|it| it.node == holder.node && holder.is_read);
-            let has_answer =
-                answer.is_some_and(|it| it.versions.iter().any(|it| returned.contains(it)));
+            let answer =
+                read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
+            let has_answer = answer.is_some_and(|replica| {
+                replica.versions.iter().any(|version| returned.contains(version))
+            });
             holder.is_written =
                 !(is_stale && holder.is_read) && (has_answer || stored.contains(&holder.node));
         }

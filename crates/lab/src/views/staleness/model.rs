@@ -282,7 +282,10 @@ fn shares(workload: &Workload) -> Vec<f64> {
             Popularity::hotspot(workload.keys.max(1), hot, operations)
         }
     };
-    popularity.map_or_else(|_| Vec::new(), |it| (0..keys).map(|key| it.share(key)).collect())
+    popularity.map_or_else(
+        |_| Vec::new(),
+        |popularity| (0..keys).map(|key| popularity.share(key)).collect(),
+    )
 }
 
 /// Estimates the probability that a round trip takes longer than `time`, for writes or for reads, whichever is higher.

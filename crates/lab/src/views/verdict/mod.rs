@@ -167,7 +167,7 @@ fn check_history(key: &str, history: &KeyHistory) -> Verdict {
 fn clients(history: &KeyHistory) -> Option<&'static str> {
     let clients = history.operations.iter().map(KeyOperation::client);
     // The user counts as one client at each node, and as one more client for requests that name no node.
-    let mut own = clients.filter(|it| it.node().is_some() || *it == ClientId::USER);
+    let mut own = clients.filter(|client| client.node().is_some() || *client == ClientId::USER);
     let is_several = own.next().is_some_and(|first| own.any(|client| client != first));
     is_several.then(|| text!("Requests through different nodes count as different clients here."))
 }

@@ -94,7 +94,7 @@ fn of_reads(
     guarantee: Guarantee,
     read: Option<RequestId>,
 ) -> SessionVerdict {
-    let later = history.operations.iter().position(|it| Some(it.request) == read);
+    let later = history.operations.iter().position(|operation| Some(operation.request) == read);
     let witness = later.map(|later| {
         let earlier = missed(history, seen, guarantee, later);
         let numbers: Vec<usize> = earlier.into_iter().chain([later]).collect();
@@ -116,8 +116,9 @@ fn missed(
     let lacks =
         |older: &Version| !found.iter().any(|newer| seen.includes(newer, older, read.latest_wins));
     let is_earlier = |number: &usize| {
-        let it = &history.operations[*number];
-        it.client() == read.client() && it.returned.is_some_and(|at| at <= read.invoked)
+        let operation = &history.operations[*number];
+        operation.client() == read.client()
+            && operation.returned.is_some_and(|at| at <= read.invoked)
     };
     let of_guarantee = |number: &usize| match history.operations[*number].answer {
         OperationResult::Found(_) => guarantee == Guarantee::MonotonicReads,

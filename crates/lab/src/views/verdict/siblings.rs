@@ -44,8 +44,11 @@ pub(super) fn related(history: &KeyHistory) -> Option<RelatedSiblings> {
                 received.first.entry((client, version.dot)).or_insert(position);
             }
             (_, OperationResult::Found(versions)) => {
-                let pairs =
-                    || versions.iter().flat_map(|newer| versions.iter().map(move |it| (newer, it)));
+                let pairs = || {
+                    versions
+                        .iter()
+                        .flat_map(|newer| versions.iter().map(move |older| (newer, older)))
+                };
                 let had_seen = |(newer, older): &(&Version, &Version)| {
                     newer.dot != older.dot && received.had_seen(newer, older)
                 };

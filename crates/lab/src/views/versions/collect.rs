@@ -120,8 +120,10 @@ fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<Has<'lab>> {
             hints: view.disk.hints().of_key(key).collect(),
         })
         .collect();
-    holders.retain(|it| it.rank.is_some() || !it.held.is_empty() || !it.hints.is_empty());
-    sort_by_key(&mut holders, |it| (it.rank.is_none(), it.rank, it.node));
+    holders.retain(|holder| {
+        holder.rank.is_some() || !holder.held.is_empty() || !holder.hints.is_empty()
+    });
+    sort_by_key(&mut holders, |holder| (holder.rank.is_none(), holder.rank, holder.node));
     holders
 }
 
@@ -129,7 +131,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let order = lab.run.cluster.settings().versions.order;
     let (since, happened) = lab.observers.lineages.of(key);
     let mut all = All::default();
-    happened.iter().for_each(|it| all.take(it));
+    happened.iter().for_each(|event| all.take(event));
     let has = holders(lab, key);
     let mut merged = Siblings::new();
     for holder in &has {
@@ -152,15 +154,15 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let actors = actors(&all, &dots);
     let seen = lab.run.cluster.informed_context(key, client);
     let current = indices_of(&merged);
-    let unseen = current.iter().copied().filter(|it| !seen.contains(dots[*it])).collect();
-    let held: Vec<usize> = (0..dots.len()).filter(|it| all.known[&dots[*it]].held).collect();
-    let holders = has.iter().map(|it| Holder {
-        node: it.node,
-        rank: it.rank,
-        up: it.up,
-        count: it.held.len(),
-        holds: indices_of(&it.held),
-        hints: it
+    let unseen = current.iter().copied().filter(|index| !seen.contains(dots[*index])).collect();
+    let held: Vec<usize> = (0..dots.len()).filter(|index| all.known[&dots[*index]].held).collect();
+    let holders = has.iter().map(|holder| Holder {
+        node: holder.node,
+        rank: holder.rank,
+        up: holder.up,
+        count: holder.held.len(),
+        holds: indices_of(&holder.held),
+        hints: holder
             .hints
             .iter()
             .map(|(target, siblings, since)| HintHeld {

@@ -204,8 +204,8 @@ mod tests {
             for newer in all.clone() {
                 for older in all.clone() {
                     let pair = model.before[newer].contains(&older);
-                    let between = all.clone().any(|it| {
-                        model.before[newer].contains(&it) && model.before[it].contains(&older)
+                    let between = all.clone().any(|middle| {
+                        model.before[newer].contains(&middle) && model.before[middle].contains(&older)
                     });
                     prop_assert_eq!(edges.contains(&(older, newer)), pair && !between);
                 }
@@ -245,8 +245,8 @@ mod tests {
                 (!nodes.is_empty()).then(|| index.index(nodes.len()))
             };
             let set: BTreeSet<usize> = chosen.iter().filter_map(some).collect();
-            let followed = |write: &usize| set.iter().any(|it| model.before[*it].contains(write));
-            let expected: Vec<usize> = set.iter().copied().filter(|it| !followed(it)).collect();
+            let followed = |write: &usize| set.iter().any(|other| model.before[*other].contains(write));
+            let expected: Vec<usize> = set.iter().copied().filter(|write| !followed(write)).collect();
             let indices: Vec<usize> = set.iter().copied().collect();
             prop_assert_eq!(Graph::new(&nodes).foremost(&indices), expected);
         }

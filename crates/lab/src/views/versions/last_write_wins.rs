@@ -91,7 +91,7 @@ fn conflicts(all: &All) -> Vec<Conflict> {
             let others = set.iter().filter(|dot| **dot != latest.dot);
             joined.dropped.extend(others.map(|dot| (*dot, latest.dot)));
         }
-        let is_joined = |it: &Conflict| set.iter().any(|dot| it.writes.contains(dot));
+        let is_joined = |conflict: &Conflict| set.iter().any(|dot| conflict.writes.contains(dot));
         let (parts, apart) = conflicts.into_iter().partition::<Vec<_>, _>(is_joined);
         conflicts = apart;
         for other in parts {
@@ -116,11 +116,13 @@ fn replaced_unseen(all: &All, happened: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
         let known = all.known.get(&newer).and_then(|known| known.version.as_ref());
         newer == older || known.is_some_and(|version| version.past.contains(older))
     };
-    for it in happened {
-        match &it.what {
+    for event in happened {
+        match &event.what {
             VersionEvent::Held(node, now) => {
                 let before = held.insert(*node, now.clone()).unwrap_or_default();
-                for gone in before.iter().filter(|it| now.iter().all(|other| other.dot != it.dot)) {
+                for gone in
+                    before.iter().filter(|version| now.iter().all(|other| other.dot != version.dot))
+                {
                     if let Some(winner) = now.iter().max_by_key(|version| version.last_write_rank())
                         && !now.iter().any(|version| saw(version.dot, gone.dot))
                     {

@@ -51,17 +51,18 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
             None if SUMMARIES.contains(&&*cell.to_lowercase()) => return Err(of_summary(cell)),
             None => Column { left_out: Some(quoted(cell)), ..Column::new(&[], None) },
         };
-        let twice = column.legs.iter().find(|leg| columns.iter().any(|it| it.legs.contains(leg)));
+        let twice =
+            column.legs.iter().find(|leg| columns.iter().any(|other| other.legs.contains(leg)));
         if let Some(leg) = twice {
             return Err(text!("leg {leg} has a second column"));
         }
         columns.push(column);
     }
-    let without = LEGS.iter().find(|leg| !columns.iter().any(|it| it.legs.contains(leg)));
+    let without = LEGS.iter().find(|leg| !columns.iter().any(|column| column.legs.contains(leg)));
     match (without, columns.iter().find_map(|column| column.left_out.as_ref())) {
         (None, _) => Ok(columns),
         (Some(leg), None) => Err(text!("leg {leg} has no column")),
-        (Some(_), Some(name)) => Err(match row.iter().find(|it| is_summary(it)) {
+        (Some(_), Some(name)) => Err(match row.iter().find(|cell| is_summary(cell)) {
             Some(cell) => of_summary(cell),
             None => text!(
                 "{name} is not a time or a known column name: use w, a, r and s (or w and ars) for \

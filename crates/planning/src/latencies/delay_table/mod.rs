@@ -39,7 +39,8 @@ pub(super) fn is_header(names: &[String]) -> bool {
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
     let (mut columns, above) = columns(sheet)?;
     let body = || sheet.rows().skip(above);
-    let is_used = |column: usize| columns.get(column).is_none_or(|it| it.left_out.is_none());
+    let is_used =
+        |column: usize| columns.get(column).is_none_or(|column| column.left_out.is_none());
     let mark = sheet::decimal_mark(body(), is_used)?;
     let mut reading = Reading::default();
     let mut count = 0;
@@ -76,11 +77,11 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
             text!("it names no unit, so its times are read as milliseconds"),
         ));
     } else if options.unit.is_some()
-        && columns.iter().any(|it| it.unit.is_some() && it.unit != options.unit)
+        && columns.iter().any(|column| column.unit.is_some() && column.unit != options.unit)
     {
         notes.push(text!("its times are read in the units that they give").to_owned().into());
     }
-    if above == 0 || columns.iter().any(|it| it.legs == LEGS) {
+    if above == 0 || columns.iter().any(|column| column.legs == LEGS) {
         let message =
             text!("its times are read as one-way delays, and an operation takes two of them");
         notes.push(Note::on(Setting::Format, message));
@@ -152,7 +153,7 @@ fn legs(columns: Vec<Column>) -> Result<Legs, String> {
     let mut tables = LEGS.map(|_| Vec::new());
     for column in columns {
         for leg in column.legs {
-            if let Some(index) = LEGS.iter().position(|it| it == leg) {
+            if let Some(index) = LEGS.iter().position(|name| name == leg) {
                 tables[index].clone_from(&column.values_ms);
             }
         }

@@ -59,7 +59,12 @@ fn tables_of_spreadsheets_have_one_meaning() {
 #[test]
 fn whole_delays_without_a_header_are_read_with_a_doubt() {
     let doubt = |text: &str| {
-        parse(text).expect("a table").notes.pop().filter(|it| it.is_doubt).map(|it| it.message)
+        parse(text)
+            .expect("a table")
+            .notes
+            .pop()
+            .filter(|note| note.is_doubt)
+            .map(|note| note.message)
     };
     let message = doubt("# two, or four?\n1,5,2,5\n1,7,2,2").expect("it has two meanings");
     assert!(
@@ -141,6 +146,6 @@ proptest! {
         let mut prediction = Prediction::new(wars, &[0.0, 10.0], 3).expect("possible times");
         prediction.run(0..2_000);
         let report = prediction.report();
-        prop_assert!(report.t_visibility_ms.iter().all(|it| it.value_ms.is_finite()));
+        prop_assert!(report.t_visibility_ms.iter().all(|quantile| quantile.value_ms.is_finite()));
     }
 }

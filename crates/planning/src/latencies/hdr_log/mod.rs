@@ -36,9 +36,10 @@ const SEPARATORS: [char; 4] = [',', ' ', ';', '\t'];
 /// Whether a line belongs to an `HdrHistogram` log.
 pub(super) fn is_line(line: &str) -> bool {
     let known = ["[StartTime:", "[BaseTime:", "[Histogram log format", YCSB, STRESS, JHICCUP];
-    let is_known = |comment: &str| known.iter().any(|it| comment.starts_with(it));
+    let is_known = |comment: &str| known.iter().any(|prefix| comment.starts_with(prefix));
     let is_legend = line.trim_start_matches('"').starts_with("StartTimestamp");
-    let is_interval = Interval::read(line).is_some_and(|it| it.histogram.contains("HIST"));
+    let is_interval =
+        Interval::read(line).is_some_and(|interval| interval.histogram.contains("HIST"));
     comment(line).is_some_and(is_known) || is_legend || is_interval
 }
 
@@ -64,7 +65,7 @@ impl<'text> Interval<'text> {
         let mut rest = line.trim().trim_end_matches(SEPARATORS);
         // If the separator is a semicolon or a tab, a comma is a decimal mark.
         let head = rest.find("HIST").map_or(rest, |end| &rest[..end]);
-        let separator = [';', '\t'].into_iter().find(|it| head.contains(*it));
+        let separator = [';', '\t'].into_iter().find(|separator| head.contains(*separator));
         let mut field = || {
             let (field, others) = match separator {
                 Some(separator) => rest.split_once(separator),
@@ -77,7 +78,7 @@ impl<'text> Interval<'text> {
         let tag = first.strip_prefix("Tag=");
         let number = |field: &str| {
             let number = field.parse().or_else(|_| field.replace(',', ".").parse());
-            number.ok().filter(|it: &f64| it.is_finite())
+            number.ok().filter(|number: &f64| number.is_finite())
         };
         let time_s = number(if tag.is_some() { field()? } else { first })?;
         let (length_s, _max) = (number(field()?)?, number(field()?)?);
@@ -88,7 +89,7 @@ impl<'text> Interval<'text> {
 
 /// Reads the intervals of a log, and adds them up for each tag.
 pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
-    let tags = text.lines().filter_map(Interval::read).map(|it| it.tag);
+    let tags = text.lines().filter_map(Interval::read).map(|interval| interval.tag);
     let operations = text.lines().filter_map(comment).filter_map(operation);
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
     let mut log = Log::new(options, selection);
@@ -99,7 +100,7 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
     let histograms = log
         .tagged
         .iter()
-        .map(|it| if log.is_repeated(it.tag) { &[][..] } else { &it.histograms[..] });
+        .map(|tagged| if log.is_repeated(tagged.tag) { &[][..] } else { &tagged.histograms[..] });
     let decoded = part::decode(&part::parts(histograms));
     let sums = part::sums(log.tagged.len(), decoded);
     log.latencies(name, &sums.map_err(|(line, error)| Unread::at(line, &error))?)
@@ -157,8 +158,8 @@ impl<'text> Log<'text> {
         let Some(Interval { tag, time_s, length_s, histogram }) = Interval::read(line) else {
             // A log may be surrounded by other text, which is skipped.
             let start = line.trim_start_matches([' ', '"']);
-            let is_begun =
-                start.starts_with("Tag=") || start.starts_with(|it: char| it.is_ascii_digit());
+            let is_begun = start.starts_with("Tag=")
+                || start.starts_with(|character: char| character.is_ascii_digit());
             if !is_begun && !line.contains("HIST") {
                 return Ok(());
             }
@@ -187,7 +188,8 @@ impl<'text> Log<'text> {
             |name: &str| comment.strip_prefix(name)?.split_whitespace().next()?.parse::<f64>().ok();
         self.start_s = seconds("[StartTime:").or(self.start_s);
         self.base_s = seconds("[BaseTime:").or(self.base_s);
-        let program = [YCSB, STRESS, JHICCUP].into_iter().find(|it| comment.starts_with(it));
+        let program =
+            [YCSB, STRESS, JHICCUP].into_iter().find(|prefix| comment.starts_with(prefix));
         self.program = program.or(self.program);
         if let Some(operation) = operation(comment)
             && self.operation.replace(operation).is_some()
@@ -211,7 +213,8 @@ impl<'text> Log<'text> {
 
     /// Builds the latencies of all tags. `sums` has the summed histograms of each tag.
     fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, Unread> {
-        let Some(intervals) = self.tagged.iter().map(|it| it.histograms.len() as u64).max() else {
+        let Some(intervals) = self.tagged.iter().map(|tagged| tagged.histograms.len() as u64).max()
+        else {
             let end_s = self.end_s;
             return Err(Unread::new(if end_s > 0.0 {
                 text!(
@@ -264,7 +267,7 @@ impl<'text> Log<'text> {
     /// service times (`-st`) are also in the log. In scylla-bench, the corresponding tags are `co-fixed` and `raw`.
     fn is_repeated(&self, tag: &str) -> bool {
         let stem = tag.strip_suffix("-rt").or_else(|| tag.strip_suffix("-wt"));
-        let service = stem.map(|it| format!("{it}-st"));
+        let service = stem.map(|stem| format!("{stem}-st"));
         let service = service.or_else(|| Some(format!("raw{}", tag.strip_prefix("co-fixed")?)));
         service.is_some_and(|service| self.tag_indices.contains_key(&*service))
     }

@@ -68,7 +68,8 @@ fn the_intervals_of_a_tag_have_the_quantiles_that_were_recorded() {
          reads: READ-st; writes: WRITE-st; left out: READ-rt (it includes the time before a \
          request was sent)"
     );
-    let names: Vec<(&str, What)> = series.iter().map(|it| (it.name.as_str(), it.what)).collect();
+    let names: Vec<(&str, What)> =
+        series.iter().map(|series| (series.name.as_str(), series.what)).collect();
     assert_eq!(names, [("READ-st", What::Read), ("WRITE-st", What::Write)]);
     for (series, slowness) in series.iter().zip([1, 2]) {
         let mut all = interval(0, slowness);
@@ -245,7 +246,7 @@ fn the_intervals_without_a_tag_can_be_chosen() {
 fn a_log_is_the_same_after_a_spreadsheet_and_inside_other_text() {
     let plain = series(&stress(), &Options::default());
     let quoted: Vec<String> =
-        stress().lines().map(|it| format!("\"{}\",,", it.replace(',', "\",\""))).collect();
+        stress().lines().map(|line| format!("\"{}\",,", line.replace(',', "\",\""))).collect();
     for text in [
         stress().replace(',', ";").replace('.', ","),
         quoted.join("\r\n"),

@@ -15,13 +15,13 @@ use crate::latencies::Bucket;
 
 /// Whether a JSON value is an API response, its `data` object, or its list of results.
 pub(in crate::latencies) fn is_answer(json: &Value) -> bool {
-    json.get("status").is_some() || results(json).is_some_and(|it| !it.is_empty())
+    json.get("status").is_some() || results(json).is_some_and(|results| !results.is_empty())
 }
 
 fn results(json: &Value) -> Option<&Vec<Value>> {
     let data = json.get("data").unwrap_or(json);
     let results = data.get("result").unwrap_or(data).as_array()?;
-    results.iter().all(|it| it.get("metric").is_some()).then_some(results)
+    results.iter().all(|result| result.get("metric").is_some()).then_some(results)
 }
 
 /// Reads all histograms in a response. For a range query, rates are summed over all steps, while counters and quantiles
@@ -71,7 +71,7 @@ pub(in crate::latencies) fn read(
                 .or_default()
                 .quantiles
                 .0
-                .extend(time.map(|it| (share, it)));
+                .extend(time.map(|time| (share, time)));
             continue;
         }
         let metric = metric.strip_suffix("_bucket").unwrap_or(&metric).to_owned();

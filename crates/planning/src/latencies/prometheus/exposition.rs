@@ -18,7 +18,8 @@ const BUCKET: &str = "_bucket";
 
 /// Whether a line is one of this format.
 pub(in crate::latencies) fn is_line(line: &str) -> bool {
-    let is_sample = ["_bucket{", "quantile=\"", "thpercentile"].iter().any(|it| line.contains(it));
+    let is_sample =
+        ["_bucket{", "quantile=\"", "thpercentile"].iter().any(|marker| line.contains(marker));
     line.starts_with("# TYPE ") || line.starts_with("# HELP ") || is_sample
 }
 
@@ -31,7 +32,8 @@ pub(in crate::latencies) fn read(
     let mut histograms = Histograms::new();
     let mut units = std::collections::BTreeMap::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim_start)) {
-        if let Some((metric, unit)) = line.strip_prefix("# UNIT ").and_then(|it| it.split_once(' '))
+        if let Some((metric, unit)) =
+            line.strip_prefix("# UNIT ").and_then(|rest| rest.split_once(' '))
         {
             units.insert(metric, Unit::find(unit.trim()));
         }
@@ -44,7 +46,7 @@ pub(in crate::latencies) fn read(
         };
         let bucket = labels(&line[name.len()..]).and_then(|(mut labels, rest)| {
             let at = labels.iter().position(|(label, _)| label == "le")?;
-            let bound = labels.remove(at).1.parse::<f64>().ok().filter(|it| !it.is_nan())?;
+            let bound = labels.remove(at).1.parse::<f64>().ok().filter(|bound| !bound.is_nan())?;
             let count = rest.split_whitespace().next()?.parse::<f64>().ok()?;
             (count >= 0.0 && count.is_finite()).then_some((labels, (bound, count)))
         });

@@ -94,7 +94,7 @@ impl Histogram {
 /// exporters write `99thpercentile`. Removes that label, and returns the summary's name and the quantile from 0 to 1.
 fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
     if let Some(at) = labels.iter().position(|(label, _)| label == "quantile") {
-        let share = labels.remove(at).1.parse().ok().filter(|it| (0.0..=1.0).contains(it))?;
+        let share = labels.remove(at).1.parse().ok().filter(|share| (0.0..=1.0).contains(share))?;
         return Some((metric.to_owned(), share));
     }
     let split = |name: &str| {
@@ -118,8 +118,10 @@ struct Found<'a> {
 impl<'a> Found<'a> {
     fn new(((metric, labels), histogram): (&'a (String, Labels), &'a Histogram)) -> Self {
         let operations = labels.iter().filter(|(label, _)| OPERATIONS.contains(&label.as_str()));
-        let names: Vec<&str> =
-            [metric.as_str()].into_iter().chain(operations.map(|(_, it)| it.as_str())).collect();
+        let names: Vec<&str> = [metric.as_str()]
+            .into_iter()
+            .chain(operations.map(|(_, value)| value.as_str()))
+            .collect();
         let names = names.join(" ").to_lowercase();
         let is_of_level = names.contains("read-") || names.contains("write-");
         Self { metric, labels, histogram, what: What::of_metric(&names), is_of_level }
@@ -147,7 +149,8 @@ impl<'a> Found<'a> {
             .any(|name| ["latency", "duration", "time"].iter().any(|word| name.contains(word)))
             || self.metric.is_empty()
             || Unit::in_name(self.metric).is_some();
-        let has_quantiles = self.histogram.quantiles.0.iter().any(|it| it.0 > 0.0 && it.0 < 1.0);
+        let has_quantiles =
+            self.histogram.quantiles.0.iter().any(|quantile| quantile.0 > 0.0 && quantile.0 < 1.0);
         !has_word(self.metric, &NO_TIMES) && (!self.is_summary() || (has_quantiles && is_named))
     }
 }
@@ -165,7 +168,7 @@ fn latencies(
     let selection = Selection::new(options.tag.as_deref(), names.iter().map(String::as_str))?;
     let selected = histograms.iter().zip(&names).filter(|(_, name)| selection.has(name));
     let mut found: Vec<Found<'_>> =
-        selected.map(|(it, _)| Found::new(it)).filter(Found::is_of_times).collect();
+        selected.map(|(entry, _)| Found::new(entry)).filter(Found::is_of_times).collect();
     let count = count!(found.len() as u64, "# histogram", "# histograms");
     // Several histograms may cover the same operations. Drop those with each drawback in turn, unless all have it.
     let worse: [fn(&Found<'_>) -> bool; 5] = [
@@ -192,8 +195,8 @@ fn latencies(
     let mut series = Vec::new();
     for (what, group) in groups {
         // Two metrics of the same kind may count the same operations at different points, so they cannot be summed.
-        if group.iter().any(|it| it.metric != group[0].metric) {
-            return Err(selection::choose(group.iter().map(|it| it.metric)));
+        if group.iter().any(|candidate| candidate.metric != group[0].metric) {
+            return Err(selection::choose(group.iter().map(|candidate| candidate.metric)));
         }
         let Some(raw) = distribution(&group, 1.0, is_counted)? else { continue };
         let Found { metric, histogram, .. } = group[0];
@@ -261,31 +264,33 @@ fn distribution(
         let name = full(found.metric, found.labels);
         let more =
             found.histogram.buckets().map_err(|error| Unread::new(format!("{name}: {error}")))?;
-        buckets.extend(more.into_iter().map(|it| Bucket {
-            from_ms: it.from_ms * unit_ms,
-            to_ms: it.to_ms * unit_ms,
-            ..it
+        buckets.extend(more.into_iter().map(|bucket| Bucket {
+            from_ms: bucket.from_ms * unit_ms,
+            to_ms: bucket.to_ms * unit_ms,
+            ..bucket
         }));
         let width =
             if has_word(found.metric, &["cassandra", "scylla"]) { CASSANDRA_WIDTH } else { 1.0 };
         let quantiles = Some(&found.histogram.quantiles).filter(|_| found.is_summary());
-        let summary = quantiles.map_or(Ok(None), |it| it.distribution(&name, unit_ms, width));
-        summaries.extend(summary.map_err(Unread::new)?.map(|it| (found.labels, it)));
+        let summary =
+            quantiles.map_or(Ok(None), |quantiles| quantiles.distribution(&name, unit_ms, width));
+        summaries
+            .extend(summary.map_err(Unread::new)?.map(|distribution| (found.labels, distribution)));
     }
     if summaries.len() > 1 {
         // Quantiles cannot be added, so ask the user to choose. Name each summary by the labels that differ.
         let differs = differing_labels(group);
         let name = |labels: &Labels| {
-            let labels = labels.iter().filter(|it| differs.contains(&it.0));
+            let labels = labels.iter().filter(|label| differs.contains(&label.0));
             labels
                 .map(|(label, value)| format!("{label}=\"{value}\""))
                 .collect::<Vec<_>>()
                 .join(",")
         };
-        let names: Vec<String> = summaries.iter().map(|it| name(it.0)).collect();
+        let names: Vec<String> = summaries.iter().map(|summary| name(summary.0)).collect();
         return Err(selection::choose(names.iter().map(String::as_str)));
     }
-    Ok(summaries.pop().map(|it| it.1).or_else(|| Distribution::new(buckets, is_counted)))
+    Ok(summaries.pop().map(|summary| summary.1).or_else(|| Distribution::new(buckets, is_counted)))
 }
 
 /// Returns the name of a histogram as `PromQL` writes it.

@@ -50,7 +50,8 @@ impl Sheet {
             .take(max_lines)
             .filter_map(|(number, line)| {
                 let line = line.trim_matches([' ', '\u{a0}']);
-                let is_rule = line.len() > 2 && line.chars().all(|it| "-=+|: ".contains(it));
+                let is_rule =
+                    line.len() > 2 && line.chars().all(|character| "-=+|: ".contains(character));
                 (!line.is_empty() && !is_rule && !is_comment(line)).then_some((number, line))
             })
             .peekable();
@@ -92,14 +93,14 @@ impl Sheet {
         let head: Vec<SheetRow> = self.rows().take(HEAD).collect();
         let above = head.iter().take_while(|row| !row.is_numbers()).count();
         let has_number =
-            |at: usize| head.get(at).is_some_and(|row| row.filled().any(|it| is_number(it.1)));
+            |at: usize| head.get(at).is_some_and(|row| row.filled().any(|cell| is_number(cell.1)));
         let lasts = (0..above).filter(|at| !has_number(*at) && has_number(at + 1));
         let headers = lasts.flat_map(|at| {
             let is_unit = |cell: &str| {
                 ["%", "-"].contains(&cell)
                     || Unit::find(&cell.trim_matches(['(', ')', '[', ']']).to_lowercase()).is_some()
             };
-            let names = at.checked_sub(1).filter(|_| head[at].filled().all(|it| is_unit(it.1)));
+            let names = at.checked_sub(1).filter(|_| head[at].filled().all(|cell| is_unit(cell.1)));
             let with_units = names.map(|names| {
                 let name =
                     |(column, name): (usize, &str)| format!("{name} {}", head[at].cell(column));
@@ -121,7 +122,7 @@ impl Sheet {
         });
         // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
         let is_first = |row: &&SheetRow| {
-            !has_number(0) && head.get(1).is_none_or(|it| it.width() == row.width())
+            !has_number(0) && head.get(1).is_none_or(|next_row| next_row.width() == row.width())
         };
         let first = head.first().filter(is_first).map(|row| row.to_header(1));
         headers.chain(first).find(|header| is_known(&header.names))
@@ -157,7 +158,7 @@ impl SheetRow {
     pub(super) fn to_header(&self, rows: usize) -> SheetHeader {
         SheetHeader {
             line: self.line,
-            names: self.cells.iter().map(|it| bare(it).to_owned()).collect(),
+            names: self.cells.iter().map(|cell| bare(cell).to_owned()).collect(),
             rows,
         }
     }

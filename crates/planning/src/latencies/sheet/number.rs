@@ -46,7 +46,7 @@ impl NoDelay {
 /// Splits a cell that ends in a unit into its number and the unit.
 pub(super) fn own_unit(cell: &str) -> Option<(&str, Unit)> {
     let number = cell.trim_end_matches(char::is_alphabetic);
-    let letters = Some(&cell[number.len()..]).filter(|it| !it.is_empty())?;
+    let letters = Some(&cell[number.len()..]).filter(|letters| !letters.is_empty())?;
     Some((number, Unit::find(&letters.to_lowercase())?))
 }
 
@@ -62,7 +62,8 @@ pub(super) fn delay_ms(cell: &str, mark: DecimalMark, ms: f64) -> Result<f64, No
 }
 
 fn number(text: &str, mark: DecimalMark) -> Option<f64> {
-    if mark == DecimalMark::Point && text.bytes().all(|it| it.is_ascii_digit() || it == b'.') {
+    if mark == DecimalMark::Point && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
+    {
         return text.parse().ok();
     }
     let (point, comma) = match mark {
@@ -70,15 +71,18 @@ fn number(text: &str, mark: DecimalMark) -> Option<f64> {
         DecimalMark::Comma => (',', '.'),
     };
     let (whole, fraction) = text.split_once(point).unwrap_or((text, ""));
-    let groups: Vec<&str> =
-        whole.split(|it: char| it == comma || "\u{a0}\u{202f} '\u{2019}_".contains(it)).collect();
+    let groups: Vec<&str> = whole
+        .split(|character: char| {
+            character == comma || "\u{a0}\u{202f} '\u{2019}_".contains(character)
+        })
+        .collect();
     if let [first, rest @ ..] = &groups[..]
         && !rest.is_empty()
     {
         let is_grouped = (1..=3).contains(&first.len())
             && !first.starts_with('0')
             && rest.iter().all(|group| group.len() == 3)
-            && groups.iter().all(|group| group.bytes().all(|it| it.is_ascii_digit()));
+            && groups.iter().all(|group| group.bytes().all(|byte| byte.is_ascii_digit()));
         if !is_grouped {
             return None;
         }
@@ -87,7 +91,7 @@ fn number(text: &str, mark: DecimalMark) -> Option<f64> {
     // An exponent follows the fraction, or the whole number if there is no fraction.
     let text = if fraction.is_empty() { groups.concat() } else { text };
     // Rust's parser would also accept `inf` and `nan`.
-    let is_number = text.bytes().all(|it| it.is_ascii_digit() || b".eE+-".contains(&it));
+    let is_number = text.bytes().all(|byte| byte.is_ascii_digit() || b".eE+-".contains(&byte));
     if is_number { text.parse().ok() } else { None }
 }
 

@@ -8,7 +8,7 @@ use crate::latencies::Unit;
 pub(super) fn find(lines: &[&str]) -> u8 {
     let starts_with_letter =
         |line: &str| line.trim_start_matches(['"', ' ', '(', '[']).starts_with(char::is_alphabetic);
-    let has_digits = |line: &str| line.contains(|it: char| it.is_ascii_digit());
+    let has_digits = |line: &str| line.contains(|character: char| character.is_ascii_digit());
     // A title may begin with a date, and a row with the name of an operation.
     let first_data_row = (1..lines.len()).find(|at| {
         starts_with_letter(lines[at - 1])
@@ -23,7 +23,7 @@ pub(super) fn find(lines: &[&str]) -> u8 {
     let near = || lines.iter().skip(first.saturating_sub(1)).take(3);
     let marked = [b'\t', b';', b'|']
         .into_iter()
-        .find(|it| near().any(|line| line.contains(char::from(*it))));
+        .find(|separator| near().any(|line| line.contains(char::from(*separator))));
     let has_columns = || cells(row).len() > if is_headless { 2 } else { 1 } || row.contains("  ");
     let is_spaced = || has_columns() && cells(header).len() > 1;
     marked.unwrap_or_else(|| match () {
@@ -41,7 +41,9 @@ pub(super) fn cells(line: &str) -> Vec<String> {
         let is_unit = |word: &str| Unit::find(word.trim_matches(['(', ')', '[', ']'])).is_some();
         // After a single letter, `s` is the name of the last leg, and not the unit.
         let is_leg = |last: &str| {
-            lower == "s" && last.len() == 1 && !last.starts_with(|it: char| it.is_ascii_digit())
+            lower == "s"
+                && last.len() == 1
+                && !last.starts_with(|character: char| character.is_ascii_digit())
         };
         let goes_on =
             |last: &str| (is_unit(&lower) && !is_unit(last) && !is_leg(last)) || lower == "latency";

@@ -69,7 +69,8 @@ pub(super) fn models(
 /// work, which comes before a write becomes visible, and after a read has picked its version.
 fn around_network(whole: RoundTrips, rtt: Duration) -> Model {
     let ms = rtt.as_ms() / 2.0;
-    let [w, s] = [&whole.writes, &whole.reads].map(|it| Delay::Table(it.shifted(-ms).table()));
+    let [w, s] = [&whole.writes, &whole.reads]
+        .map(|distribution| Delay::Table(distribution.shifted(-ms).table()));
     Model {
         assumption: text!("a network round trip takes {rtt}, and the replica takes the rest"),
         legs: Legs { w, s, ..Legs::all(Delay::Constant { ms }) },

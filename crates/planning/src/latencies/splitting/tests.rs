@@ -6,8 +6,9 @@ use crate::latencies::{Bucket, Distribution, Latencies, LatencyData, Series, Set
 
 /// Returns the legs under each assumption, with its words.
 fn legs(latencies: &Latencies, rtt: Option<Duration>) -> Result<Vec<(String, Legs)>, String> {
-    let models = latencies.models(&Setup { rtt, ..Setup::default() }).map_err(|it| it.reason)?;
-    Ok(models.all.into_iter().map(|it| (it.assumption, it.legs)).collect())
+    let models =
+        latencies.models(&Setup { rtt, ..Setup::default() }).map_err(|error| error.reason)?;
+    Ok(models.all.into_iter().map(|model| (model.assumption, model.legs)).collect())
 }
 
 /// Returns the distribution of the sums of two independent legs, counted in whole microseconds.
@@ -15,7 +16,7 @@ fn measured(one: &Delay, other: &Delay) -> Distribution {
     let channels = [one, other].map(|leg| leg.to_latency().expect("no table"));
     let sum_us = |id: u64| {
         let mut draws = Seed::new(5).child(id).draws();
-        channels.iter().map(|it| it.sample_us(&mut draws)).sum::<u64>() as f64
+        channels.iter().map(|channel| channel.sample_us(&mut draws)).sum::<u64>() as f64
     };
     let bucket = |us: f64| Bucket { from_ms: us / 1e3, to_ms: (us + 1.0) / 1e3, weight: 1.0 };
     let buckets = (0..60_000).map(|id| bucket(sum_us(id))).collect();
@@ -47,7 +48,8 @@ fn predicted(legs: &Legs) -> (Vec<f64>, [f64; 2]) {
     };
     let fresh = run(3).p_consistent().iter().map(|point| point.share.value).collect();
     let one = run(1);
-    let read_ms = [0.5, 0.99].map(|it| one.read_latency(it).expect("it has run").value_ms);
+    let read_ms =
+        [0.5, 0.99].map(|quantile| one.read_latency(quantile).expect("it has run").value_ms);
     (fresh, read_ms)
 }
 
@@ -133,7 +135,10 @@ fn one_kind_of_operation_stands_for_both_and_an_unclear_choice_is_refused() {
         Distribution::new(vec![bucket], true).expect("it has times")
     };
     for what in [What::Read, What::Write, What::Unknown] {
-        assert_eq!(legs(&latencies(vec![(what, some(5.0))]), None).map(|it| it.len()), Ok(2));
+        assert_eq!(
+            legs(&latencies(vec![(what, some(5.0))]), None).map(|models| models.len()),
+            Ok(2)
+        );
     }
     let inserts_and_updates =
         vec![(What::Write, some(5.0)), (What::Write, some(7.0)), (What::Read, some(1.0))];

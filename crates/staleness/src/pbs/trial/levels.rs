@@ -115,7 +115,9 @@ mod tests {
         local: Option<u16>,
     ) -> Vec<(Vec<usize>, usize)> {
         let replicas = || 0..regions.len();
-        let of = |region| replicas().filter(|&it| Some(regions[it]) == region).collect::<Vec<_>>();
+        let of = |region| {
+            replicas().filter(|&replica| Some(regions[replica]) == region).collect::<Vec<_>>()
+        };
         let majority = |group: Vec<usize>| {
             let needed = group.len() / 2 + 1;
             (group, needed)
@@ -153,10 +155,13 @@ mod tests {
     ) -> [f64; 3] {
         let sites = trials.topology.draw(ordinal.into());
         let mut stream = Stream::new(trials.draws, ordinal.into());
-        let legs: Vec<[f64; 4]> =
-            (0..trials.n).map(|it| legs_ms(trials, &mut stream, it, Some(sites))).collect();
+        let legs: Vec<[f64; 4]> = (0..trials.n)
+            .map(|replica| legs_ms(trials, &mut stream, replica, Some(sites)))
+            .collect();
         let [writer, reader] = sites.map(|site| {
-            (0..trials.n).find(|replica| site.near() >> replica & 1 == 1).map(|it| regions[it])
+            (0..trials.n)
+                .find(|replica| site.near() >> replica & 1 == 1)
+                .map(|replica| regions[replica])
         });
         let acks_ms: Vec<f64> = legs.iter().map(|[w, a, ..]| w + a).collect();
         let write_ms = met_ms(&groups(write, regions, writer), &acks_ms);
@@ -201,7 +206,7 @@ mod tests {
             let ordinals = u32::from(start)..u32::from(start) + 20;
             let regions = &nodes[..usize::from(n)];
             let needed = [(read, r), (write, w)];
-            let expected = ordinals.clone().map(|it| naive(&trials, it, regions, needed));
+            let expected = ordinals.clone().map(|ordinal| naive(&trials, ordinal, regions, needed));
             prop_assert_eq!(outcomes(&wars, ordinals.clone()), expected.collect::<Vec<_>>());
         }
     }

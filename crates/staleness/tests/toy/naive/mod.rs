@@ -94,20 +94,20 @@ impl Naive {
     }
 
     pub(crate) fn gauges(&self) -> Gauges {
-        let pending = || self.writes.iter().filter(|it| it.pending);
+        let pending = || self.writes.iter().filter(|acknowledged| acknowledged.pending);
         Gauges {
             debt: self.divergent.len() as u64,
             pending: pending().count() as u64,
-            oldest_pending: pending().map(|it| it.at).min(),
-            hints: self.hints.values().map(|it| u64::from(it.0)).sum(),
-            hint_bytes: self.hints.values().map(|it| it.1).sum(),
-            oldest_hint: self.hints.values().filter_map(|it| it.2).min(),
+            oldest_pending: pending().map(|acknowledged| acknowledged.at).min(),
+            hints: self.hints.values().map(|hints| u64::from(hints.0)).sum(),
+            hint_bytes: self.hints.values().map(|hints| hints.1).sum(),
+            oldest_hint: self.hints.values().filter_map(|hints| hints.2).min(),
         }
     }
 
     pub(crate) fn pending_by_second(&self) -> BTreeMap<u64, u32> {
         let mut by_second = BTreeMap::new();
-        for write in self.writes.iter().filter(|it| it.pending) {
+        for write in self.writes.iter().filter(|acknowledged| acknowledged.pending) {
             *by_second.entry(write.at / 1_000_000).or_default() += 1;
         }
         by_second
@@ -194,15 +194,21 @@ impl Naive {
         if had > 0 && has == 0 && !Toy::has_value(&before) {
             // A delete that is dropped has taken effect.
             let at = self.events.last().map_or(0, |event| event.0);
-            let deleted = |it: &&mut Acknowledged| it.key == key && Toy::has(&before, it.write);
-            for it in self.writes.iter_mut().filter(deleted) {
-                (it.vanishes, it.gone) = (it.vanishes.min(at), it.gone.min(at));
+            let deleted = |acknowledged: &&mut Acknowledged| {
+                acknowledged.key == key && Toy::has(&before, acknowledged.write)
+            };
+            for acknowledged in self.writes.iter_mut().filter(deleted) {
+                (acknowledged.vanishes, acknowledged.gone) =
+                    (acknowledged.vanishes.min(at), acknowledged.gone.min(at));
             }
         }
         let intended = Toy::replicas(&self.ring, &key).contains(&node);
         if intended && had > 0 && has > 0 {
-            for it in self.writes.iter_mut().filter(|it| it.key == key) {
-                it.dropped |= Toy::has(&before, it.write) && !Toy::has(versions, it.write);
+            for acknowledged in
+                self.writes.iter_mut().filter(|acknowledged| acknowledged.key == key)
+            {
+                acknowledged.dropped |= Toy::has(&before, acknowledged.write)
+                    && !Toy::has(versions, acknowledged.write);
             }
         }
         if intended || had > 0 || has > 0 { vec![key] } else { Vec::new() }
@@ -228,15 +234,16 @@ impl Naive {
             latency_us: at - start,
             replica_lag: committed.unwrap_or(0),
         }));
-        let following = self
-            .writes
-            .iter()
-            .filter(|it| it.key == key && it.is_in_frontier() && Toy::has(&it.versions, write));
+        let following = self.writes.iter().filter(|acknowledged| {
+            acknowledged.key == key
+                && acknowledged.is_in_frontier()
+                && Toy::has(&acknowledged.versions, write)
+        });
         let followed = following.clone().count() > 0;
-        let gone = following.map(|it| it.vanishes).fold(vanishes, u64::min);
-        for earlier in
-            self.writes.iter_mut().filter(|it| it.key == key && Toy::has(versions, it.write))
-        {
+        let gone = following.map(|acknowledged| acknowledged.vanishes).fold(vanishes, u64::min);
+        for earlier in self.writes.iter_mut().filter(|acknowledged| {
+            acknowledged.key == key && Toy::has(versions, acknowledged.write)
+        }) {
             earlier.followed = true;
             earlier.gone = earlier.gone.min(vanishes);
         }
@@ -271,13 +278,17 @@ impl Naive {
     /// Ends the writes that all intended replicas have; if only time has passed, at the instant of vanishing.
     fn converge(&mut self, at: u64, by_time: bool, found: &mut Vec<Finding>) {
         for index in 0..self.writes.len() {
-            let it = &self.writes[index];
+            let acknowledged = &self.writes[index];
             let has = |versions: &Versions| {
-                if versions.0.is_empty() { it.gone <= at } else { Toy::has(versions, it.write) }
+                if versions.0.is_empty() {
+                    acknowledged.gone <= at
+                } else {
+                    Toy::has(versions, acknowledged.write)
+                }
             };
-            if it.pending && self.replicas(it.key).iter().all(has) {
-                let until = if by_time { it.gone } else { at };
-                found.push(Finding::Converged { took_us: until - it.at });
+            if acknowledged.pending && self.replicas(acknowledged.key).iter().all(has) {
+                let until = if by_time { acknowledged.gone } else { at };
+                found.push(Finding::Converged { took_us: until - acknowledged.at });
                 self.writes[index].pending = false;
             }
         }
@@ -292,10 +303,11 @@ impl Naive {
     /// Compares the divergent pairs with the previous pairs. `receives` is the pair whose replica has new versions.
     fn diverge(&mut self, at: u64, receives: Option<(u8, u8)>, pairs: &mut [u32; 3]) {
         let mut now = BTreeSet::new();
-        for it in self.writes.iter().filter(|it| it.is_in_frontier()) {
-            for node in Toy::replicas(&self.ring, &it.key) {
-                if it.is_lacked_by(&self.versions_at(node, it.key), at) {
-                    now.insert((it.key, node));
+        for acknowledged in self.writes.iter().filter(|acknowledged| acknowledged.is_in_frontier())
+        {
+            for node in Toy::replicas(&self.ring, &acknowledged.key) {
+                if acknowledged.is_lacked_by(&self.versions_at(node, acknowledged.key), at) {
+                    now.insert((acknowledged.key, node));
                 }
             }
         }
@@ -309,40 +321,54 @@ impl Naive {
     /// Finds the writes to keys that no node has any more: the pending ones are lost.
     fn lose(&mut self, at: u64, touched: &[u8], found: &mut Vec<Finding>) {
         for index in 0..self.writes.len() {
-            let it = &self.writes[index];
-            let counts = |versions: &Versions| versions.0.is_empty() && it.gone <= at;
-            if it.pending
-                && touched.contains(&it.key)
-                && self.is_nowhere(it)
-                && !self.replicas(it.key).iter().any(counts)
-                && (it.dropped || !self.is_hinted(it))
+            let acknowledged = &self.writes[index];
+            let counts = |versions: &Versions| versions.0.is_empty() && acknowledged.gone <= at;
+            if acknowledged.pending
+                && touched.contains(&acknowledged.key)
+                && self.is_nowhere(acknowledged)
+                && !self.replicas(acknowledged.key).iter().any(counts)
+                && (acknowledged.dropped || !self.is_hinted(acknowledged))
             {
-                found.push(Finding::Lost { request: it.request.into(), had_converged: false });
+                found.push(Finding::Lost {
+                    request: acknowledged.request.into(),
+                    had_converged: false,
+                });
                 (self.writes[index].pending, self.writes[index].gone_for_good) = (false, true);
             }
         }
         // The others are owed by nobody, which matters once a replica lacks something.
         let owed = |key: u8| {
-            let mut frontier = self.writes.iter().filter(|it| it.key == key && it.is_in_frontier());
-            frontier
-                .any(|it| self.replicas(key).iter().any(|versions| it.is_lacked_by(versions, at)))
+            let mut frontier = self
+                .writes
+                .iter()
+                .filter(|acknowledged| acknowledged.key == key && acknowledged.is_in_frontier());
+            frontier.any(|acknowledged| {
+                self.replicas(key).iter().any(|versions| acknowledged.is_lacked_by(versions, at))
+            })
         };
-        let gone = self.writes.iter().map(|it| {
-            let for_good = it.is_in_frontier() && (it.vanishes <= at || !self.is_hinted(it));
-            for_good && touched.contains(&it.key) && self.is_nowhere(it) && owed(it.key)
+        let gone = self.writes.iter().map(|acknowledged| {
+            let for_good = acknowledged.is_in_frontier()
+                && (acknowledged.vanishes <= at || !self.is_hinted(acknowledged));
+            for_good
+                && touched.contains(&acknowledged.key)
+                && self.is_nowhere(acknowledged)
+                && owed(acknowledged.key)
         });
         for (index, is_gone) in gone.collect::<Vec<_>>().into_iter().enumerate() {
-            let it = &mut self.writes[index];
-            if is_gone && it.vanishes > at {
-                found.push(Finding::Lost { request: it.request.into(), had_converged: true });
+            let acknowledged = &mut self.writes[index];
+            if is_gone && acknowledged.vanishes > at {
+                found.push(Finding::Lost {
+                    request: acknowledged.request.into(),
+                    had_converged: true,
+                });
             }
-            it.gone_for_good |= is_gone;
+            acknowledged.gone_for_good |= is_gone;
         }
     }
 
-    fn is_nowhere(&self, it: &Acknowledged) -> bool {
-        let mut stored = self.stored.iter().filter(|((_, key), _)| *key == it.key);
-        !stored.any(|(_, versions)| Toy::has(versions, it.write))
+    fn is_nowhere(&self, acknowledged: &Acknowledged) -> bool {
+        let mut stored = self.stored.iter().filter(|((_, key), _)| *key == acknowledged.key);
+        !stored.any(|(_, versions)| Toy::has(versions, acknowledged.write))
     }
 
     /// Returns the index in the log of an operation's invocation, its instant, its client and key, and its kind.
@@ -372,8 +398,8 @@ impl Naive {
             let (_, start, (client, of), _) = self.began(*request);
             if of == key {
                 let commits = self.events[..index].iter().rev();
-                let committed = commits.filter(|(_, call)| matches!(call, Call::Committed { request: it, .. } if it == request));
-                let committed = committed.map(|it| it.0).next().unwrap_or(*at);
+                let committed = commits.filter(|(_, call)| matches!(call, Call::Committed { request: other_request, .. } if other_request == request));
+                let committed = committed.map(|event| event.0).next().unwrap_or(*at);
                 let vanishes = vanishes.unwrap_or(u64::MAX);
                 found.push((*write, client, index, *at, vanishes, committed, start));
             }

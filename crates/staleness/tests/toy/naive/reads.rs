@@ -10,7 +10,7 @@ impl Naive {
     /// Returns the number up to which an empty answer has all writes.
     fn vanished(&self, read: &Returned<'_>) -> usize {
         let known = self.acknowledged(read.key, read.began);
-        known.iter().rposition(|it| it.4 <= read.start).map_or(0, |index| index + 1)
+        known.iter().rposition(|entry| entry.4 <= read.start).map_or(0, |index| index + 1)
     }
 
     /// Whether a read's answer has a version that a read returned at an index in the log.
@@ -23,7 +23,7 @@ impl Naive {
             let shows = read.answer.0.contains_key(&write);
             return shows || Toy::has(read.answer, write) && !is_later;
         }
-        let number = known.iter().position(|it| it.0 == write).map(|index| index + 1);
+        let number = known.iter().position(|entry| entry.0 == write).map(|index| index + 1);
         let is_later =
             number.is_none() && self.invoked_at(write, read) > Some(self.known_since(read));
         let number = number.unwrap_or_else(|| self.acknowledged(read.key, seen).len());
@@ -37,14 +37,14 @@ impl Naive {
         let is_end = |(_, call): &(u64, Call), of: u32| matches!(call, Call::Wrote { request, .. } | Call::Ended { request, .. } if *request == of);
         let log = self.events[..read.ended].iter().enumerate();
         let mut request = log.filter_map(|(index, (_, call))| match call {
-            Call::Coordinated { request, write: Some(it) } if *it == write => {
-                let is_open = !self.events[..index].iter().any(|it| is_end(it, *request));
+            Call::Coordinated { request, write: Some(announced) } if *announced == write => {
+                let is_open = !self.events[..index].iter().any(|event| is_end(event, *request));
                 is_open.then_some(*request)
             }
             _ => None,
         });
         let acknowledged = self.acknowledged(read.key, read.ended);
-        let acknowledged = acknowledged.iter().find(|it| it.0 == write).map(|it| it.6);
+        let acknowledged = acknowledged.iter().find(|entry| entry.0 == write).map(|entry| entry.6);
         acknowledged.or_else(|| request.next().map(|request| self.began(request).1))
     }
 
@@ -54,13 +54,13 @@ impl Naive {
         if Toy::has_value(read.answer) {
             let first = |write: &u32| {
                 let shows = |call: &Call| match call {
-                    Call::Wrote { write: it, .. } => it == write,
+                    Call::Wrote { write: written, .. } => written == write,
                     Call::Read { answer, .. } => {
                         Toy::has_value(answer) && answer.0.contains_key(write)
                     }
                     _ => false,
                 };
-                log.iter().find(|(_, call)| shows(call)).map(|it| it.0)
+                log.iter().find(|(_, call)| shows(call)).map(|event| event.0)
             };
             return read.answer.0.keys().filter_map(first).max().unwrap_or(0);
         }
@@ -89,12 +89,12 @@ impl Naive {
     /// overlapped it, more often than this one was refuted. Each had been acknowledged when the other one was read.
     pub(super) fn contradicts(&self, read: &Returned<'_>) -> bool {
         let all = self.acknowledged(read.key, read.ended);
-        let own: Vec<_> = all.iter().filter(|it| it.1 == read.client).rev().take(8).collect();
+        let own: Vec<_> = all.iter().filter(|entry| entry.1 == read.client).rev().take(8).collect();
         let alone = |answer: &Versions| {
             let mut writes = answer.0.keys();
             writes.next().copied().filter(|_| writes.next().is_none())
         };
-        let Some(shown) = own.iter().find(|it| Some(it.0) == alone(read.answer)) else {
+        let Some(shown) = own.iter().find(|entry| Some(entry.0) == alone(read.answer)) else {
             return false;
         };
         let reads_of = |write: u32, acknowledged: usize| {
@@ -128,7 +128,7 @@ impl Naive {
         at: usize,
     ) -> Option<(usize, bool, Option<u64>)> {
         let reads = (0..at).filter_map(|index| self.returned(index));
-        reads.filter(|it| (it.client, it.key) == client).fold(None, |seen, read| {
+        reads.filter(|other| (other.client, other.key) == client).fold(None, |seen, read| {
             if read.answer.0.contains_key(&write) {
                 let has_value = Toy::has_value(read.answer);
                 return (!is_delete(write) || !has_value).then_some((read.ended, has_value, None));
@@ -153,15 +153,15 @@ impl Naive {
                 return false;
             };
             let reads = (seen + 1..read.began).filter_map(|index| self.returned(index));
-            let mut others = reads.filter(|it| (it.client, it.key) == client);
+            let mut others = reads.filter(|other| (other.client, other.key) == client);
             gone.is_some_and(|at| self.known_since(read) < at)
-                || others.any(|it| {
-                    let was_known = self.remembered(client, *write, it.began).is_some();
+                || others.any(|other| {
+                    let was_known = self.remembered(client, *write, other.began).is_some();
                     // A client that still gets no value has left nothing.
-                    let after = self.remembered(client, *write, it.ended + 1);
-                    let is_other = Toy::has_value(it.answer)
+                    let after = self.remembered(client, *write, other.ended + 1);
+                    let is_other = Toy::has_value(other.answer)
                         || after.is_some_and(|(_, has_value, _)| has_value);
-                    was_known && is_other && !self.went_back.contains(&it.ended)
+                    was_known && is_other && !self.went_back.contains(&other.ended)
                 })
         };
         Toy::has_value(read.answer) && read.answer.0.keys().all(is_left)
@@ -175,7 +175,7 @@ impl Naive {
         let had = if answer.0.is_empty() {
             self.vanished(&read)
         } else {
-            known.iter().rposition(|it| Toy::has(answer, it.0)).map_or(0, |index| index + 1)
+            known.iter().rposition(|entry| Toy::has(answer, entry.0)).map_or(0, |index| index + 1)
         };
         let since = self.known_since(&read);
         // The beginning of a key, when there was nothing, is before an operation at time zero.
@@ -187,48 +187,53 @@ impl Naive {
         let taken = self.events[..ended].iter().rev();
         let taken = taken
             .filter(
-                |(_, call)| matches!(call, Call::Coordinated { request: it, .. } if it == request),
+                |(_, call)| matches!(call, Call::Coordinated { request: other_request, .. } if other_request == request),
             )
-            .map(|it| it.0)
+            .map(|event| event.0)
             .next();
         let earlier: Vec<_> = (0..began)
             .filter_map(|index| self.returned(index))
-            .filter(|it| (it.client, it.key) == (client, key))
+            .filter(|other| (other.client, other.key) == (client, key))
             .collect();
         // Beside a value, a client does not see the deletes.
-        let shows = |it: &Returned<'_>, write: u32| !is_delete(write) || !Toy::has_value(it.answer);
-        let seen = earlier.iter().flat_map(|it| it.answer.0.keys().map(move |write| (it, *write)));
-        let seen = seen.filter(|(it, write)| shows(it, *write));
-        let expected = seen.filter(|(it, write)| {
+        let shows =
+            |other: &Returned<'_>, write: u32| !is_delete(write) || !Toy::has_value(other.answer);
+        let seen = earlier
+            .iter()
+            .flat_map(|other| other.answer.0.keys().map(move |write| (other, *write)));
+        let seen = seen.filter(|(other, write)| shows(other, *write));
+        let expected = seen.filter(|(other, write)| {
             !earlier.iter().any(|next| {
                 // An answer without a version confirms a delete, and is not newer.
-                let is_newer = next.ended > it.ended && !next.answer.0.is_empty();
-                is_newer && self.has_seen(next, *write, it.ended)
+                let is_newer = next.ended > other.ended && !next.answer.0.is_empty();
+                is_newer && self.has_seen(next, *write, other.ended)
             })
         });
         // A client that gets no value twice cannot tell one delete from another.
         let has_value = Toy::has_value(answer);
-        let shows_more = |it: &Returned<'_>, write: u32| {
+        let shows_more = |other: &Returned<'_>, write: u32| {
             let is_emptied = earlier.iter().any(|next| {
-                let is_empty = next.ended > it.ended && next.answer.0.is_empty();
-                is_empty && self.has_seen(next, write, it.ended)
+                let is_empty = next.ended > other.ended && next.answer.0.is_empty();
+                is_empty && self.has_seen(next, write, other.ended)
             });
-            Toy::has_value(it.answer) && !is_emptied
+            Toy::has_value(other.answer) && !is_emptied
         };
-        let went_back = expected.clone().any(|(it, write)| {
-            let is_value = has_value && shows_more(it, write);
-            (since < it.start || is_value && self.invoked_at(write, &read) >= Some(since))
-                && (has_value || shows_more(it, write))
-                && !self.has_seen(&read, write, it.ended)
+        let went_back = expected.clone().any(|(other, write)| {
+            let is_value = has_value && shows_more(other, write);
+            (since < other.start || is_value && self.invoked_at(write, &read) >= Some(since))
+                && (has_value || shows_more(other, write))
+                && !self.has_seen(&read, write, other.ended)
         }) || self.returns_to_left(&read);
-        let is_older = known.iter().any(|it| it.1 == client && since < begun(it.6));
+        let is_older = known.iter().any(|entry| entry.1 == client && since < begun(entry.6));
         let missed_own = is_older || self.contradicts(&read);
         Read {
             latency_us: self.events[ended].0 - start,
             age_us: missed.map_or(0, |first| start - known[first].3),
             lag: missed.map_or(0, |first| newest - first) as u64,
             branches: answer.0.len() as u16,
-            since_commit_us: known.last().map(|it| taken.unwrap_or(start).saturating_sub(it.5)),
+            since_commit_us: known
+                .last()
+                .map(|entry| taken.unwrap_or(start).saturating_sub(entry.5)),
             went_back,
             missed_own,
         }

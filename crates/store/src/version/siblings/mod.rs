@@ -75,7 +75,7 @@ impl Siblings {
             Order::Dotted => other.versions.iter().all(|version| self.covers_version(version)),
             Order::Plain => match self.clock().partial_cmp(&other.clock()) {
                 Some(Ordering::Greater) => true,
-                Some(Ordering::Equal) => other.iter().all(|it| self.find(it.dot).is_ok()),
+                Some(Ordering::Equal) => other.iter().all(|version| self.find(version.dot).is_ok()),
                 Some(Ordering::Less) | None => other.is_empty(),
             },
             Order::LastWriteWins => {

@@ -201,7 +201,7 @@ proptest! {
                 }
                 Step::Read { client, replica } => {
                     let known = model[replica].clock;
-                    (0..REPLICAS).for_each(|it| seen[client][it] = known[it].max(seen[client][it]));
+                    (0..REPLICAS).for_each(|replica| seen[client][replica] = known[replica].max(seen[client][replica]));
                     contexts[client].merge(&real[replica].context());
                 }
                 Step::Exchange { from, to } => {
@@ -213,7 +213,7 @@ proptest! {
             }
             for (model, real) in model.iter().zip(&real) {
                 let held: BTreeSet<Dot> = real.iter().map(|version| version.dot).collect();
-                prop_assert_eq!(held, model.writes.iter().map(|&it| dots[it]).collect());
+                prop_assert_eq!(held, model.writes.iter().map(|&write| dots[write]).collect());
                 let clock = real.clock();
                 for (node, &counter) in (0..).zip(&model.clock) {
                     let actor = Actor { node: NodeId(node), generation: 0 };
@@ -251,9 +251,9 @@ proptest! {
                 (rank, written, delete, node, expired || delete)
             };
             let greatest = writes[..=index].iter().map(sort_key).max();
-            let held: Vec<_> = set.iter().map(|it| {
-                let delete = it.is_tombstone() && it.expires.is_none();
-                (it.rank, it.written.as_us(), delete, it.dot.actor.node.0, it.is_tombstone())
+            let held: Vec<_> = set.iter().map(|version| {
+                let delete = version.is_tombstone() && version.expires.is_none();
+                (version.rank, version.written.as_us(), delete, version.dot.actor.node.0, version.is_tombstone())
             }).collect();
             prop_assert_eq!(held, greatest.into_iter().collect::<Vec<_>>());
         }

@@ -145,7 +145,7 @@ impl AdvisorState {
     /// Returns a message if the text is not a positive number.
     pub fn nodes(&self) -> Result<Option<u16>, String> {
         let text = self.text(Field::Nodes).trim();
-        let number = || text.parse().ok().filter(|it: &u16| *it > 0);
+        let number = || text.parse().ok().filter(|count: &u16| *count > 0);
         match text {
             "" => Ok(None),
             _ => number()

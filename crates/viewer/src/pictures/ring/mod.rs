@@ -163,7 +163,7 @@ impl Arrangement {
         let disc = |end, other| match (end, other) {
             (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
             (_, Endpoint::Node(node)) => {
-                self.seats.get(self.seat_of(node)).map(|it| (it.centre, it.radius))
+                self.seats.get(self.seat_of(node)).map(|seat| (seat.centre, seat.radius))
             }
             _ => None,
         };

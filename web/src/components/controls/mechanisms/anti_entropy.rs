@@ -21,37 +21,37 @@ pub(super) const SPEC: Spec = Spec {
 };
 
 fn summary(in_force: &InForce) -> String {
-    let it = &in_force.settings.anti_entropy;
-    if it.on {
-        let period = PERIOD.written(it.period.as_ms());
-        text!("every {period}, trees of depth {depth}", depth = it.depth)
+    let settings = &in_force.settings.anti_entropy;
+    if settings.on {
+        let period = PERIOD.written(settings.period.as_ms());
+        text!("every {period}, trees of depth {depth}", depth = settings.depth)
     } else {
         text!("replicas are not compared").to_owned()
     }
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.anti_entropy;
+    let counters = &frame.mechanisms.anti_entropy;
     CounterLine::default()
-        .counted(it.completed, |number| count!(number, "# exchange", "# exchanges"))
-        .and(it.hashes_compared, text!("hashes compared"))
-        .and(it.keys_differing, text!("keys differed"))
-        .and(it.keys_fixed, text!("fixed"))
-        .and(it.throttled, text!("postponed"))
-        .and(it.abandoned, text!("abandoned"))
+        .counted(counters.completed, |number| count!(number, "# exchange", "# exchanges"))
+        .and(counters.hashes_compared, text!("hashes compared"))
+        .and(counters.keys_differing, text!("keys differed"))
+        .and(counters.keys_fixed, text!("fixed"))
+        .and(counters.throttled, text!("postponed"))
+        .and(counters.abandoned, text!("abandoned"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {
-    let it = handle.settings().anti_entropy;
+    let anti_entropy = handle.settings().anti_entropy;
     html! {
         <>
-            { slider(label!("Every"), &PERIOD, it.period.as_ms(),
+            { slider(label!("Every"), &PERIOD, anti_entropy.period.as_ms(),
                 handle.change(|settings, ms| settings.anti_entropy.period = duration(ms))) }
-            { slider(label!("Peers at once"), &NUMBER, f64::from(it.concurrency),
+            { slider(label!("Peers at once"), &NUMBER, f64::from(anti_entropy.concurrency),
                 handle.change(|settings, peers| settings.anti_entropy.concurrency = whole(peers))) }
-            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(it.keys_per_second),
+            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(anti_entropy.keys_per_second),
                 handle.change(|settings, rate| settings.anti_entropy.keys_per_second = whole(rate))) }
-            { slider(label!("Tree depth"), &DEPTH, f64::from(it.depth),
+            { slider(label!("Tree depth"), &DEPTH, f64::from(anti_entropy.depth),
                 handle.change(|settings, depth| settings.anti_entropy.depth = whole(depth))) }
         </>
     }

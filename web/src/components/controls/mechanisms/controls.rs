@@ -88,7 +88,7 @@ pub(super) fn name_of<T: Copy + PartialEq>(
     choices: &[DescribedChoice<T>],
     value: T,
 ) -> &'static str {
-    choices.iter().find(|it| it.0 == value).map_or("", |it| it.1.text())
+    choices.iter().find(|choice| choice.0 == value).map_or("", |choice| choice.1.text())
 }
 
 /// Returns the English name and the sentence of a value.
@@ -96,11 +96,14 @@ fn chosen<T: Copy + PartialEq>(
     choices: &[DescribedChoice<T>],
     value: T,
 ) -> (&'static str, &'static str) {
-    choices.iter().find(|it| it.0 == value).map_or(("", ""), |it| (it.1.english(), it.2.text()))
+    choices
+        .iter()
+        .find(|choice| choice.0 == value)
+        .map_or(("", ""), |choice| (choice.1.english(), choice.2.text()))
 }
 
 fn named<T>(choices: &[DescribedChoice<T>]) -> Vec<Choice> {
-    choices.iter().map(|it| Choice::new(it.1.english(), it.1.text())).collect()
+    choices.iter().map(|choice| Choice::new(choice.1.english(), choice.1.text())).collect()
 }
 
 fn by_name<T: Copy>(
@@ -109,8 +112,8 @@ fn by_name<T: Copy>(
 ) -> Callback<String> {
     let on_choose = on_choose.clone();
     Callback::from(move |name: String| {
-        if let Some(it) = choices.iter().find(|it| it.1.english() == name) {
-            on_choose.emit(it.0);
+        if let Some(choice) = choices.iter().find(|choice| choice.1.english() == name) {
+            on_choose.emit(choice.0);
         }
     })
 }

@@ -22,32 +22,32 @@ pub(super) const SPEC: Spec = Spec {
 };
 
 fn summary(in_force: &InForce) -> String {
-    let it = &in_force.settings.deletes;
+    let deletes = &in_force.settings.deletes;
     let written = |limit| LIFETIME.written(to_slider(limit));
-    let (grace, lifetime) = (written(it.grace), written(it.default_ttl));
+    let (grace, lifetime) = (written(deletes.grace), written(deletes.default_ttl));
     text!("tombstones {grace}, values {lifetime}")
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.tombstones;
+    let counters = &frame.mechanisms.tombstones;
     let there: u64 = frame.nodes.iter().map(|node| u64::from(node.tombstones)).sum();
     CounterLine::default()
         .counted(there, |number| count!(number, "# tombstone", "# tombstones"))
-        .and(it.collected, text!("dropped"))
-        .and(it.expired, text!("expired"))
+        .and(counters.collected, text!("dropped"))
+        .and(counters.expired, text!("expired"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {
-    let it = handle.settings().deletes;
+    let deletes = handle.settings().deletes;
     html! {
         <>
             { described_slider(label!("Tombstones"),
                 label!("If a replica is down for longer than this, deleted values can come back."),
-                &LIFETIME, to_slider(it.grace),
+                &LIFETIME, to_slider(deletes.grace),
                 handle.change(|settings, ms| settings.deletes.grace = from_slider(ms))) }
             { described_slider(label!("Time to live"),
                 label!("A value that is written without its own expiry time expires after this time."),
-                &LIFETIME, to_slider(it.default_ttl),
+                &LIFETIME, to_slider(deletes.default_ttl),
                 handle.change(|settings, ms| settings.deletes.default_ttl = from_slider(ms))) }
         </>
     }

@@ -69,11 +69,11 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.failure_detector;
+    let counters = &frame.mechanisms.failure_detector;
     CounterLine::default()
-        .counted(it.suspected, |number| count!(number, "# suspicion", "# suspicions"))
-        .and(it.recovered, text!("ended"))
-        .and(it.refuted, text!("refuted by the suspect"))
+        .counted(counters.suspected, |number| count!(number, "# suspicion", "# suspicions"))
+        .and(counters.recovered, text!("ended"))
+        .and(counters.refuted, text!("refuted by the suspect"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {

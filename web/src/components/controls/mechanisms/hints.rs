@@ -54,33 +54,33 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.hints;
+    let counters = &frame.mechanisms.hints;
     let hints = frame.nodes.iter().flat_map(|node| &node.hints);
     let held: u64 = hints.map(|(_, held)| u64::from(*held)).sum();
     CounterLine::default()
-        .and(it.kept, text!("kept"))
-        .and(it.delivered, text!("delivered"))
+        .and(counters.kept, text!("kept"))
+        .and(counters.delivered, text!("delivered"))
         .and(held, text!("held now"))
-        .and(it.refused, text!("refused"))
-        .and(it.expired, text!("expired"))
+        .and(counters.refused, text!("refused"))
+        .and(counters.expired, text!("expired"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {
-    let it = handle.settings().hints;
+    let hints = handle.settings().hints;
     html! {
         <>
-            { segments(label!("Kept by"), HOLDERS, it.holder,
+            { segments(label!("Kept by"), HOLDERS, hints.holder,
                 &handle.change(|settings, holder| settings.hints.holder = holder)) }
             { switch(label!("Counts towards W"),
                 label!("With a sloppy quorum, a stored hint counts as an acknowledgement."),
-                it.count, handle.change(|settings, on| settings.hints.count = on)) }
-            { slider(label!("Window"), &WINDOW, it.window.as_ms(),
+                hints.count, handle.change(|settings, on| settings.hints.count = on)) }
+            { slider(label!("Window"), &WINDOW, hints.window.as_ms(),
                 handle.change(|settings, ms| settings.hints.window = duration(ms))) }
-            { slider(label!("Limit per replica"), &NUMBER, f64::from(it.most_per_target),
+            { slider(label!("Limit per replica"), &NUMBER, f64::from(hints.most_per_target),
                 handle.change(|settings, most| settings.hints.most_per_target = whole(most))) }
-            { slider(label!("Retry every"), &PERIOD, it.period.as_ms(),
+            { slider(label!("Retry every"), &PERIOD, hints.period.as_ms(),
                 handle.change(|settings, ms| settings.hints.period = duration(ms))) }
-            { slider(label!("Delivery rate"), &KEYS_PER_SECOND, f64::from(it.keys_per_second),
+            { slider(label!("Delivery rate"), &KEYS_PER_SECOND, f64::from(hints.keys_per_second),
                 handle.change(|settings, rate| settings.hints.keys_per_second = whole(rate))) }
         </>
     }

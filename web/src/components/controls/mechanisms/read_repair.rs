@@ -39,11 +39,11 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.read_repair;
+    let counters = &frame.mechanisms.read_repair;
     CounterLine::default()
-        .and(it.sent, text!("sent"))
-        .and(it.changed, text!("changed a replica"))
-        .counted(it.waited, |number| count!(number, "# read waited", "# reads waited"))
+        .and(counters.sent, text!("sent"))
+        .and(counters.changed, text!("changed a replica"))
+        .counted(counters.waited, |number| count!(number, "# read waited", "# reads waited"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {

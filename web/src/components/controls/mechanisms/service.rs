@@ -34,12 +34,13 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.mailbox;
-    let longest = (it.longest > 0).then(|| text!("{number} at most", number = it.longest));
+    let counters = &frame.mechanisms.mailbox;
+    let longest =
+        (counters.longest > 0).then(|| text!("{number} at most", number = counters.longest));
     CounterLine::default()
-        .and(it.queued, text!("waited"))
+        .and(counters.queued, text!("waited"))
         .and_so(longest)
-        .and(it.refused, text!("refused"))
+        .and(counters.refused, text!("refused"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {

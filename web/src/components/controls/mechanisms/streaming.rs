@@ -21,35 +21,40 @@ pub(super) const SPEC: Spec = Spec {
 };
 
 fn summary(in_force: &InForce) -> String {
-    let it = &in_force.settings.streaming;
-    if !it.on {
+    let streaming = &in_force.settings.streaming;
+    if !streaming.on {
         return text!("nodes join empty, and leave at once").to_owned();
     }
     text!(
         "{rate} keys per second, {size} per message",
-        rate = it.keys_per_second,
-        size = it.keys_per_message
+        rate = streaming.keys_per_second,
+        size = streaming.keys_per_message
     )
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.streaming;
-    let ranges =
-        || text!("{completed} of {begun} ranges", completed = it.completed, begun = it.begun);
+    let counters = &frame.mechanisms.streaming;
+    let ranges = || {
+        text!(
+            "{completed} of {begun} ranges",
+            completed = counters.completed,
+            begun = counters.begun
+        )
+    };
     CounterLine::default()
-        .and_so((it.begun > 0).then(ranges))
-        .counted(it.keys, |number| count!(number, "# key", "# keys"))
-        .and(it.keys_handed_over, text!("handed over"))
-        .and(it.resumed, text!("resumed"))
+        .and_so((counters.begun > 0).then(ranges))
+        .counted(counters.keys, |number| count!(number, "# key", "# keys"))
+        .and(counters.keys_handed_over, text!("handed over"))
+        .and(counters.resumed, text!("resumed"))
 }
 
 fn controls(handle: &SettingsHandle) -> Html {
-    let it = handle.settings().streaming;
+    let streaming = handle.settings().streaming;
     html! {
         <>
-            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(it.keys_per_second),
+            { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(streaming.keys_per_second),
                 handle.change(|settings, rate| settings.streaming.keys_per_second = whole(rate))) }
-            { slider(label!("Batch size"), &NUMBER, f64::from(it.keys_per_message),
+            { slider(label!("Batch size"), &NUMBER, f64::from(streaming.keys_per_message),
                 handle.change(|settings, keys| settings.streaming.keys_per_message = whole(keys))) }
         </>
     }

@@ -57,14 +57,17 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let it = &frame.mechanisms.siblings;
-    let widest = (it.widest > 1).then(|| text!("{number} siblings at most", number = it.widest));
+    let counters = &frame.mechanisms.siblings;
+    let widest =
+        (counters.widest > 1).then(|| text!("{number} siblings at most", number = counters.widest));
     CounterLine::default()
-        .counted(it.conflicting_reads, |number| {
+        .counted(counters.conflicting_reads, |number| {
             count!(number, "# conflicting read", "# conflicting reads")
         })
         .and_so(widest)
-        .counted(it.truncated, |number| count!(number, "# clock truncated", "# clocks truncated"))
+        .counted(counters.truncated, |number| {
+            count!(number, "# clock truncated", "# clocks truncated")
+        })
 }
 
 fn controls(handle: &SettingsHandle) -> Html {
@@ -80,15 +83,15 @@ fn controls(handle: &SettingsHandle) -> Html {
                      conflicts can come back."),
                 versions.truncation.is_some(), on_truncate) }
             { handle.need(Dependent::Truncation) }
-            if let Some(it) = versions.truncation {
-                { slider(label!("Writers kept"), &NUMBER, f64::from(it.entries),
+            if let Some(truncation) = versions.truncation {
+                { slider(label!("Writers kept"), &NUMBER, f64::from(truncation.entries),
                     handle.change(move |settings, entries| {
-                        let truncation = Truncation { entries: whole(entries), ..it };
+                        let truncation = Truncation { entries: whole(entries), ..truncation };
                         settings.versions.truncation = Some(truncation);
                     })) }
-                { slider(label!("Minimum age"), &WINDOW, it.age.as_ms(),
+                { slider(label!("Minimum age"), &WINDOW, truncation.age.as_ms(),
                     handle.change(move |settings, age| {
-                        let truncation = Truncation { age: duration(age), ..it };
+                        let truncation = Truncation { age: duration(age), ..truncation };
                         settings.versions.truncation = Some(truncation);
                     })) }
             }

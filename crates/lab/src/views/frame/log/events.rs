@@ -114,7 +114,7 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
         Event::WritingBack { asked, needed, .. } => {
-            let to = joined(&asked.iter().map(|it| whose(node, *it)).collect::<Vec<_>>());
+            let to = joined(&asked.iter().map(|replica| whose(node, *replica)).collect::<Vec<_>>());
             let text = text!(
                 "{node} writes the value back to {to} before it replies: {needed} must hold it"
             );

@@ -94,7 +94,7 @@ impl Lab {
         if anomalies.is_empty() {
             return Some(line);
         }
-        anomalies.retain(|it| !(has_siblings && matches!(it, Anomaly::Conflict { .. })));
+        anomalies.retain(|anomaly| !(has_siblings && matches!(anomaly, Anomaly::Conflict { .. })));
         let mut text = line.text;
         if !anomalies.is_empty() {
             text = format!("{text}; {}", describe_anomalies(&anomalies));
@@ -119,7 +119,7 @@ impl Lab {
                 text!("{kind} from {from} to {to} is queued")
             }
             EntryKind::Node { node, .. } => line(entry)
-                .map_or_else(|| text!("{node} takes a step that is not logged"), |it| it.text),
+                .map_or_else(|| text!("{node} takes a step that is not logged"), |line| line.text),
             _ => self.line_with(entry, &|_| None)?.text,
         })
     }

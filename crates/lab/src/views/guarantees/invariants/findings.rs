@@ -18,11 +18,17 @@ impl Lab {
         };
         let broken = |evidence: Option<Violation>| evidence.map_or(Finding::Holds, Finding::Broken);
         match invariant {
-            Invariant::Durable => broken(measured(|it| matches!(it, Anomaly::Lost { .. }))),
-            Invariant::Overlap => broken(measured(|it| matches!(it, Anomaly::Stale { .. }))),
+            Invariant::Durable => {
+                broken(measured(|anomaly| matches!(anomaly, Anomaly::Lost { .. })))
+            }
+            Invariant::Overlap => {
+                broken(measured(|anomaly| matches!(anomaly, Anomaly::Stale { .. })))
+            }
             Invariant::Agreement => self.agreement(verdict.map(|verdict| verdict.key.as_str())),
-            Invariant::ReadYourWrites => broken(measured(|it| it == Anomaly::MissedOwnWrite)),
-            Invariant::MonotonicReads => broken(measured(|it| it == Anomaly::WentBack)),
+            Invariant::ReadYourWrites => {
+                broken(measured(|anomaly| anomaly == Anomaly::MissedOwnWrite))
+            }
+            Invariant::MonotonicReads => broken(measured(|anomaly| anomaly == Anomaly::WentBack)),
             of_key => verdict.map_or_else(
                 || Finding::Unknown(text!("no key is selected").to_owned()),
                 |verdict| finding_from_verdict(of_key, verdict),
@@ -85,7 +91,7 @@ fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
         Invariant::MonotonicWrites => violation(verdict, Guarantee::MonotonicWrites),
         Invariant::WritesFollowReads => violation(verdict, Guarantee::WritesFollowReads),
         Invariant::Siblings => {
-            verdict.related.as_ref().map(|it| evidence(verdict, it.read, &it.why))
+            verdict.related.as_ref().map(|related| evidence(verdict, related.read, &related.why))
         }
         _ => {
             let why = verdict.witness.as_ref().map(|witness| witness.why.as_str());
@@ -97,7 +103,7 @@ fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
 
 /// Returns the evidence that a key's history breaks a session guarantee, or `None` if it does not.
 fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Violation> {
-    let session = verdict.sessions.iter().find(|it| it.guarantee == guarantee.name())?;
+    let session = verdict.sessions.iter().find(|session| session.guarantee == guarantee.name())?;
     Some(evidence(verdict, session.broken_by?, &session.witness.as_ref()?.why))
 }
 

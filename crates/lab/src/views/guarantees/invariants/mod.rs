@@ -227,7 +227,9 @@ impl Lab {
     /// The call visits every key once: a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
         let guarantee = self.guarantee();
-        let known = Invariant::ALL.into_iter().filter(|it| verdict.is_some() || !it.is_of_key());
+        let known = Invariant::ALL
+            .into_iter()
+            .filter(|invariant| verdict.is_some() || !invariant.is_of_key());
         let status = |invariant| InvariantStatus {
             invariant,
             exception: self.exception(invariant, &guarantee),
@@ -238,9 +240,13 @@ impl Lab {
 
     /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper, because it visits no keys.
     pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
-        let known = Invariant::ALL.into_iter().filter(|it| verdict.is_some() || !it.is_of_key());
-        let lasting = known.filter(|it| *it != Invariant::Agreement);
-        lasting.filter(|it| matches!(self.finding(*it, verdict), Finding::Broken(_))).count()
+        let known = Invariant::ALL
+            .into_iter()
+            .filter(|invariant| verdict.is_some() || !invariant.is_of_key());
+        let lasting = known.filter(|invariant| *invariant != Invariant::Agreement);
+        lasting
+            .filter(|invariant| matches!(self.finding(*invariant, verdict), Finding::Broken(_)))
+            .count()
     }
 
     /// Like [`Lab::invariants`], but checks the history of every key. An invariant is broken if any key has broken it.
