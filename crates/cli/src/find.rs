@@ -176,7 +176,7 @@ fn find_by_model_checking(
             Ok(inquiry) => {
                 let script = inquiry.script();
                 let operations: Vec<String> =
-                    script.operations().map(|kind| kind.to_string()).collect();
+                    script.operation_kinds().map(|kind| kind.to_string()).collect();
                 (
                     format!("{} on {}", operations.join(", "), client_text(script.key())),
                     inquiry.finish(),

@@ -85,7 +85,7 @@ fn text(status: &InvariantStatus) -> String {
     let sign = match status.outcome() {
         Outcome::Kept => coloured("held  ", true),
         Outcome::Broken => coloured("BROKEN", false),
-        Outcome::Unpromised => "-     ".to_owned(),
+        Outcome::HeldWithoutGuarantee => "-     ".to_owned(),
         Outcome::Open => "?     ".to_owned(),
     };
     let lines = [Some(status.describe_finding()), Some(status.describe_guarantee())];

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use clap::{Args, ValueEnum};
-use ringside_lab::format::brief;
+use ringside_lab::format::shortened_message;
 use ringside_lab::pbs::{self, Preset};
 use ringside_lab::{BuiltIn, Duration};
 use ringside_planning::latencies::{
@@ -125,7 +125,7 @@ impl Chosen {
             warn(&format!("{option} has no effect on a preset"));
         }
         for text in &self.notes {
-            note(&brief(text));
+            note(&shortened_message(text));
         }
     }
 

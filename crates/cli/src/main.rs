@@ -46,7 +46,7 @@ use std::process::ExitCode;
 
 use clap::FromArgMatches;
 use clap::error::ErrorKind;
-use ringside_lab::format::brief;
+use ringside_lab::format::shortened_message;
 
 use arguments::{Arguments, CliCommand};
 
@@ -86,7 +86,7 @@ fn main() -> ExitCode {
     match done {
         Ok(code) => code,
         Err(problem) => {
-            terminal::error(&brief(&problem));
+            terminal::error(&shortened_message(&problem));
             ExitCode::from(BAD_INPUT)
         }
     }

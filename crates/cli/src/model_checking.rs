@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::Args;
 use ringside_lab::model_checking::{
-    Faults, Inquiry, Limits, ModelCheckResult, Question, Scope, Setting,
+    Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question, Scope,
 };
 use serde::Serialize;
 
@@ -78,7 +78,7 @@ impl ModelCheckOptions {
     }
 
     /// Answers all questions, each on a thread of its own.
-    pub(crate) fn answers(&self, setting: &Setting) -> Vec<(Question, ModelCheckResult)> {
+    pub(crate) fn answers(&self, setting: &ModelSetup) -> Vec<(Question, ModelCheckResult)> {
         let all = self.limits();
         let limits = Limits { megabytes: all.megabytes / 2, ..all };
         std::thread::scope(|scope| {
@@ -134,7 +134,7 @@ pub(crate) fn summaries(
 pub(crate) fn lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
     let scopes = || answers.iter().filter_map(|(_, answer)| answer.scope());
     let is_shared = |clause: &String| {
-        scopes().all(|scope| scope.parts().iter().any(|(_, clauses)| clauses.contains(clause)))
+        scopes().all(|scope| scope.sections().iter().any(|(_, clauses)| clauses.contains(clause)))
     };
     let mut lines = Vec::new();
     for (question, answer) in answers {
@@ -159,7 +159,7 @@ pub(crate) fn lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
 /// Returns an indented line for each clause of a scope that `is_shown` accepts.
 pub(crate) fn scope_lines(scope: &Scope, is_shown: impl Fn(&String) -> bool) -> Vec<String> {
     let mut lines = Vec::new();
-    for (mut heading, clauses) in scope.parts() {
+    for (mut heading, clauses) in scope.sections() {
         for clause in clauses.iter().filter(|clause| is_shown(clause)) {
             lines.push(format!("  {:<17}{clause}", std::mem::take(&mut heading)));
         }

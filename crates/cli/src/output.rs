@@ -2,10 +2,10 @@
 
 use ringside_lab::answers::{Answer, Recorder};
 use ringside_lab::format::{
-    alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
+    describe_alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
 };
 use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
-use ringside_lab::staleness::{Measured, Operations, Report, RingReport, Updates};
+use ringside_lab::staleness::{Measured, OperationReport, RingReport, SummaryReport, Updates};
 use ringside_lab::{Duration, Lab, Refusal, Scenario};
 use serde::Serialize;
 use serde_json::Value;
@@ -22,7 +22,7 @@ struct RunSummary<'a> {
     digest: String,
     virtual_time_ms: f64,
     #[serde(flatten)]
-    report: Report,
+    report: SummaryReport,
     ring: RingReport,
     /// The counts of read-modify-write updates, if any succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -70,8 +70,10 @@ impl From<SloStatus> for SloWindowOutput {
     fn from(
         SloStatus { window_ms, compression, objectives: slo_targets, alerts }: SloStatus,
     ) -> Self {
-        let output =
-            |alert: Alert| AlertOutput { ended_by: alert.ended_by.as_ref().map(alert_end), alert };
+        let output = |alert: Alert| AlertOutput {
+            ended_by: alert.ended_by.as_ref().map(describe_alert_end),
+            alert,
+        };
         Self {
             window_ms,
             compression,
@@ -320,7 +322,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
     lines
 }
 
-fn operations(name: &str, operations: &Operations) -> String {
+fn operations(name: &str, operations: &OperationReport) -> String {
     let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
     let latency = &operations.latency_ms;
     let [p50, p99, p99_9] = [ms(latency.p50), ms(latency.p99), ms(latency.p99_9)];

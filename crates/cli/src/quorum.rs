@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use clap::Args;
 use ringside_lab::format::{Reason, count, percent};
 use ringside_lab::guarantees::{QuorumFacts, p_stale_at_once};
-use ringside_lab::model_checking::Setting;
+use ringside_lab::model_checking::ModelSetup;
 use ringside_lab::pbs::Wars;
 use ringside_lab::{Lab, MAX_NODES, Scenario, Settings};
 use ringside_planning::latencies::Model;
@@ -184,9 +184,9 @@ fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario,
 }
 
 /// Returns the configuration to model check. The inner error explains why model checking does not support it.
-fn setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<Setting, String>, Problem> {
+fn setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup, String>, Problem> {
     let lab = Lab::open(scenario).map_err(|error| format!("--set: {error}"))?;
-    Ok(Setting::of_run(&lab)
+    Ok(ModelSetup::of_run(&lab)
         .and_then(|setting| setting.with_faults(arguments.model_check.faults())))
 }
 

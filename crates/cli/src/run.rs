@@ -55,7 +55,7 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
             journal.write(|file| write_entry(entry, file));
         }
         if let Some(history) = &mut history {
-            history.write(|file| transcript.take(entry, file));
+            history.write(|file| transcript.write_entry(entry, file));
         }
         // The clocks are computed only if somebody wants them: they cost more than the run itself.
         if let Some(shiviz) = &mut shiviz
@@ -99,7 +99,7 @@ fn advance(
     let mut bar: Option<ProgressBar> = None;
     let mut is_finished = recorder.advance(lab, until, SLICE, sink);
     while !is_finished && !stop.is_requested() {
-        if lab.written() >= SLICE {
+        if lab.entries_written() >= SLICE {
             let bar = bar.get_or_insert_with(|| new_bar(until));
             bar.set_position(lab.now().as_us());
             bar.set_message(format!("{} of {}", lab.now(), until.since_start()));

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ringside_lab::scenario::{is_json_object, read_json, repeated_fields};
+use ringside_lab::scenario::{duplicate_field_warnings, is_json_object, read_json};
 use ringside_lab::{BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, has_link};
 use ringside_teaching::example::{Script, TextbookHistory, is_typed};
 use serde_json::Value;
@@ -73,7 +73,7 @@ impl Source<'_> {
             Err(error) if is_json => return Err(self.problem(&error)),
             Err(_) => self.typed_example()?,
         };
-        for warning in repeated_fields(&self.text) {
+        for warning in duplicate_field_warnings(&self.text) {
             warn(&format!("{}: {warning}", self.name));
         }
         if let Some(workload) = self.workload {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use ringside_lab::answers::answers_of;
-use ringside_lab::format::capital;
+use ringside_lab::format::capitalised;
 use ringside_lab::scenario::Event;
 use ringside_lab::story::{TimedStory, View};
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
@@ -78,7 +78,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     if let (None, Some(built_in)) = (&scenario.story, built_in) {
         scenario.story = Some(Arc::new(built_in.story().map_err(|error| error.to_string())?));
     }
-    let timed_story = scenario.tell().map_err(|error| source.problem(&error))?;
+    let timed_story = scenario.time_story().map_err(|error| source.problem(&error))?;
     let (Some(story), Some(timed_story)) = (&scenario.story, timed_story) else {
         return tell_events(arguments, &source, &scenario);
     };
@@ -121,7 +121,7 @@ fn tell_events(
         {
             captions.push((
                 Instant::ZERO + *at,
-                format!("{}.", capital(&command.describe())),
+                format!("{}.", capitalised(&command.describe())),
                 None,
             ));
         }

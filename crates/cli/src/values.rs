@@ -3,7 +3,7 @@
 use std::num::NonZero;
 
 use ringside_lab::Duration;
-use ringside_lab::scenario::LONGEST;
+use ringside_lab::scenario::MAX_DURATION;
 
 /// Reads a whole number within bounds.
 fn whole<T: TryFrom<u64>>(text: &str, least: u64, most: u64) -> Result<T, String> {
@@ -50,7 +50,11 @@ pub(crate) fn centre(text: &str) -> Result<u16, String> {
 /// Reads the delay between data centres.
 pub(crate) fn apart(text: &str) -> Result<Duration, String> {
     let apart: Duration = text.parse().map_err(|error| format!("{error}"))?;
-    if apart > LONGEST { Err(format!("the maximum delay is {LONGEST}")) } else { Ok(apart) }
+    if apart > MAX_DURATION {
+        Err(format!("the maximum delay is {MAX_DURATION}"))
+    } else {
+        Ok(apart)
+    }
 }
 
 /// Reads a number of runs at the same time.
@@ -62,7 +66,11 @@ pub(crate) fn jobs(text: &str) -> Result<NonZero<usize>, String> {
 /// Reads the virtual time at which a run ends.
 pub(crate) fn until(text: &str) -> Result<Duration, String> {
     let until: Duration = text.parse().map_err(|error| format!("{error}"))?;
-    if until > LONGEST { Err(format!("the maximum duration is {LONGEST}")) } else { Ok(until) }
+    if until > MAX_DURATION {
+        Err(format!("the maximum duration is {MAX_DURATION}"))
+    } else {
+        Ok(until)
+    }
 }
 
 /// Parses the URL of a web page.
@@ -110,7 +118,7 @@ mod tests {
 
     #[test]
     fn a_run_ends_after_a_thousand_days_at_most() {
-        assert_eq!(until("1000d"), Ok(LONGEST));
+        assert_eq!(until("1000d"), Ok(MAX_DURATION));
         assert_eq!(until("1001d"), Err("the maximum duration is 1000d".to_owned()));
         for (text, expected) in
             [("-5s", "is negative"), ("99999999999999999999s", "too long"), ("5", "unit")]

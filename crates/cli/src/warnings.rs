@@ -1,7 +1,7 @@
 //! Warnings about settings and events that have no effect.
 
 use ringside_lab::format::{count, moment};
-use ringside_lab::guarantees::{Dependent, needs};
+use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, Instant, Scenario};
 
@@ -92,16 +92,21 @@ fn idle_mechanisms(scenario: &Scenario) -> Vec<String> {
     if changes_store(scenario) {
         return Vec::new();
     }
-    let warnings = needs(&scenario.store, quorum, None).into_iter().filter_map(|need| {
-        let (field, cure) = match need.of {
-            Dependent::Sloppy if !scenario.store.gossip.on => ("quorum.sloppy", "gossip.on=true"),
-            Dependent::Digests => ("quorum.digests", "quorum.ask=all"),
-            Dependent::Speculation => ("quorum.speculation", "quorum.ask=quorum"),
-            Dependent::Truncation => ("versions.truncation", "versions.order=dotted"),
-            Dependent::Sloppy | Dependent::Register | Dependent::Membership => return None,
-        };
-        Some(format!("store.{field}: {} Add --set store.{cure}.", need.reason))
-    });
+    let warnings =
+        unmet_dependencies(&scenario.store, quorum, None).into_iter().filter_map(|need| {
+            let (field, cure) = match need.setting {
+                DependentSetting::Sloppy if !scenario.store.gossip.on => {
+                    ("quorum.sloppy", "gossip.on=true")
+                }
+                DependentSetting::Digests => ("quorum.digests", "quorum.ask=all"),
+                DependentSetting::Speculation => ("quorum.speculation", "quorum.ask=quorum"),
+                DependentSetting::Truncation => ("versions.truncation", "versions.order=dotted"),
+                DependentSetting::Sloppy
+                | DependentSetting::Register
+                | DependentSetting::Membership => return None,
+            };
+            Some(format!("store.{field}: {} Add --set store.{cure}.", need.reason))
+        });
     warnings.collect()
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ringside_lab::format::brief;
+use ringside_lab::format::shortened_message;
 use ringside_lab::scenario::Workload;
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Workload};
@@ -24,7 +24,7 @@ pub(crate) fn replace_workload(scenario: &mut Value, name: &str) -> Result<(), P
         serde_json::to_value(workload.over(&present)).map_err(|error| error.to_string())?;
     fields.insert("load".to_owned(), workload_json);
     for text in &workload.notes {
-        note(&format!("{}: {}", workload.name, brief(text)));
+        note(&format!("{}: {}", workload.name, shortened_message(text)));
     }
     Ok(())
 }

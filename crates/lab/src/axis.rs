@@ -2,7 +2,7 @@
 
 use ringside_language::{number, text};
 
-use crate::format::{length_ms, moment_ms, percent, span_ms};
+use crate::format::{configured_duration_ms, measured_duration_ms, moment_ms, percent};
 
 /// The mapping from values to positions along an axis.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -67,54 +67,54 @@ pub struct Axis {
 }
 
 /// The approximate number of ticks of an axis.
-const TICKS: f64 = 4.0;
+const TARGET_TICK_COUNT: f64 = 4.0;
 
 impl Axis {
     /// Builds an axis of counts from zero to at least `max_value`, with a step of at least one.
     pub fn counts(name: &str, max_value: f64) -> Self {
-        let step = step(max_value.max(TICKS) / TICKS).max(1.0);
-        let write = |value: f64| format!("{value}");
-        Self::even(name, Unit::Count, (0.0, ends(max_value, step)), step, write)
+        let step = round_step(max_value.max(TARGET_TICK_COUNT) / TARGET_TICK_COUNT).max(1.0);
+        let format_tick = |value: f64| format!("{value}");
+        Self::linear(name, Unit::Count, (0.0, round_end(max_value, step)), step, format_tick)
     }
 
     /// Builds an axis of shares from zero to at least `max_value`, but not beyond one.
     pub fn shares(name: &str, max_value: f64) -> Self {
-        let step = step(max_value.max(1e-6) / TICKS);
-        Self::even(name, Unit::Share, (0.0, ends(max_value, step).min(1.0)), step, percent)
+        let step = round_step(max_value.max(1e-6) / TARGET_TICK_COUNT);
+        Self::linear(name, Unit::Share, (0.0, round_end(max_value, step).min(1.0)), step, percent)
     }
 
-    /// Builds an axis of shares that starts at or below `least` and ends at one.
-    pub fn shares_to_one(name: &str, least: f64) -> Self {
-        let step = step((1.0 - least).max(1e-3) / (TICKS + 1.0));
-        let from = ((least / step).floor() * step).max(0.0);
-        Self::even(name, Unit::Share, (from, 1.0), step, percent)
+    /// Builds an axis of shares that starts at or below `min_value` and ends at one.
+    pub fn shares_to_one(name: &str, min_value: f64) -> Self {
+        let step = round_step((1.0 - min_value).max(1e-3) / (TARGET_TICK_COUNT + 1.0));
+        let from = ((min_value / step).floor() * step).max(0.0);
+        Self::linear(name, Unit::Share, (from, 1.0), step, percent)
     }
 
     /// Builds an axis of durations from zero to at least `max_value` milliseconds. Its ticks are in seconds if
     /// `max_value` is two seconds or more.
     pub fn ms(name: &str, max_value: f64) -> Self {
-        let (unit, size) = if max_value >= 2_000.0 { ("s", 1e3) } else { ("ms", 1.0) };
-        let step = step(max_value.max(1e-3) / TICKS);
-        let write = |value: f64| shortest(value / size);
+        let (unit, unit_ms) = if max_value >= 2_000.0 { ("s", 1e3) } else { ("ms", 1.0) };
+        let step = round_step(max_value.max(1e-3) / TARGET_TICK_COUNT);
+        let format_tick = |value: f64| format_compact(value / unit_ms);
         let name = format!("{name}, {unit}");
-        Self::even(&name, Unit::Ms, (0.0, ends(max_value, step)), step, write)
+        Self::linear(&name, Unit::Ms, (0.0, round_end(max_value, step)), step, format_tick)
     }
 
-    /// Builds a logarithmic axis of whole decades that contain the durations from `least` to `max_value`
+    /// Builds a logarithmic axis of whole decades that contain the durations from `min_value` to `max_value`
     /// milliseconds.
-    pub fn decades(name: &str, least: f64, max_value: f64) -> Self {
-        let first = libm::log10(least.max(1e-3)).floor();
-        let end = libm::log10(max_value.max(1e-3)).ceil().max(first + 1.0);
-        let ticks = (first as i32..=end as i32).map(|power| {
+    pub fn decades(name: &str, min_value: f64, max_value: f64) -> Self {
+        let first_power = libm::log10(min_value.max(1e-3)).floor();
+        let last_power = libm::log10(max_value.max(1e-3)).ceil().max(first_power + 1.0);
+        let ticks = (first_power as i32..=last_power as i32).map(|power| {
             let value = libm::pow(10.0, f64::from(power));
-            Tick { value, text: span_ms(value) }
+            Tick { value, text: configured_duration_ms(value) }
         });
         Self {
             name: name.to_owned(),
             scale: Scale::Log,
             unit: Unit::Ms,
-            from: libm::pow(10.0, first),
-            to: libm::pow(10.0, end),
+            from: libm::pow(10.0, first_power),
+            to: libm::pow(10.0, last_power),
             ticks: ticks.collect(),
         }
     }
@@ -122,16 +122,16 @@ impl Axis {
     /// Builds an axis of virtual time from `from_ms` to `to_ms`.
     pub fn virtual_time(from_ms: f64, to_ms: f64) -> Self {
         let length = (to_ms - from_ms).max(1.0);
-        let (unit, size) = match to_ms {
+        let (unit, unit_ms) = match to_ms {
             7_200_000.0.. => ("h", 3_600_000.0),
             180_000.0.. => ("min", 60_000.0),
             1_000.0.. => ("s", 1e3),
             _ => ("ms", 1.0),
         };
-        let step = step(length / size / (TICKS + 1.0)) * size;
-        let write = |value: f64| shortest(value / size);
+        let step = round_step(length / unit_ms / (TARGET_TICK_COUNT + 1.0)) * unit_ms;
+        let format_tick = |value: f64| format_compact(value / unit_ms);
         let name = text!("virtual time, {unit}");
-        Self::even(&name, Unit::Moment, (from_ms, from_ms + length), step, write)
+        Self::linear(&name, Unit::Moment, (from_ms, from_ms + length), step, format_tick)
     }
 
     /// Builds an axis of durations from zero to at least `to_ms`, nearly linear up to `knee_ms` and
@@ -141,29 +141,29 @@ impl Axis {
         let to = to_ms.max(knee_ms);
         let min_gap = scale.transform(to) / 9.0;
         let mut ticks = vec![Tick { value: 0.0, text: "0".to_owned() }];
-        let mut last = 0.0;
+        let mut last_position = 0.0;
         for value in ones_twos_fives(-2, 5).filter(|value| *value <= to) {
-            if scale.transform(value) - last >= min_gap {
-                last = scale.transform(value);
-                ticks.push(Tick { value, text: span_ms(value) });
+            if scale.transform(value) - last_position >= min_gap {
+                last_position = scale.transform(value);
+                ticks.push(Tick { value, text: configured_duration_ms(value) });
             }
         }
         Self { name: name.to_owned(), scale, unit: Unit::Ms, from: 0.0, to, ticks }
     }
 
     /// Builds a linear axis with a tick at each multiple of the step.
-    fn even(
+    fn linear(
         name: &str,
         unit: Unit,
         (from, to): (f64, f64),
         step: f64,
-        write: impl Fn(f64) -> String,
+        format_tick: impl Fn(f64) -> String,
     ) -> Self {
         let first = (from / step - 1e-9).ceil() as i64;
         let last = (to / step + 1e-9).floor() as i64;
         let ticks = (first..=last).map(|number| {
             let value = number as f64 * step;
-            Tick { value, text: write(value) }
+            Tick { value, text: format_tick(value) }
         });
         let ticks = ticks.collect();
         Self { name: name.to_owned(), scale: Scale::Linear, unit, from, to, ticks }
@@ -172,27 +172,27 @@ impl Axis {
     /// Returns the position of a value, from 0 at the start of the axis to 1 at its end. Values outside the axis are
     /// clamped to its ends.
     pub fn position(&self, value: f64) -> f64 {
-        let (from, to) = self.ends();
+        let (from, to) = self.transformed_ends();
         ((self.scale.transform(value) - from) / (to - from)).clamp(0.0, 1.0)
     }
 
     /// Returns the start and the end of the axis, with its scale applied.
-    pub fn ends(&self) -> (f64, f64) {
+    pub fn transformed_ends(&self) -> (f64, f64) {
         (self.scale.transform(self.from), self.scale.transform(self.to))
     }
 
     /// Formats a value for tables and sentences.
-    pub fn written(&self, value: f64) -> String {
-        written(self.unit, value)
+    pub fn format_value(&self, value: f64) -> String {
+        format_value(self.unit, value)
     }
 }
 
 /// Formats a value for tables and sentences, in its unit.
-pub fn written(unit: Unit, value: f64) -> String {
+pub fn format_value(unit: Unit, value: f64) -> String {
     match unit {
-        Unit::Count => shortest(value),
+        Unit::Count => format_compact(value),
         Unit::Share => percent(value),
-        Unit::Ms => length_ms(value),
+        Unit::Ms => measured_duration_ms(value),
         Unit::Moment => moment_ms(value),
     }
 }
@@ -204,19 +204,19 @@ fn ones_twos_fives(first: i32, last: i32) -> impl Iterator<Item = f64> {
 }
 
 /// Rounds a step up to 1, 2 or 5 times a power of ten.
-pub fn step(least: f64) -> f64 {
-    let decade = libm::pow(10.0, libm::log10(least).floor());
-    let steps = [1.0, 2.0, 5.0, 10.0].map(|part| part * decade);
-    steps.into_iter().find(|step| *step >= least * (1.0 - 1e-9)).unwrap_or(decade * 10.0)
+pub fn round_step(min_value: f64) -> f64 {
+    let decade = libm::pow(10.0, libm::log10(min_value).floor());
+    let steps = [1.0, 2.0, 5.0, 10.0].map(|factor| factor * decade);
+    steps.into_iter().find(|step| *step >= min_value * (1.0 - 1e-9)).unwrap_or(decade * 10.0)
 }
 
 /// Rounds `max_value` up to a whole number of steps, to get the end of an axis that starts at zero.
-fn ends(max_value: f64, step: f64) -> f64 {
+fn round_end(max_value: f64, step: f64) -> f64 {
     (max_value / step - 1e-9).ceil().max(1.0) * step
 }
 
 /// Formats a number with as many decimals as its size needs, without trailing zeros.
-fn shortest(value: f64) -> String {
+fn format_compact(value: f64) -> String {
     let decimals = match value.abs() {
         100.0.. => 0,
         10.0.. => 1,
@@ -270,7 +270,7 @@ mod tests {
     fn an_axis_from_zero_keeps_its_ticks_apart_and_in_order() {
         for (knee, to) in [(0.05, 4.0), (1.0, 100.0), (5.0, 60_000.0)] {
             let axis = Axis::from_zero("", knee, to);
-            let (first, last) = axis.ends();
+            let (first, last) = axis.transformed_ends();
             let positions: Vec<f64> =
                 axis.ticks.iter().map(|tick| axis.scale.transform(tick.value)).collect();
             assert!((3..=10).contains(&positions.len()), "{axis:?}");

@@ -10,19 +10,19 @@ use crate::observers::checklist::Task;
 use crate::observers::metrics::Summary;
 use crate::observers::ring::Shares;
 use crate::observers::{Interest, Mark, Observers, RunChecker, is_about_operations};
-use crate::run::{ByHand, Refusal, Run};
 use crate::run::{CommandError, LinkError};
+use crate::run::{Refusal, Run, UserCommand};
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
 use crate::scenario::{LatencyModel, Legs, Scenario, Service, Workload};
 
 /// The number of journal entries that are written before the observers read them. It is small, so that the entries are
 /// still in the processor's cache.
-const SLICE: u64 = 512;
+const ENTRIES_PER_SLICE: u64 = 512;
 /// The number of journal entries that are kept.
-pub(crate) const KEPT: u64 = 20_000;
+pub(crate) const JOURNAL_CAPACITY: u64 = 20_000;
 /// The number of journal entries that a checkpoint keeps. A run that continues from the checkpoint writes new entries.
-const KEPT_AT_CHECKPOINT: u64 = 1_000;
+const CHECKPOINT_JOURNAL_CAPACITY: u64 = 1_000;
 /// The number of timers per node that may fire without any effect before a step gives up. For scale, each node looks
 /// for hints to deliver once a second.
 const IDLE_TIMERS_PER_NODE: u64 = 60;
@@ -39,7 +39,7 @@ pub struct Lab {
     /// The shares of the ring that nodes own.
     pub(crate) shares: Shares,
     /// The number of entries that the observers have read.
-    seen: u64,
+    observed_entries: u64,
     /// The observations that the caller asked for.
     interest: Interest,
 }
@@ -51,7 +51,7 @@ impl Lab {
     ///
     /// Returns an error that names the invalid field of the scenario.
     pub fn open(scenario: Scenario) -> Result<Self, ScenarioError> {
-        Run::open(scenario).map(Self::watching)
+        Run::open(scenario).map(Self::with_observers)
     }
 
     /// Opens a link's run at time zero. Also returns the time at which the link was copied. Advancing to that time
@@ -61,11 +61,11 @@ impl Lab {
     ///
     /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
-        Run::open_link(link).map(|(run, moment)| (Self::watching(run), moment))
+        Run::open_link(link).map(|(run, moment)| (Self::with_observers(run), moment))
     }
 
     /// Attaches the checker and the observers to a run at time zero.
-    fn watching(mut run: Run) -> Self {
+    fn with_observers(mut run: Run) -> Self {
         run.cluster.watch();
         let cluster = &run.cluster;
         Self {
@@ -73,7 +73,7 @@ impl Lab {
             observers: Observers::begin(cluster),
             shares: Shares::of(cluster.ring(), cluster.quorum().n()),
             run,
-            seen: 0,
+            observed_entries: 0,
             interest: Interest::default(),
         }
     }
@@ -98,7 +98,7 @@ impl Lab {
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn begin_in(&self, scenario: Scenario) -> Result<Self, ScenarioError> {
+    pub fn restart_with_scenario(&self, scenario: Scenario) -> Result<Self, ScenarioError> {
         Self::open(scenario).map(|lab| lab.with_commands_of(self))
     }
 
@@ -117,7 +117,7 @@ impl Lab {
     ///
     /// Fails if the run is too long for a link.
     pub fn link_to_now(&self) -> Result<String, LinkError> {
-        self.run.link().pack_short()
+        self.run.link().try_pack()
     }
 
     /// Encodes the whole run as the text of a link, including future commands. The link opens at `furthest`, or at the
@@ -127,7 +127,7 @@ impl Lab {
     ///
     /// Fails if the run is too long for a link.
     pub(crate) fn whole_link(&self, furthest: Instant) -> Result<String, LinkError> {
-        self.run.whole_link(furthest).pack_short()
+        self.run.whole_link(furthest).try_pack()
     }
 
     /// Returns the scenario of the run.
@@ -219,15 +219,16 @@ impl Lab {
         max_entries: u64,
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
-        let stop = self.written().saturating_add(max_entries);
+        let entry_limit = self.entries_written().saturating_add(max_entries);
         loop {
-            let command_at = self.run.next_command();
-            let written = self.written();
-            if written >= stop {
+            let command_at = self.run.next_command_time();
+            let written = self.entries_written();
+            if written >= entry_limit {
                 return false;
             }
             let target = command_at.map_or(until, |at| at.min(until));
-            let arrived = self.run.cluster.advance(target, SLICE.min(stop - written));
+            let arrived =
+                self.run.cluster.advance(target, ENTRIES_PER_SLICE.min(entry_limit - written));
             self.observe(sink);
             if !arrived {
                 continue;
@@ -245,7 +246,7 @@ impl Lab {
     pub fn step(&mut self) -> bool {
         let cluster = &self.run.cluster;
         let max_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
-        let stepped = if let Some(at) = self.run.next_command() {
+        let stepped = if let Some(at) = self.run.next_command_time() {
             if !self.run.cluster.step(at) {
                 self.run.cluster.advance(at, u64::MAX);
                 self.execute_next();
@@ -299,7 +300,7 @@ impl Lab {
     }
 
     /// Returns the number of journal entries that have been written.
-    pub const fn written(&self) -> u64 {
+    pub const fn entries_written(&self) -> u64 {
         self.run.cluster.journal().written()
     }
 
@@ -312,32 +313,33 @@ impl Lab {
     #[must_use]
     pub fn at_start(&self) -> Self {
         // A scenario that was opened once can be opened again.
-        let start = self.begin_in(self.run.scenario.clone()).unwrap_or_else(|_| self.clone());
+        let start =
+            self.restart_with_scenario(self.run.scenario.clone()).unwrap_or_else(|_| self.clone());
         start.for_interest(self.interest)
     }
 
     /// Returns a copy from which the run can continue. The copy keeps only the latest journal entries.
     pub(crate) fn checkpoint(&mut self) -> Self {
-        let first = self.written().saturating_sub(KEPT_AT_CHECKPOINT);
+        let first_entry = self.entries_written().saturating_sub(CHECKPOINT_JOURNAL_CAPACITY);
         Self {
-            run: self.run.copy_since(first),
-            checker: self.checker.thinned(),
-            observers: self.observers.thinned(),
+            run: self.run.copy_since(first_entry),
+            checker: self.checker.clone_for_checkpoint(),
+            observers: self.observers.clone_for_checkpoint(),
             shares: self.shares.clone(),
-            seen: self.seen,
+            observed_entries: self.observed_entries,
             interest: self.interest,
         }
     }
 
-    /// Adopts the future commands of `later`, which must have the same history up to this run's current time.
-    pub(crate) fn with_commands_of(mut self, later: &Self) -> Self {
-        self.run.set_commands(later.run.all_commands().to_vec());
-        self.watch_phi(later.watched_phi());
+    /// Adopts the future commands of `other`, which must have the same history up to this run's current time.
+    pub(crate) fn with_commands_of(mut self, other: &Self) -> Self {
+        self.run.set_commands(other.run.all_commands().to_vec());
+        self.watch_phi(other.watched_phi());
         self
     }
 
     fn execute_next(&mut self) {
-        if let Some(ByHand { command, request }) = self.run.execute_next() {
+        if let Some(UserCommand { command, request }) = self.run.execute_next() {
             self.observers.checklist.note(&command, request);
         }
     }
@@ -348,10 +350,13 @@ impl Lab {
         let mut journal = std::mem::take(self.run.cluster.journal_mut());
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
-        for entry in journal.since(self.seen) {
+        for entry in journal.since(self.observed_entries) {
             let is_earlier = |observation: &Observation| observation.before <= entry.number;
             while observations.as_slice().first().is_some_and(is_earlier) {
-                observations.next().into_iter().for_each(|observation| self.record(observation));
+                observations
+                    .next()
+                    .into_iter()
+                    .for_each(|observation| self.record_observation(observation));
             }
             self.checker.observe(entry);
             if has_details {
@@ -359,17 +364,17 @@ impl Lab {
             }
             sink(entry);
         }
-        observations.for_each(|observation| self.record(observation));
-        self.checker.pass(self.run.now(), &journal);
-        self.seen = journal.written();
-        let kept = if has_details { KEPT } else { 0 };
-        journal.forget_before(self.seen.saturating_sub(kept));
+        observations.for_each(|observation| self.record_observation(observation));
+        self.checker.advance_to(self.run.now(), &journal);
+        self.observed_entries = journal.written();
+        let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
+        journal.forget_before(self.observed_entries.saturating_sub(capacity));
         *self.run.cluster.journal_mut() = journal;
         self.shares.follow(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }
 
     /// Passes an observation to the observers. An observation is a fact from the simulator that is not in the journal.
-    fn record(&mut self, observation: Observation) {
+    fn record_observation(&mut self, observation: Observation) {
         if self.interest.has_details() {
             self.observers.record(&observation);
         }

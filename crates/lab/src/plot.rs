@@ -46,14 +46,14 @@ impl Line {
     }
 
     /// Lists the (x, y) pairs that have a measured value.
-    pub fn known(&self) -> impl DoubleEndedIterator<Item = (f64, f64)> {
+    pub fn measured_points(&self) -> impl DoubleEndedIterator<Item = (f64, f64)> {
         self.values.iter().filter_map(|(at, value)| Some((*at, (*value)?)))
     }
 }
 
 /// A threshold, drawn as a horizontal line.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Limit {
+pub struct Threshold {
     /// The label, such as `page above 5 s`.
     pub name: String,
     /// The value at which the threshold lies.
@@ -79,7 +79,7 @@ pub struct Point {
 
 /// A named series of points.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Points {
+pub struct PointSeries {
     /// The name of the series in the legend.
     pub name: String,
     /// The stroke of the line that the points belong to.
@@ -92,24 +92,24 @@ pub struct Points {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plot {
     /// The horizontal axis.
-    pub across: Axis,
+    pub x_axis: Axis,
     /// The vertical axis.
-    pub up: Axis,
+    pub y_axis: Axis,
     /// The lines.
     pub lines: Vec<Line>,
     /// The lower and upper bound of a band around the first line, for each of its x values. Empty if there is no band.
     pub band: Vec<(f64, f64)>,
     /// The thresholds.
-    pub limits: Vec<Limit>,
+    pub thresholds: Vec<Threshold>,
     /// The series of points.
-    pub points: Vec<Points>,
+    pub points: Vec<PointSeries>,
 }
 
 /// The values of a chart as a table, newest row first.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Table {
     /// The column headers. The first column identifies the rows.
-    pub heads: Vec<String>,
+    pub headers: Vec<String>,
     /// The cells of each row.
     pub rows: Vec<Vec<String>>,
     /// The number of rows that were left out.
@@ -117,28 +117,28 @@ pub struct Table {
 }
 
 /// The table cell for a missing value.
-const NOTHING: &str = "\u{2013}";
+const MISSING_VALUE: &str = "\u{2013}";
 
 impl Plot {
     /// Builds a plot of lines only.
-    pub fn of_lines(across: Axis, up: Axis, lines: Vec<Line>) -> Self {
-        let (band, limits, points) = (Vec::new(), Vec::new(), Vec::new());
-        Self { across, up, lines, band, limits, points }
+    pub fn of_lines(x_axis: Axis, y_axis: Axis, lines: Vec<Line>) -> Self {
+        let (band, thresholds, points) = (Vec::new(), Vec::new(), Vec::new());
+        Self { x_axis, y_axis, lines, band, thresholds, points }
     }
 
     /// Whether there is nothing to draw.
     pub fn is_empty(&self) -> bool {
         self.points.iter().all(|series| series.points.is_empty())
-            && self.lines.iter().all(|line| line.known().next().is_none())
+            && self.lines.iter().all(|line| line.measured_points().next().is_none())
     }
 
     /// Describes the latest value of each line that has one, for screen readers.
     pub fn summary(&self) -> String {
-        let latest = |line: &Line| {
-            let (_, value) = line.known().next_back()?;
-            Some(format!("{} {}", line.name, self.up.written(value)))
+        let describe_latest = |line: &Line| {
+            let (_, value) = line.measured_points().next_back()?;
+            Some(format!("{} {}", line.name, self.y_axis.format_value(value)))
         };
-        self.lines.iter().filter_map(latest).collect::<Vec<_>>().join(", ")
+        self.lines.iter().filter_map(describe_latest).collect::<Vec<_>>().join(", ")
     }
 
     /// Builds a table of at most `max_rows` rows, newest first. All lines must have the same x values.
@@ -148,12 +148,12 @@ impl Plot {
         let row = |index: usize| {
             let values = self.lines.iter().map(move |line| {
                 let value = line.values.get(index).and_then(|(_, value)| *value);
-                value.map_or(NOTHING.to_owned(), |value| self.up.written(value))
+                value.map_or(MISSING_VALUE.to_owned(), |value| self.y_axis.format_value(value))
             });
-            std::iter::once(self.across.written(first_line[index].0)).chain(values).collect()
+            std::iter::once(self.x_axis.format_value(first_line[index].0)).chain(values).collect()
         };
         Table {
-            heads: std::iter::once(text!("until").to_owned()).chain(names).collect(),
+            headers: std::iter::once(text!("until").to_owned()).chain(names).collect(),
             rows: (0..first_line.len()).rev().take(max_rows).map(row).collect(),
             left_out: first_line.len().saturating_sub(max_rows),
         }
@@ -162,10 +162,14 @@ impl Plot {
 
 /// Returns the value that a vertical axis must reach: the highest measured value, or 10% above a threshold if that is
 /// higher. A threshold of more than three times the highest value is ignored, because it would flatten the lines.
-pub fn highest(values: impl Iterator<Item = f64>, limits: &[Limit]) -> f64 {
-    let measured = values.fold(0.0, f64::max);
-    let within = |limit: &&Limit| measured <= 0.0 || limit.value <= measured * 3.0;
-    limits.iter().filter(within).fold(measured, |axis_max, limit| axis_max.max(limit.value * 1.1))
+pub fn y_axis_max(values: impl Iterator<Item = f64>, thresholds: &[Threshold]) -> f64 {
+    let max_measured = values.fold(0.0, f64::max);
+    let is_near_values =
+        |threshold: &&Threshold| max_measured <= 0.0 || threshold.value <= max_measured * 3.0;
+    thresholds
+        .iter()
+        .filter(is_near_values)
+        .fold(max_measured, |axis_max, threshold| axis_max.max(threshold.value * 1.1))
 }
 
 #[cfg(test)]
@@ -186,9 +190,9 @@ mod tests {
     #[test]
     fn the_table_contains_the_values_of_the_lines_newest_first() {
         let table = plot().table(2);
-        assert_eq!(table.heads, ["until", "p50", "p99"]);
-        assert_eq!(table.rows[0], ["0.300 s", "3.0 ms", NOTHING]);
-        assert_eq!(table.rows[1], ["0.200 s", NOTHING, "4.0 ms"]);
+        assert_eq!(table.headers, ["until", "p50", "p99"]);
+        assert_eq!(table.rows[0], ["0.300 s", "3.0 ms", MISSING_VALUE]);
+        assert_eq!(table.rows[1], ["0.200 s", MISSING_VALUE, "4.0 ms"]);
         assert_eq!((table.rows.len(), table.left_out), (2, 1));
     }
 
@@ -200,9 +204,9 @@ mod tests {
 
     #[test]
     fn a_threshold_far_above_does_not_flatten_the_lines() {
-        let limits = [Limit { name: String::new(), value: 100.0 }];
-        assert!((highest([10.0].into_iter(), &limits) - 10.0).abs() < 1e-9);
-        assert!((highest([60.0].into_iter(), &limits) - 110.0).abs() < 1e-9);
-        assert!((highest([0.0].into_iter(), &limits) - 110.0).abs() < 1e-9);
+        let thresholds = [Threshold { name: String::new(), value: 100.0 }];
+        assert!((y_axis_max([10.0].into_iter(), &thresholds) - 10.0).abs() < 1e-9);
+        assert!((y_axis_max([60.0].into_iter(), &thresholds) - 110.0).abs() < 1e-9);
+        assert!((y_axis_max([0.0].into_iter(), &thresholds) - 110.0).abs() < 1e-9);
     }
 }

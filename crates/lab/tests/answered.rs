@@ -44,11 +44,11 @@ fn only_operations_that_both_have_answered_are_measured() {
         let [here, there] = [2, 1].map(|r| ended(scenario(), r, until));
         let both = here.keys().filter(|request| there.contains_key(request));
         let gets = both.clone().filter(|request| here[request] && there[request]).count() as u64;
-        assert_eq!(twin.compared().0, both.count() as u64);
+        assert_eq!(twin.comparison_counts().0, both.count() as u64);
         for answered in twin.answered() {
             assert_eq!(answered.staleness.reads, gets);
             assert_eq!(answered.reads.ok, gets);
-            assert_eq!(answered.reads.ok + answered.writes.ok, twin.compared().0);
+            assert_eq!(answered.reads.ok + answered.writes.ok, twin.comparison_counts().0);
         }
         let only = |one: &BTreeMap<RequestId, bool>, other: &BTreeMap<RequestId, bool>| Unpaired {
             open: one.keys().filter(|request| !other.contains_key(request)).count() as u64,

@@ -1,6 +1,6 @@
 //! The checklist: each task is completed by its own actions, and by nothing else.
 
-use ringside_lab::checklist::{Task, acts};
+use ringside_lab::checklist::{Task, actions};
 use ringside_lab::{BuiltIn, ClientId, Command, Duration, Focus, Lab, Operation, UserRequest};
 
 /// Opens a built-in scenario and runs it until the requests of the first story are over.
@@ -17,7 +17,7 @@ fn pass(lab: &mut Lab, ms: u64) {
 /// Sends the commands of the acts that lead to a task, with a time between two acts; returns the number of acts.
 fn follow(lab: &mut Lab, task: Task, gap_ms: u64) -> usize {
     let focus = Focus { key: Some("colour".to_owned()), operation: None };
-    let acts = acts(task, &lab.frame(&focus)).unwrap();
+    let acts = actions(task, &lab.frame(&focus)).unwrap();
     for act in &acts {
         for command in &act.commands {
             // As in the app, the user is one person at all nodes.
@@ -88,8 +88,8 @@ fn a_run_that_is_repeated_has_the_same_ticks() {
 fn a_task_that_the_settings_rule_out_says_why() {
     let mut lab = lab("last-write-wins");
     let focus = Focus { key: Some("colour".to_owned()), operation: None };
-    assert!(acts(Task::Siblings, &lab.frame(&focus)).unwrap_err().contains("Last write wins"));
+    assert!(actions(Task::Siblings, &lab.frame(&focus)).unwrap_err().contains("Last write wins"));
     lab.command(Command::Quorum { n: 1, r: 1, w: 1 }).unwrap();
-    assert!(acts(Task::FailedPut, &lab.frame(&focus)).unwrap_err().contains("raise N"));
-    assert!(acts(Task::ReadBack, &lab.frame(&Focus::default())).is_err(), "no key is selected");
+    assert!(actions(Task::FailedPut, &lab.frame(&focus)).unwrap_err().contains("raise N"));
+    assert!(actions(Task::ReadBack, &lab.frame(&Focus::default())).is_err(), "no key is selected");
 }

@@ -157,11 +157,11 @@ proptest! {
         let first = both.iter().filter(|pair| pair.2 || pair.3).min_by_key(|pair| (pair.0, pair.1));
         let first_answer = both.iter().filter(|pair| pair.2).min_by_key(|pair| (pair.0, pair.1));
         let identify = |difference: Option<&Difference>| difference.map(|difference| (difference.invoked, difference.request));
-        prop_assert_eq!(identify(twin.first()), first.map(|pair| (pair.0, pair.1)));
-        prop_assert_eq!(identify(twin.first_answer()), first_answer.map(|pair| (pair.0, pair.1)));
+        prop_assert_eq!(identify(twin.first_difference()), first.map(|pair| (pair.0, pair.1)));
+        prop_assert_eq!(identify(twin.first_answer_difference()), first_answer.map(|pair| (pair.0, pair.1)));
         let different = both.iter().filter(|pair| pair.2).count();
-        prop_assert_eq!(twin.compared(), (both.len() as u64, different as u64));
-        prop_assert!(twin.until() <= shown.now());
+        prop_assert_eq!(twin.comparison_counts(), (both.len() as u64, different as u64));
+        prop_assert!(twin.compared_until() <= shown.now());
     }
 
     #[test]
@@ -171,14 +171,14 @@ proptest! {
         for step in moves {
             go(&mut shown, &step);
             while !same.follow(&shown) {}
-            prop_assert_eq!(same.first(), None);
-            prop_assert_eq!(same.compared().1, 0);
+            prop_assert_eq!(same.first_difference(), None);
+            prop_assert_eq!(same.comparison_counts().1, 0);
         }
         shown.advance_to(shown.now() + Duration::from_ms(500));
         while !same.follow(&shown) {}
-        prop_assert!(same.compared().0 > 0 && same.first().is_none());
+        prop_assert!(same.comparison_counts().0 > 0 && same.first_difference().is_none());
         prop_assert_eq!(same.timeline().lab().digest(), shown.lab().digest());
-        prop_assert!((same.part(&shown) - 1.0).abs() < 1e-9);
+        prop_assert!((same.progress(&shown) - 1.0).abs() < 1e-9);
     }
 
     #[test]
@@ -252,7 +252,7 @@ fn two_forks_differ_from_the_moment_of_their_split() {
     shown.advance_to(ms(14_000));
     while !beside.follow(&shown) {}
     assert_eq!(beside.timeline().now(), shown.now());
-    let first = beside.first().expect("reads with R = 1 are faster");
+    let first = beside.first_difference().expect("reads with R = 1 are faster");
     assert!(first.invoked >= ms(4_900), "{first:?}");
     assert!(first.both_answered_at > first.invoked && beside.setting().is_none());
     // A command to the shown run does not reach its companion.
@@ -265,18 +265,18 @@ fn two_forks_differ_from_the_moment_of_their_split() {
 #[test]
 fn each_setting_can_be_set_to_another_value() {
     let shown = shown(5);
-    let settings = TwinSetting::others(shown.lab());
+    let settings = TwinSetting::alternatives(shown.lab());
     assert!(settings.len() >= 13, "{}", settings.len());
     let mut digests: Vec<(Digest, TwinSetting)> = Vec::new();
     for setting in settings.iter().flatten() {
-        assert_ne!(setting.in_force(shown.lab()), Some(*setting));
+        assert_ne!(setting.current(shown.lab()), Some(*setting));
         assert_eq!(TwinSetting::find(setting.name(), &setting.value()), Some(*setting));
         let mut twin = Companion::twin(&shown, *setting)
             .unwrap_or_else(|error| panic!("{} {}: {error}", setting.name(), setting.value()));
         assert_eq!(twin.setting().map(TwinSetting::value), Some(setting.value()));
         let lab = twin.timeline().lab();
         assert_eq!(
-            setting.in_force(lab),
+            setting.current(lab),
             Some(*setting),
             "{} = {}",
             setting.name(),

@@ -38,8 +38,8 @@ fn differences(commands: &[Command]) -> [Vec<String>; 2] {
     timeline.advance_to(ms(4_000));
     let after = frame(&timeline);
     let (forth, back) = (after.diff_since(&before), before.diff_since(&after));
-    assert_eq!((forth.back, forth.apart), (false, Duration::from_ms(3_500)));
-    assert_eq!((back.back, back.apart), (true, Duration::from_ms(3_500)));
+    assert_eq!((forth.is_backward, forth.apart), (false, Duration::from_ms(3_500)));
+    assert_eq!((back.is_backward, back.apart), (true, Duration::from_ms(3_500)));
     [forth.parts, back.parts]
 }
 

@@ -125,7 +125,7 @@ proptest! {
             let frame = lab.exchange(line.exchange, None).expect("it goes on");
             let inside = |key: &Key| ranges.iter().any(|range| range.contains(key.position()));
             let both = line.ends.map(|end| held(lab, end, inside).len() as u64);
-            prop_assert_eq!((frame.bytes.keys, frame.bytes.counted), (both[0].max(both[1]), lab.now()));
+            prop_assert_eq!((frame.bytes.keys, frame.bytes.measured_at), (both[0].max(both[1]), lab.now()));
             prop_assert_eq!(frame.ranges.len(), ranges.len());
             let mut copy = lab.clone();
             let (mut entries, mut found) = (Vec::<Entry>::new(), Vec::new());
@@ -216,7 +216,7 @@ fn check_exchange(
     prop_assert_eq!(found, named);
     let moved: u64 = frame.messages.iter().map(|message| message.payload.bytes).sum();
     prop_assert_eq!(frame.bytes.moved, moved);
-    prop_assert!(frame.bytes.listed <= frame.bytes.full);
+    prop_assert!(frame.bytes.digest_list <= frame.bytes.full);
     check_messages(&frame, &compared, &leaves)
 }
 
@@ -226,7 +226,8 @@ fn check_messages(
     leaves: &BTreeMap<(Instant, NodeId), [u32; 2]>,
 ) -> Result<(), TestCaseError> {
     for message in &frame.messages {
-        let (Fate::Arrived(at), Some([same, different])) = (message.fate, message.found) else {
+        let (Fate::Arrived(at), Some([same, different])) = (message.fate, message.match_counts)
+        else {
             continue;
         };
         match message.kind {
@@ -269,7 +270,7 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
         let chosen = frame.trees.expect("a range differs").index;
         assert_eq!(frame.ranges[chosen].differs, Some(true));
         repaired +=
-            frame.keys.iter().flat_map(|key| &key.brought).filter(|transfer| transfer.2).count();
+            frame.keys.iter().flat_map(|key| &key.deliveries).filter(|transfer| transfer.2).count();
     }
     assert!(repaired > 3, "C was cut off for six seconds");
     let newest = lab.exchanges().remove(0);
@@ -309,7 +310,7 @@ fn a_message_lost_to_a_cut_is_reported_as_lost() {
     let first = frame.messages[0];
     assert_eq!((first.from, first.to), (line.ends[0], line.ends[1]));
     assert!(matches!(first.fate, Fate::Lost(_, Loss::Cut)), "{first:?}");
-    assert_eq!(first.found, None, "no node compared it");
+    assert_eq!(first.match_counts, None, "no node compared it");
 }
 
 #[test]

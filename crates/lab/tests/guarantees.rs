@@ -58,7 +58,7 @@ impl Followed {
 
     fn look(&mut self) {
         let new: Vec<_> = self.lab.journal(self.seen..u64::MAX).cloned().collect();
-        self.seen = self.lab.written();
+        self.seen = self.lab.entries_written();
         for entry in new {
             match &entry.kind {
                 EntryKind::Invoked { request, operation: Operation::Get, .. } => {

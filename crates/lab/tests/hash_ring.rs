@@ -100,7 +100,7 @@ proptest! {
             let frame = lab.hash_ring_data(usize::MAX);
             let expected = naive(&lab);
             prop_assert_eq!(&listed(&frame), &expected);
-            prop_assert_eq!(frame.held, expected.len() as u64);
+            prop_assert_eq!(frame.key_count, expected.len() as u64);
             let apart = expected.values().filter(|state| state.0 != Agreement::Full).count();
             prop_assert_eq!(frame.disagreeing, apart as u64);
             prop_assert!(frame.keys.is_sorted_by(|a, b| a.position <= b.position));
@@ -132,8 +132,8 @@ proptest! {
         lab.advance_to(ms(until));
         let (all, some) = (lab.hash_ring_data(usize::MAX), lab.hash_ring_data(most));
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
-        prop_assert_eq!((some.held, some.disagreeing), (all.held, all.disagreeing));
-        let worth = |point: &ringside_lab::hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.asked);
+        prop_assert_eq!((some.key_count, some.disagreeing), (all.key_count, all.disagreeing));
+        let worth = |point: &ringside_lab::hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
         prop_assert_eq!(left.len() + some.keys.len(), all.keys.len());

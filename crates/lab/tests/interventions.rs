@@ -29,7 +29,7 @@ fn plan(ms: u64, command: Command) -> Command {
 /// Returns the plans of the frame.
 fn planned(lab: &Lab) -> Vec<(u64, u32, String)> {
     let plans = lab.frame(&Focus::default()).plans;
-    plans.into_iter().map(|plan| (plan.at.as_us() / 1_000, plan.number, plan.what)).collect()
+    plans.into_iter().map(|plan| (plan.at.as_us() / 1_000, plan.number, plan.description)).collect()
 }
 
 fn up(lab: &Lab) -> Vec<bool> {

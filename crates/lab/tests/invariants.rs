@@ -107,7 +107,7 @@ fn every_invariant_can_be_kept_and_hold_unpromised_and_all_but_one_can_break() {
         let is_seen = |outcome: Outcome| shown.contains(&(invariant.id(), outcome as u8));
         let can_break = invariant != Invariant::Agreement;
         assert_eq!(is_seen(Outcome::Broken), can_break, "{invariant:?}");
-        assert!(is_seen(Outcome::Unpromised), "{invariant:?} holds without a promise");
+        assert!(is_seen(Outcome::HeldWithoutGuarantee), "{invariant:?} holds without a promise");
         assert!(is_seen(Outcome::Kept), "{invariant:?} is promised and held");
     }
 }
@@ -183,7 +183,7 @@ fn nothing_breaks_while_it_is_guaranteed() {
         let mut lab = Lab::open(churned(seed, store)).expect("a run");
         let mut state = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1;
         // The latest time at which each invariant was not guaranteed, and the invariants that are broken.
-        let mut unpromised = [None::<Instant>; Invariant::ALL.len()];
+        let mut last_unguaranteed = [None::<Instant>; Invariant::ALL.len()];
         let mut known = BTreeSet::new();
         for step in 0..320_u64 {
             if step % 20 == 19 {
@@ -206,14 +206,14 @@ fn nothing_breaks_while_it_is_guaranteed() {
             for status in &list {
                 let index = status.invariant as usize;
                 if status.exception.is_some() {
-                    unpromised[index] = Some(lab.now());
+                    last_unguaranteed[index] = Some(lab.now());
                 }
                 let Finding::Broken(evidence) = &status.finding else {
                     kept += u32::from(status.outcome() == Outcome::Kept);
                     continue;
                 };
                 if known.insert(status.invariant) {
-                    let is_excused = unpromised[index]
+                    let is_excused = last_unguaranteed[index]
                         .is_some_and(|at| at + Duration::from_secs(1) >= evidence.at);
                     assert!(is_excused, "seed {seed}, {store}: {status:#?}");
                     broken += 1;

@@ -54,7 +54,7 @@ fn last_before(timeline: &Timeline, landmark: Landmark, mut before: u64) -> Opti
     loop {
         match timeline.search_back(landmark, before) {
             SearchBack::Found { number, .. } => return Some(number),
-            SearchBack::Before(number) => {
+            SearchBack::ContinueBefore(number) => {
                 assert!(number < before, "each search goes further back");
                 before = number;
             }
@@ -78,7 +78,7 @@ proptest! {
         for stand in stands {
             // After going back, only a short part of the journal is kept.
             timeline.seek(ms(stand));
-            let here = timeline.here();
+            let here = timeline.current_entry();
             let last = |numbers: &[u64]| numbers.iter().rev().find(|number| **number < here).copied();
             let found = last_before(&timeline, Landmark::AnyEnd, here);
             prop_assert_eq!(found, last(&ended));
@@ -94,7 +94,7 @@ proptest! {
             match timeline.search_forward(Landmark::Message(request), 1_000) {
                 SearchForward::Found { number, request: of } => {
                     prop_assert_eq!(of, Some(request));
-                    prop_assert!(timeline.here() <= number);
+                    prop_assert!(timeline.current_entry() <= number);
                     found.push(number);
                     // Entries that are written together come together.
                     if timeline.lab().cluster().journal().written() > *messages.last().unwrap_or(&0) {
@@ -113,10 +113,10 @@ proptest! {
 fn the_search_from_a_landmark_finds_the_previous_one() {
     let mut timeline = Timeline::new(open(7));
     timeline.advance_to(ms(2_000));
-    let number = last_before(&timeline, Landmark::AnyEnd, timeline.here());
+    let number = last_before(&timeline, Landmark::AnyEnd, timeline.current_entry());
     let number = number.expect("operations have begun");
     assert!(timeline.seek_entry(number));
-    let earlier = last_before(&timeline, Landmark::AnyEnd, timeline.here());
+    let earlier = last_before(&timeline, Landmark::AnyEnd, timeline.current_entry());
     assert!(earlier.is_some_and(|earlier| earlier < number), "{earlier:?}");
     let ahead = timeline.search_forward(Landmark::AnyEnd, 100_000);
     assert!(
@@ -153,7 +153,7 @@ fn steps_by_messages_are_the_same_in_both_directions() {
     // Several messages that are sent together are one step.
     while let Some(digest) = passed.pop() {
         assert_eq!(timeline.lab().digest(), digest);
-        match last_before(&timeline, message, timeline.here()) {
+        match last_before(&timeline, message, timeline.current_entry()) {
             Some(number) => assert!(timeline.seek_entry(number)),
             None => assert_eq!(passed.len(), 0, "the operation's own request is the first message"),
         }

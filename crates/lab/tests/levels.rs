@@ -199,7 +199,8 @@ fn levels_guarantee_what_their_sets_share() {
 #[test]
 fn twins_of_a_run_with_levels_differ_in_what_decides() {
     let lab = open(&[]);
-    let settings: Vec<TwinSetting> = TwinSetting::others(&lab).into_iter().flatten().collect();
+    let settings: Vec<TwinSetting> =
+        TwinSetting::alternatives(&lab).into_iter().flatten().collect();
     assert!(!settings.iter().any(|setting| matches!(setting, TwinSetting::N(_))));
     assert!(settings.contains(&TwinSetting::R(4)));
 }

@@ -109,9 +109,12 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         // B is on the side of A, and the user has seen "left" there.
         assert_eq!(values(&lineage, &lineage.unseen), set(&["right"]));
         assert_eq!(lab.unseen(KEY, ClientId::at(C), &[lineage.versions[left].dot]).len(), 1);
-        assert_eq!((lineage.latest.conflicts, lineage.latest.in_force), (1, false));
+        assert_eq!(
+            (lineage.last_write_wins.conflicts, lineage.last_write_wins.in_force),
+            (1, false)
+        );
         let dropped: Vec<_> =
-            lineage.latest.would_drop.iter().map(|dropped| &dropped.value).collect();
+            lineage.last_write_wins.would_drop.iter().map(|dropped| &dropped.value).collect();
         assert_eq!(dropped, [&Some("left".to_owned())], "the earlier one");
 
         // A get and then a put resolve the conflict.
@@ -131,7 +134,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         pass(&mut lab, 100);
         let lineage = lab.lineage(KEY, ClientId::at(B));
         let both = of(&lineage, "both");
-        assert_eq!((&lineage.current, &lineage.foremost), (&vec![both], &vec![both]));
+        assert_eq!((&lineage.current, &lineage.heads), (&vec![both], &vec![both]));
         assert!(
             lineage.holders.iter().all(|holder| holder.holds == [both]),
             "{:?}",
@@ -140,8 +143,12 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         let before = lineage.edges.iter().filter(|edge| edge.1 == both).count();
         assert_eq!((before, lineage.versions[both].generation), (2, 2));
         assert_eq!(lineage.versions[both].ending, WriteEnding::Acknowledged);
-        assert_eq!(lineage.latest.would_drop.len(), 1, "a resolved conflict stays counted");
-        assert!(lineage.latest.did_drop.is_empty());
+        assert_eq!(
+            lineage.last_write_wins.would_drop.len(),
+            1,
+            "a resolved conflict stays counted"
+        );
+        assert!(lineage.last_write_wins.did_drop.is_empty());
     }
 }
 
@@ -150,10 +157,10 @@ fn dropped_versions_are_counted_under_last_write_wins() {
     let mut lab = write_both_sides(Order::LastWriteWins);
     let lineage = lab.lineage(KEY, ClientId::at(B));
     assert!(
-        lineage.latest.in_force && lineage.latest.did_drop.is_empty(),
+        lineage.last_write_wins.in_force && lineage.last_write_wins.did_drop.is_empty(),
         "no replica has received both"
     );
-    assert_eq!(values(&lineage, &lineage.foremost), set(&["left", "right"]));
+    assert_eq!(values(&lineage, &lineage.heads), set(&["left", "right"]));
     assert_eq!(values(&lineage, &lineage.current), set(&["right"]));
     lab.command(Command::Heal).expect("possible");
     // A write from C, whose writer has seen only "right", replaces "left" everywhere.
@@ -161,7 +168,7 @@ fn dropped_versions_are_counted_under_last_write_wins() {
     pass(&mut lab, 100);
     let lineage = lab.lineage(KEY, ClientId::at(B));
     let dropped: Vec<_> = lineage
-        .latest
+        .last_write_wins
         .did_drop
         .iter()
         .map(|dropped| (dropped.value.as_deref(), dropped.acknowledged))
@@ -183,7 +190,7 @@ fn a_write_with_a_clock_that_is_behind_is_dropped_on_arrival() {
     pass(&mut lab, 100);
     let lineage = lab.lineage(KEY, ClientId::at(C));
     let dropped: Vec<_> =
-        lineage.latest.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
+        lineage.last_write_wins.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
     assert_eq!(dropped, [Some("late")]);
     assert!(lineage.descends(of(&lineage, "late"), of(&lineage, "first")));
 }
@@ -198,7 +205,7 @@ fn a_plain_vector_drops_a_write_that_no_client_had_seen() {
     assert_eq!(lineage.current, [bread]);
     assert!(are_concurrent(&lineage, milk, bread));
     let dropped: Vec<_> =
-        lineage.latest.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
+        lineage.last_write_wins.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
     assert_eq!(dropped, [Some("milk")]);
 }
 
@@ -341,10 +348,10 @@ proptest! {
                 .filter(|value| model.before.values().all(|before| !before.contains(*value)))
                 .cloned()
                 .collect();
-            let dropped = lineage.latest.did_drop.iter().filter_map(|dropped| dropped.value.clone());
+            let dropped = lineage.last_write_wins.did_drop.iter().filter_map(|dropped| dropped.value.clone());
             prop_assert_eq!(dropped.collect::<BTreeSet<_>>(), lost);
         } else {
-            prop_assert!(lineage.latest.did_drop.is_empty());
+            prop_assert!(lineage.last_write_wins.did_drop.is_empty());
         }
     }
 
@@ -360,7 +367,7 @@ proptest! {
             prop_assert!(model.before[&value(*newer)].contains(&value(*older)));
         }
         // No replica holds a version that is reported as dropped, and no later writer had seen it.
-        for dropped in &lineage.latest.did_drop {
+        for dropped in &lineage.last_write_wins.did_drop {
             let value = dropped.value.clone().unwrap_or_default();
             prop_assert!(model.before.values().all(|before| !before.contains(&value)));
             prop_assert!(lineage.holders.iter().all(|holder| !holder.holds.contains(&of(&lineage, &value))));

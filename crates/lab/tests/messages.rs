@@ -13,7 +13,7 @@ fn open(name: &str) -> Timeline {
 /// Runs until the next operation begins.
 fn next_operation(timeline: &mut Timeline) -> RequestId {
     loop {
-        let written = timeline.lab().written();
+        let written = timeline.lab().entries_written();
         assert!(timeline.step(), "the run has another operation");
         let begun = timeline.lab().journal(written..u64::MAX).find_map(|entry| match entry.kind {
             EntryKind::Invoked { request, .. } => Some(request),

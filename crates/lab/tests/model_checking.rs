@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use ringside_lab::Person;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::model_checking::{
-    Faults, Inquiry, Limits, ModelCheckResult, Next, OutcomeSearch, Question, Script, Setting,
+    Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, OutcomeSearch, Question, Script,
+    SearchProgress,
 };
 use ringside_lab::{BuiltIn, Lab, Scenario};
 
@@ -26,7 +27,7 @@ fn run([n, r, w]: [u16; 3], fields: &[&str]) -> Lab {
 }
 
 fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> ModelCheckResult {
-    let setting = Setting::of_run(&run(sizes, fields)).unwrap().with_faults(faults).unwrap();
+    let setting = ModelSetup::of_run(&run(sizes, fields)).unwrap().with_faults(faults).unwrap();
     Inquiry::new(&setting, question, Limits::default()).finish()
 }
 
@@ -53,7 +54,7 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
                     .filter(is_asked)
                     .all(|invariant| broken(&lab).contains(&invariant))
             );
-            let timed_story = run.scenario(question).unwrap().tell().unwrap().unwrap();
+            let timed_story = run.scenario(question).unwrap().time_story().unwrap().unwrap();
             assert_eq!(timed_story.steps.len(), moves as usize + 1, "{:?}", run.moves);
             Some(moves)
         }
@@ -139,19 +140,23 @@ fn other_settings_and_faults_have_other_answers() {
 fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
     let limits = Limits { states: 300, ..Limits::default() };
     let answer =
-        Inquiry::new(&Setting::plain(3, 3, 1).unwrap(), Question::BackwardRead, limits).finish();
+        Inquiry::new(&ModelSetup::with_defaults(3, 3, 1).unwrap(), Question::BackwardRead, limits)
+            .finish();
     assert!(
         matches!(answer, ModelCheckResult::Undecided { states: 300..330, moves: 3.. }),
         "{answer:?}"
     );
     assert_eq!(answer.is_possible(), None);
-    assert_eq!(Setting::plain(6, 3, 4).unwrap_err(), "Model checking supports up to 5 replicas.");
+    assert_eq!(
+        ModelSetup::with_defaults(6, 3, 4).unwrap_err(),
+        "Model checking supports up to 5 replicas."
+    );
     let centres = Lab::open(BuiltIn::find("local-quorum").unwrap().scenario().unwrap()).unwrap();
-    assert!(Setting::of_run(&centres).is_err());
+    assert!(ModelSetup::of_run(&centres).is_err());
 }
 
 /// Returns the invariants that some order of some script breaks.
-fn breakable(setting: &Setting) -> BTreeSet<Invariant> {
+fn breakable(setting: &ModelSetup) -> BTreeSet<Invariant> {
     let none = Script::default;
     let scripts = [
         none().put(Person::FIRST).get(Person::FIRST),
@@ -165,10 +170,10 @@ fn breakable(setting: &Setting) -> BTreeSet<Invariant> {
         let mut outcomes = OutcomeSearch::new(setting, script, Limits::default());
         loop {
             match outcomes.advance(u32::MAX).unwrap() {
-                Next::Searching => {}
-                Next::Outcome(replay) => all.extend(broken(&replay.lab)),
-                Next::Exhausted => break,
-                Next::Stopped(_) => panic!("{setting:?} is too large"),
+                SearchProgress::Searching => {}
+                SearchProgress::Outcome(replay) => all.extend(broken(&replay.lab)),
+                SearchProgress::Exhausted => break,
+                SearchProgress::Stopped(_) => panic!("{setting:?} is too large"),
             }
         }
     }
@@ -181,7 +186,7 @@ fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
     let mut unbroken = Vec::new();
     for sizes in all {
         let mut lab = run(sizes, fields);
-        let breakable = breakable(&Setting::of_run(&lab).unwrap());
+        let breakable = breakable(&ModelSetup::of_run(&lab).unwrap());
         lab.command(ringside_lab::Command::Get { key: "colour".into(), through: None }).unwrap();
         for status in lab
             .invariants_of_all_keys()
@@ -257,7 +262,7 @@ fn a_lost_write_is_found_when_no_coordinator_is_a_replica() {
 #[test]
 fn a_run_that_is_found_after_the_limit_is_not_called_the_shortest() {
     let sloppy = ["store.quorum.sloppy=true", "store.gossip.on=true", "store.hints.on=true"];
-    let setting = Setting::of_run(&run([3, 2, 2], &sloppy)).unwrap();
+    let setting = ModelSetup::of_run(&run([3, 2, 2], &sloppy)).unwrap();
     let describe_result = |states| {
         Inquiry::new(&setting, Question::Siblings, Limits { states, ..Limits::default() })
             .finish()

@@ -1,6 +1,6 @@
 //! Settings that need another setting: alone they change nothing, and the suggested fix gives them their effect.
 
-use ringside_lab::guarantees::{Dependent, Need, needs};
+use ringside_lab::guarantees::{DependentSetting, UnmetDependency, unmet_dependencies};
 use ringside_lab::{
     BuiltIn, Command, Duration, Instant, Lab, Level, NodeId, Quorum, Scenario, Settings,
 };
@@ -36,16 +36,16 @@ fn answers(mut lab: Lab) -> (Vec<String>, u64) {
     (answers, lab.summary().mechanisms().asking.digests)
 }
 
-fn all_needs(lab: &Lab) -> Vec<Need> {
-    needs(lab.cluster().settings(), lab.cluster().quorum(), lab.centres_guarantee())
+fn all_needs(lab: &Lab) -> Vec<UnmetDependency> {
+    unmet_dependencies(lab.cluster().settings(), lab.cluster().quorum(), lab.centres_guarantee())
 }
 
-fn need(lab: &Lab, of: Dependent) -> Option<Need> {
-    all_needs(lab).into_iter().find(|need| need.of == of)
+fn need(lab: &Lab, of: DependentSetting) -> Option<UnmetDependency> {
+    all_needs(lab).into_iter().find(|need| need.setting == of)
 }
 
 /// Applies the remedy of a setting that needs another one.
-fn apply_remedy(lab: &mut Lab, of: Dependent) -> Need {
+fn apply_remedy(lab: &mut Lab, of: DependentSetting) -> UnmetDependency {
     let need = need(lab, of).expect("it needs another setting");
     let command = need.command(lab.cluster().settings(), lab.cluster().quorum());
     lab.command(command).expect("the remedy is possible");
@@ -55,14 +55,14 @@ fn apply_remedy(lab: &mut Lab, of: Dependent) -> Need {
 #[test]
 fn a_setting_that_needs_another_one_changes_no_answer_without_it() {
     let cases = [
-        (Dependent::Sloppy, (3, 2, 2), "{}", r#"{ "quorum": { "sloppy": true } }"#),
+        (DependentSetting::Sloppy, (3, 2, 2), "{}", r#"{ "quorum": { "sloppy": true } }"#),
         (
-            Dependent::Digests,
+            DependentSetting::Digests,
             (3, 1, 2),
             r#"{ "quorum": { "ask": "quorum" } }"#,
             r#"{ "quorum": { "ask": "quorum", "digests": true } }"#,
         ),
-        (Dependent::Speculation, (3, 2, 2), "{}", r#"{ "quorum": { "speculation": 0.5 } }"#),
+        (DependentSetting::Speculation, (3, 2, 2), "{}", r#"{ "quorum": { "speculation": 0.5 } }"#),
     ];
     for (of, quorum, without, with) in cases {
         assert_eq!(need(&lab(without, quorum), of), None);
@@ -94,19 +94,19 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
         (r#"{ "on": true, "holder": "coordinator" }"#, "Let the next node keep hints"),
     ];
     let whole = lab(&store(r#"{ "on": true }"#), (3, 2, 2));
-    assert_eq!(need(&whole, Dependent::Sloppy), None);
+    assert_eq!(need(&whole, DependentSetting::Sloppy), None);
     let fewest = failed_writes(whole);
     for (hints, remedy) in remedies {
         let mut remedied = lab(&store(hints), (3, 2, 2));
         if hints.contains("count") || hints.contains("holder") {
             assert!(failed_writes(remedied.clone()) > fewest + 10, "{hints}");
         }
-        assert_eq!(apply_remedy(&mut remedied, Dependent::Sloppy).remedy, remedy);
+        assert_eq!(apply_remedy(&mut remedied, DependentSetting::Sloppy).remedy, remedy);
         assert_eq!(failed_writes(remedied), fewest, "{hints}");
     }
     // One button sets both.
     let mut strict = lab(r#"{ "quorum": { "sloppy": true } }"#, (3, 2, 2));
-    let need = apply_remedy(&mut strict, Dependent::Sloppy);
+    let need = apply_remedy(&mut strict, DependentSetting::Sloppy);
     assert_eq!(need.remedy, "Switch gossip and hints on");
     let Settings { gossip, hints, .. } = strict.cluster().settings();
     assert!(gossip.on && hints.on);
@@ -119,7 +119,7 @@ fn fallbacks_deliver_nothing_without_hinted_handoff() {
     let held = |remedied: bool| {
         let mut lab = lab(store, (3, 2, 2));
         if remedied {
-            apply_remedy(&mut lab, Dependent::Sloppy);
+            apply_remedy(&mut lab, DependentSetting::Sloppy);
         }
         lab.advance_to(Instant::from_us(8_000_000));
         for node in [2, 4].map(NodeId) {
@@ -146,12 +146,15 @@ fn a_register_needs_an_overlap_and_a_strict_quorum() {
     };
     let mut weak = lab(&store(false), (5, 1, 1));
     assert!(stale(weak.clone()) > 0);
-    apply_remedy(&mut weak, Dependent::Register);
+    apply_remedy(&mut weak, DependentSetting::Register);
     assert_eq!(weak.cluster().quorum(), Quorum::new(5, 3, 3).expect("possible sizes"));
     assert_eq!(stale(weak), 0);
     let mut sloppy = lab(&store(true), (3, 2, 2));
-    assert_eq!(apply_remedy(&mut sloppy, Dependent::Register).remedy, "Make the quorum strict");
-    assert_eq!(need(&sloppy, Dependent::Register), None);
+    assert_eq!(
+        apply_remedy(&mut sloppy, DependentSetting::Register).remedy,
+        "Make the quorum strict"
+    );
+    assert_eq!(need(&sloppy, DependentSetting::Register), None);
 }
 
 #[test]
@@ -164,7 +167,7 @@ fn consistency_levels_can_make_a_register_where_r_and_w_alone_do_not() {
     let write_at = |lab: &mut Lab, write| {
         let levels = Command::Levels { read: Some(Level::LocalQuorum), write: Some(write) };
         lab.command(levels).expect("it has data centres");
-        (lab.cluster().quorum().overlap() > 0, need(lab, Dependent::Register).is_some())
+        (lab.cluster().quorum().overlap() > 0, need(lab, DependentSetting::Register).is_some())
     };
     assert_eq!(
         write_at(&mut lab, Level::EachQuorum),
@@ -172,9 +175,9 @@ fn consistency_levels_can_make_a_register_where_r_and_w_alone_do_not() {
         "R + W is N, and yet they meet"
     );
     assert_eq!(write_at(&mut lab, Level::LocalQuorum), (false, true));
-    apply_remedy(&mut lab, Dependent::Register);
+    apply_remedy(&mut lab, DependentSetting::Register);
     assert_eq!(lab.cluster().quorum(), Quorum::new(6, 4, 4).expect("possible sizes"));
-    assert_eq!(need(&lab, Dependent::Register), None);
+    assert_eq!(need(&lab, DependentSetting::Register), None);
 }
 
 #[test]
@@ -183,8 +186,8 @@ fn truncation_and_membership_need_vectors_and_gossip() {
     let mut lab = lab(store, (3, 2, 2));
     let join = Command::Join(NodeId(5));
     assert!(lab.command(join.clone()).is_err());
-    apply_remedy(&mut lab, Dependent::Membership);
+    apply_remedy(&mut lab, DependentSetting::Membership);
     lab.command(join).expect("gossip is on");
-    apply_remedy(&mut lab, Dependent::Truncation);
+    apply_remedy(&mut lab, DependentSetting::Truncation);
     assert!(all_needs(&lab).is_empty());
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::pace::{Course, Follower, Selection, Stride};
+use ringside_lab::pace::{Course, Follower, Selection, TimeConverter};
 use ringside_lab::timeline::{MarkKind, Timeline};
 use ringside_lab::{
     BuiltIn, Command, Duration, InFlight, Instant, Lab, MessageId, RequestId, Scenario,
@@ -28,7 +28,7 @@ fn scenario(name: &str) -> Scenario {
 /// Follows a run up to a virtual time.
 fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
     let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
-    let (mut follower, mut stride) = (Follower::default(), Stride::default());
+    let (mut follower, mut stride) = (Follower::default(), TimeConverter::default());
     let mut viewing = Viewing::default();
     while timeline.now() < Instant::ZERO + end {
         match follower.course(timeline.lab(), selection) {
@@ -40,7 +40,7 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
             Course::Select(request, _) => viewing.selected.push(request),
             Course::Run(stretch) => {
                 let mut left_ms = TICK_MS;
-                timeline.advance_to(stride.take(timeline.now(), stretch, &mut left_ms));
+                timeline.advance_to(stride.advance(timeline.now(), stretch, &mut left_ms));
                 follower.pass(TICK_MS - left_ms);
                 viewing.length_ms += TICK_MS - left_ms;
                 let own = |message: &InFlight| viewing.selected.last() == Some(&message.request);

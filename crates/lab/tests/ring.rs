@@ -1,6 +1,6 @@
 //! The main view: the opening, the replicas of the W and R quorums, and the operations on the timeline.
 
-use ringside_lab::pace::Stride;
+use ringside_lab::pace::TimeConverter;
 use ringside_lab::ring::{HolderFrame, Narration, RingFrame};
 use ringside_lab::scenario::Workload;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
@@ -25,9 +25,8 @@ fn ring_frame(lab: &Lab) -> RingFrame {
     )
 }
 
-fn marked(frame: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
-    frame
-        .holders
+fn marked(ring: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
+    ring.holders
         .iter()
         .filter(|holder| is_marked(holder))
         .map(|holder| holder.node.to_string())
@@ -36,12 +35,12 @@ fn marked(frame: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
 
 /// Plays the opening until this many reads are answered or it ends, and returns the real time in milliseconds.
 fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
-    let (mut stride, mut real_ms) = (Stride::default(), 0.0);
+    let (mut stride, mut real_ms) = (TimeConverter::default(), 0.0);
     while lab.reads_ended() < reads {
         match opening.cue(lab) {
             OpeningCue::Run(stretch) => {
                 let mut left_ms = 100.0;
-                lab.advance_to(stride.take(lab.now(), stretch, &mut left_ms));
+                lab.advance_to(stride.advance(lab.now(), stretch, &mut left_ms));
                 opening.pass(100.0 - left_ms);
                 real_ms += 100.0 - left_ms;
             }
@@ -70,8 +69,8 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     assert!(play(&mut lab, &mut opening, 1) < 10_000.0);
     assert_eq!(opening.cue(&lab), OpeningCue::Stop);
     let stale = ring_frame(&lab);
-    assert_eq!(stale.sentence.point, "The read gets blue, a stale value.");
-    assert_eq!(stale.sentence.detail, "Nothing is lost: yellow is still on its way to E.");
+    assert_eq!(stale.caption.headline, "The read gets blue, a stale value.");
+    assert_eq!(stale.caption.detail, "Nothing is lost: yellow is still on its way to E.");
     assert_eq!(
         [marked(&stale, |holder| holder.is_written), marked(&stale, |holder| holder.is_read)],
         ["AC", "E"]
@@ -80,8 +79,8 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     lab.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
     play(&mut lab, &mut opening, 2);
     let cured = ring_frame(&lab);
-    assert_eq!(cured.sentence.point, "The read gets green.");
-    assert_eq!(marked(&cured, HolderFrame::is_shared).len(), 1, "E was late again");
+    assert_eq!(cured.caption.headline, "The read gets green.");
+    assert_eq!(marked(&cured, HolderFrame::is_in_both_quorums).len(), 1, "E was late again");
     play(&mut lab, &mut opening, u64::MAX);
     assert_eq!((lab.summary().report().reads.ok, lab.measured().staleness.stale), (30, 1));
     assert!(lab.tasks_done().is_empty(), "the user has not read");
@@ -95,7 +94,7 @@ fn before_an_operation_the_marked_quorums_share_as_few_replicas_as_possible() {
         let frame = ring_frame(&lab);
         assert!(frame.is_forecast);
         assert_eq!(
-            marked(&frame, HolderFrame::is_shared).len(),
+            marked(&frame, HolderFrame::is_in_both_quorums).len(),
             usize::from(r + w).saturating_sub(3)
         );
     }
@@ -128,7 +127,7 @@ fn a_read_is_stale_exactly_when_it_shares_no_replica_with_the_write() {
         let is_stale = anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
         let answer = frame.answer.as_ref().expect("it is selected");
         if answer.values.as_ref().is_some_and(|values| !values.is_empty()) {
-            assert_eq!(marked(&frame, HolderFrame::is_shared).is_empty(), is_stale);
+            assert_eq!(marked(&frame, HolderFrame::is_in_both_quorums).is_empty(), is_stale);
             assert!(answer.is_warning || !is_stale);
             unshared += u64::from(is_stale);
         }
@@ -140,7 +139,7 @@ fn a_read_is_stale_exactly_when_it_shares_no_replica_with_the_write() {
 fn the_line_counts_every_read_and_keeps_the_future_until_it_is_replaced() {
     let mut timeline = Timeline::new(built_in("latency-alone"));
     timeline.advance_to(Instant::from_us(30_000_000));
-    let line = timeline.line().to_vec();
+    let line = timeline.columns().to_vec();
     assert_eq!(line.len(), 72);
     assert_eq!(
         line.iter().map(|column| column.reads).sum::<u64>(),
@@ -151,8 +150,8 @@ fn the_line_counts_every_read_and_keeps_the_future_until_it_is_replaced() {
         timeline.lab().measured().staleness.stale
     );
     timeline.seek(Instant::from_us(1_000_000));
-    assert_eq!(timeline.line(), line);
+    assert_eq!(timeline.columns(), line);
     timeline.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
-    let last = timeline.line().last().expect("a column");
+    let last = timeline.columns().last().expect("a column");
     assert_eq!((last.at, last.quorum.is_some()), (timeline.now(), true));
 }

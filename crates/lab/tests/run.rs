@@ -100,7 +100,9 @@ fn read_repair_fixes_the_stale_replica() {
     lab.command(get()).expect("possible");
     wait(&mut lab, 500);
     assert!(key(&lab).agreed, "{:?}", key(&lab));
-    assert!(operation(&lab).replicas.iter().any(|r| r.node == replicas[2] && r.repaired.is_some()));
+    assert!(
+        operation(&lab).replicas.iter().any(|r| r.node == replicas[2] && r.repaired_at.is_some())
+    );
 }
 
 #[test]

@@ -15,7 +15,7 @@ fn scenario(name: &str) -> Scenario {
 }
 
 fn timed_story(scenario: &Scenario) -> TimedStory {
-    scenario.tell().unwrap().expect("every built-in scenario has a story")
+    scenario.time_story().unwrap().expect("every built-in scenario has a story")
 }
 
 /// The scenario with another story, as its file would have it.
@@ -36,14 +36,15 @@ fn a_message_of_a_followed_operation_can_be_followed_by_eye() {
         let mut lab = Lab::open(scenario).unwrap();
         timed_story.rehearse_with(&mut lab, &mut |lab, real_ms| {
             let now = lab.now();
-            let next = timed_story.steps.iter().find(|step| step.at >= now && step.from <= now);
+            let next =
+                timed_story.steps.iter().find(|step| step.at >= now && step.follow_from <= now);
             let Some((next, request)) = next.and_then(|step| Some((step, step.request?))) else {
                 return;
             };
             // The operation is followed from here to the step's moment.
             let own = |message: &InFlight| {
                 message.request == request
-                    && message.sent >= next.from
+                    && message.sent >= next.follow_from
                     && message.arrives <= next.at
             };
             for flight in lab.in_flight().filter(own) {

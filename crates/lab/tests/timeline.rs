@@ -198,10 +198,12 @@ fn a_seek_to_an_entry_can_be_sliced() {
     }
     for (entry, _) in &entries {
         let mut parts = 1;
-        while !timeline.seek_entry_some(entry.number, entry.at) {
+        while !timeline.seek_entry_slice(entry.number, entry.at) {
             parts += 1;
         }
-        assert!(parts < 10 && timeline.now() == entry.at && timeline.here() <= entry.number);
+        assert!(
+            parts < 10 && timeline.now() == entry.at && timeline.current_entry() <= entry.number
+        );
         let here = timeline.lab().digest();
         timeline.seek(ms(12_000));
         assert!(timeline.seek_entry(entry.number));

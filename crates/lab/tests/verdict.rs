@@ -43,7 +43,7 @@ impl Run {
     pub(crate) fn advance_in_slices(&mut self, until: Instant, most: u64) {
         let Self { lab, transcript, text, entries } = self;
         let mut take = |entry: &Entry| {
-            transcript.take(entry, text).expect("memory takes everything");
+            transcript.write_entry(entry, text).expect("memory takes everything");
             entries.push(entry.clone());
         };
         while !lab.advance_with(until, most, &mut take) {}
@@ -57,7 +57,7 @@ impl Run {
         _ = self.lab.command(command);
         let now = self.lab.cluster().journal().written();
         for entry in self.lab.journal(written..now) {
-            self.transcript.take(entry, &mut self.text).expect("memory takes everything");
+            self.transcript.write_entry(entry, &mut self.text).expect("memory takes everything");
             self.entries.push(entry.clone());
         }
     }

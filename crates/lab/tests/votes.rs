@@ -1,6 +1,6 @@
 //! Frames of operations: the request and the vote of each replica, and the hints and repairs.
 
-use ringside_lab::frame::{Ask, HintStage, OperationFrame, TimeLimit, Vote};
+use ringside_lab::frame::{HintStage, OperationFrame, ReplicaRequest, TimeLimit, Vote};
 use ringside_lab::scenario::LatencyModel;
 use ringside_lab::settings::{Holder, ReadRepair};
 use ringside_lab::{
@@ -79,7 +79,7 @@ fn votes_of_stopped_replicas_are_lost_or_never_come() {
             Vote::Waiting | Vote::Counted(_) | Vote::Late(_)
         ))
     );
-    assert!(frame.replicas.iter().all(|replica| replica.local || replica.asked.is_some()));
+    assert!(frame.replicas.iter().all(|replica| replica.local || replica.asked_at.is_some()));
 }
 
 #[test]
@@ -93,14 +93,13 @@ fn digest_requests_differ_from_full_reads() {
     let request = get(&mut lab);
     pass(&mut lab, 100);
     let frame = operation(&lab, request);
-    let asks: Vec<Ask> = frame.replicas.iter().map(|replica| replica.ask).collect();
-    assert_eq!(asks.iter().filter(|ask| **ask == Ask::Digest).count(), 2, "{asks:?}");
-    assert_eq!(asks.iter().filter(|ask| **ask == Ask::Versions).count(), 1);
+    let asks: Vec<ReplicaRequest> =
+        frame.replicas.iter().map(|replica| replica.request_kind).collect();
+    assert_eq!(asks.iter().filter(|ask| **ask == ReplicaRequest::Digest).count(), 2, "{asks:?}");
+    assert_eq!(asks.iter().filter(|ask| **ask == ReplicaRequest::Versions).count(), 1);
     assert!(
-        frame
-            .replicas
-            .iter()
-            .all(|replica| replica.digest.is_some() == (replica.ask == Ask::Digest))
+        frame.replicas.iter().all(|replica| replica.digest_at.is_some()
+            == (replica.request_kind == ReplicaRequest::Digest))
     );
     assert!(frame.repairs.is_empty());
 
@@ -115,11 +114,11 @@ fn digest_requests_differ_from_full_reads() {
     pass(&mut lab, 500);
     let frame = operation(&lab, request);
     let of_c = frame.replicas.iter().find(|replica| replica.node == C).expect("it was asked");
-    assert_eq!(of_c.ask, Ask::Both);
+    assert_eq!(of_c.request_kind, ReplicaRequest::DigestThenVersions);
     let [repair] = frame.repairs.as_slice() else { panic!("one repair: {:?}", frame.repairs) };
     assert_eq!((repair.replica, repair.changed, repair.before_reply), (C, true, false));
     assert_eq!(repair.versions[0].value.as_deref(), Some("bread"));
-    assert!(repair.took.is_some_and(|took| took > repair.sent));
+    assert!(repair.applied_at.is_some_and(|took| took > repair.sent));
 }
 
 #[test]
@@ -192,14 +191,14 @@ fn an_operation_in_progress_names_who_gives_it_up_and_when() {
     let begun = lab.now();
     let limit = |lab: &Lab| operation(lab, request).time_limit;
     let of_client = TimeLimit {
-        waits: Endpoint::Client(ClientId::of(request)),
+        waiter: Endpoint::Client(ClientId::of(request)),
         at: begun + client,
         span: client,
     };
     assert_eq!(limit(&lab), Some(of_client), "no node has the request yet");
     pass(&mut lab, 2);
     let of_coordinator = TimeLimit {
-        waits: Endpoint::Node(A),
+        waiter: Endpoint::Node(A),
         at: begun + Duration::from_ms(1) + coordinator,
         span: coordinator,
     };

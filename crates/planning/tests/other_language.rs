@@ -70,7 +70,7 @@ fn the_language_changes_the_texts_of_a_run_and_not_the_run() {
         assert_eq!(lab.digest(), in_english(|| run(scenario)).digest(), "{}", built_in.name);
         let frame = lab.frame(&Focus::default());
         let mut texts: Vec<String> = lab.log(5_000).into_iter().map(|line| line.text).collect();
-        texts.extend(frame.plans.into_iter().map(|plan| plan.what));
+        texts.extend(frame.plans.into_iter().map(|plan| plan.description));
         texts.extend(lab.invariants_of_all_keys().iter().map(InvariantStatus::describe_finding));
         if let Some(operation) = frame.operation {
             texts.extend(operation.outcome.map(|outcome| outcome.description));

@@ -229,7 +229,7 @@ fn count_updates(scenario: Scenario) -> [(u64, u64); 2] {
     let mut lab = Lab::open(scenario).expect("possible");
     let (mut transcript, mut history) = (Transcript::new(&lab), Vec::new());
     lab.advance_with(until, u64::MAX, &mut |entry| {
-        transcript.take(entry, &mut history).expect("memory");
+        transcript.write_entry(entry, &mut history).expect("memory");
     });
     let record = read(&history).expect("the history of a run");
     let report = updates::check(&record.history, &Datum::Nil, Datum::as_list);

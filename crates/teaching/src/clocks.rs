@@ -13,7 +13,7 @@ use thiserror::Error;
 use ringside_lab::Command;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::{Event, Tokens};
-use ringside_lab::story::{Look, Moment, OfOperation, Step, Story, View};
+use ringside_lab::story::{Look, Moment, OperationFilter, Step, Story, View};
 use ringside_lab::{BuiltIn, Scenario};
 
 /// The maximum number of writes in a scenario that the calculator generates.
@@ -195,10 +195,10 @@ impl Clocks {
     /// Builds the story of the generated scenario.
     fn story(&self) -> Story {
         let written = |index: usize| Step {
-            when: Moment::Succeeds(OfOperation {
+            when: Moment::Succeeds(OperationFilter {
                 operation: Some(Operation::Put),
                 value: Some(VALUES[index].to_owned()),
-                ..OfOperation::default()
+                ..OperationFilter::default()
             }),
             caption: match (index, self.text(index)) {
                 (0, clock) => text!("The first version is written. Its clock is {clock}."),
@@ -217,11 +217,11 @@ impl Clocks {
         let made = order.iter().filter(|index| !self.vectors[**index].is_empty());
         let mut steps: Vec<Step> = made.map(|index| written(*index)).collect();
         steps.push(Step {
-            when: Moment::Succeeds(OfOperation {
+            when: Moment::Succeeds(OperationFilter {
                 operation: Some(Operation::Get),
                 through: Some(NodeId(0)),
                 value: Some(VALUES[*order.last().unwrap_or(&0)].to_owned()),
-                ..OfOperation::default()
+                ..OperationFilter::default()
             }),
             caption: text!("A read asks all replicas. {answer}", answer = self.describe()),
             look: Look::default(),
@@ -449,7 +449,7 @@ mod tests {
             let mut found = clocks_of(clocks.scenario().expect("a scenario"));
             found.sort_by_key(|clock| *clock != left[0]);
             prop_assert_eq!(found, left);
-            let timed_story = clocks.scenario().expect("a scenario").tell().expect("a run").expect("a story");
+            let timed_story = clocks.scenario().expect("a scenario").time_story().expect("a run").expect("a story");
             prop_assert_eq!(timed_story.unreached, None);
         }
     }

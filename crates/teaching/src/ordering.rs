@@ -4,7 +4,7 @@ use ringside_lab::checker::ordering::{
     Cause, Explanation, Model, OrderingContradiction, OrderingVerdict, Precedence, Why,
 };
 use ringside_lab::checker::{Call, Datum, History, OperationId};
-use ringside_lab::format::{Reason, capital};
+use ringside_lab::format::{Reason, capitalised};
 use ringside_language::text;
 
 /// The maximum number of operations that a sentence lists.
@@ -60,7 +60,9 @@ pub fn sentences(history: &History<Datum, Datum>, verdict: &OrderingVerdict) -> 
         OrderingVerdict::Contradicted(contradiction) => {
             contradiction_sentences(history, contradiction)
         }
-        OrderingVerdict::Unknown(exhausted) => vec![format!("{}.", capital(&exhausted.reason()))],
+        OrderingVerdict::Unknown(exhausted) => {
+            vec![format!("{}.", capitalised(&exhausted.reason()))]
+        }
         OrderingVerdict::Unsupported(cas) => {
             vec![text!(
                 "Causal memory has only reads and writes, but {cas} is a compare-and-set.",

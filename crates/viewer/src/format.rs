@@ -4,8 +4,9 @@ use ringside_lab::{Instant, Quorum};
 use ringside_language::{number, text};
 
 pub use ringside_lab::format::{
-    bytes, capital, client_name, client_text, endpoint_name, first_few, fixed, joined, kind_name,
-    length, length_ms, loss_reason, moment, moment_ms, percent, share_of, span, span_ms, thousands,
+    bytes, capitalised, client_name, client_text, configured_duration, configured_duration_ms,
+    endpoint_name, first_few, fixed, joined, kind_name, loss_reason, measured_duration,
+    measured_duration_ms, moment, moment_ms, percent, share_of, thousands,
 };
 
 /// Formats a key for a sentence, with 24 letters at most.
@@ -15,7 +16,7 @@ pub(crate) fn short_key(key: &str) -> String {
 
 /// Formats the time from one instant to a later one: `+12.3 ms`.
 pub fn after(from: Instant, to: Instant) -> String {
-    format!("+{}", length(to.since(from)))
+    format!("+{}", measured_duration(to.since(from)))
 }
 
 /// Splits an instant into whole seconds, and the three digits of the milliseconds and of the

@@ -255,9 +255,6 @@ pub enum ViewFrame {
 impl Snapshot {
     /// Returns the caption of the picture.
     pub fn sentence(&self) -> &Caption {
-        self.leading_sentence
-            .as_ref()
-            .or(self.view_sentence.as_ref())
-            .unwrap_or(&self.ring.sentence)
+        self.leading_sentence.as_ref().or(self.view_sentence.as_ref()).unwrap_or(&self.ring.caption)
     }
 }

@@ -104,7 +104,7 @@ impl Viewer {
         if self.session.playback.is_paused() {
             return;
         }
-        let written = self.session.lab().written();
+        let written = self.session.lab().entries_written();
         let is_due =
             self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_too_fast_to_follow());
         let needs_own_frame = self.session.is_playing() && self.frames.work_ms > SHARED_FRAME_MS;
@@ -272,7 +272,7 @@ impl Viewer {
     fn work_in_background(&mut self) {
         self.work(WORK_BUDGET_MS);
         let now_ms = self.session.now_ms();
-        let written = self.session.lab().written();
+        let written = self.session.lab().entries_written();
         if !self.is_busy() || self.frames.snapshot_rate.is_due(now_ms, written, false) {
             self.refresh();
         }

@@ -138,7 +138,7 @@ mod work {
         let (mut transcript, mut lines) = (Transcript::new(&lab), Vec::new());
         lab.advance_with(until, u64::MAX, &mut |entry| {
             if history {
-                transcript.take(entry, &mut lines).expect("memory can be written");
+                transcript.write_entry(entry, &mut lines).expect("memory can be written");
             }
         });
         black_box((lab.digest(), lines));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::sorted::SortedMap;
-use ringside_lab::staleness::{Measured, Report};
+use ringside_lab::staleness::{Measured, SummaryReport};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Instant, Lab, Operation, RequestId};
 use ringside_sim::EntryKind;
@@ -39,7 +39,7 @@ impl Accounts {
     }
 
     /// Lists what was counted in, and what became of it.
-    fn books(&self, lab: &Lab, report: &Report, measured: &Measured) -> [Book; 8] {
+    fn books(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Book; 8] {
         let (hints, queue) = (&report.mechanisms.hints, &measured.hint_queue);
         let (backlog, written) = (&measured.debt, &measured.convergence_ms);
         let (reads, writes, quorums) = (&report.reads, &report.writes, &measured.quorums);

@@ -30,7 +30,7 @@ impl Checkers {
 
     /// Takes note of a journal entry.
     pub fn observe(&mut self, entry: &Entry) {
-        self.transcript.take(entry, &mut self.history).expect("memory takes everything");
+        self.transcript.write_entry(entry, &mut self.history).expect("memory takes everything");
         if let EntryKind::Returned { request, .. } = entry.kind {
             self.ended.push(request);
         }
@@ -72,8 +72,12 @@ impl Checkers {
             let Some(operation) = page.frame(&focus).operation else { continue };
             let failure =
                 operation.outcome.filter(|outcome| !outcome.ok).map(|_| MarkKind::Failure);
-            let shown: Vec<_> =
-                operation.anomalies.iter().map(|anomaly| anomaly.mark()).chain(failure).collect();
+            let shown: Vec<_> = operation
+                .anomalies
+                .iter()
+                .map(|anomaly| anomaly.mark_kind())
+                .chain(failure)
+                .collect();
             let marked = marks.iter().filter(|mark| mark.request == Some(*request));
             let marked: Vec<_> = marked.map(|mark| mark.kind).collect();
             if shown != marked {

@@ -89,10 +89,10 @@ pub fn check(seed: u64) -> Result<(), String> {
 
 impl Model {
     fn command(&mut self, lab: &mut Lab, command: Command) {
-        let before = lab.written();
+        let before = lab.entries_written();
         // The cluster may refuse the command in its current state.
         let _ = lab.command(command);
-        lab.journal(before..lab.written()).for_each(|entry| self.observe(entry));
+        lab.journal(before..lab.entries_written()).for_each(|entry| self.observe(entry));
     }
 
     fn observe(&mut self, entry: &Entry) {

@@ -129,9 +129,10 @@ impl SwarmRun<'_> {
 
     /// Executes a command. One that the state of the cluster does not allow is refused, and changes nothing.
     fn command(&mut self, command: Command) -> Result<(), String> {
-        let before = self.lab.written();
+        let before = self.lab.entries_written();
         let _ = self.lab.command(command);
-        let entries: Vec<Entry> = self.lab.journal(before..self.lab.written()).cloned().collect();
+        let entries: Vec<Entry> =
+            self.lab.journal(before..self.lab.entries_written()).cloned().collect();
         entries.iter().try_for_each(|entry| self.observe(entry))
     }
 

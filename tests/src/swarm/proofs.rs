@@ -5,7 +5,9 @@
 //! vectors or registers. The requests run many times with random delays. The model checker is then asked only about the
 //! anomalies that some run has shown, which tests the same property and is much faster.
 
-use ringside_lab::model_checking::{Faults, Inquiry, Limits, ModelCheckResult, Question, Setting};
+use ringside_lab::model_checking::{
+    Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question,
+};
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
 use ringside_lab::settings::{Ask, Order, ReadRepair, Truncation};
 use ringside_lab::{
@@ -68,7 +70,7 @@ pub fn check(seed: u64) -> Result<u64, String> {
             let scheduled = Lab::open(lab.to_scenario()).map_err(|error| error.to_string())?;
             Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)?
         } else {
-            Inquiry::new(&Setting::of_run(&lab)?, question, LIMITS)
+            Inquiry::new(&ModelSetup::of_run(&lab)?, question, LIMITS)
         };
         match inquiry.finish() {
             ModelCheckResult::Never { scope, .. } => {

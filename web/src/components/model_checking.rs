@@ -32,7 +32,7 @@ pub(crate) fn Proof(ProofProps { answer, question, is_brief, is_excepted }: &Pro
         Some(ModelCheckResult::Never { .. }) if *is_brief && *is_excepted => Html::default(),
         Some(ModelCheckResult::Never { scope, .. }) if *is_brief => {
             let parts = scope
-                .parts()
+                .sections()
                 .map(|(heading, clauses)| format!("{heading}: {}", clauses.join("; ")));
             html! { <span title={parts.join("\n")}>{ text!("Model checked for {operations}, without faults.") }</span> }
         }
@@ -68,7 +68,7 @@ pub(crate) fn scope_details(summary: &str, scope: &Scope) -> Html {
     html! {
         <details class="proof-scope">
             <summary>{ summary }</summary>
-            <dl>{ for scope.parts().map(part) }</dl>
+            <dl>{ for scope.sections().map(part) }</dl>
         </details>
     }
 }

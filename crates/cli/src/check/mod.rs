@@ -13,7 +13,7 @@ use std::process::ExitCode;
 
 use ringside_lab::checker::ordering::Model as Ordering;
 use ringside_lab::checker::{Datum, RecordedHistory, read_in_order};
-use ringside_lab::format::{brief, first_few};
+use ringside_lab::format::{first_few, shortened_message};
 use ringside_teaching::example::TextbookHistory;
 use serde::Serialize;
 use serde_json::Value;
@@ -88,7 +88,7 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
         result.json["remark"] = remark.into();
     }
     if result.holds != Some(true) && !record.ignored_fields.is_empty() {
-        let names = brief(&first_few(&record.ignored_fields, 6));
+        let names = shortened_message(&first_few(&record.ignored_fields, 6));
         warn(&format!(
             "all operations are assumed to use one key; if one of these fields names the key, rename it to key: {names}"
         ));

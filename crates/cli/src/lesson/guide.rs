@@ -107,7 +107,7 @@ pub(super) fn answers<'a>(
 ) -> Result<Vec<Answered<'a>>, Problem> {
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
     let scenario = run.scenario(&lesson.text).map_err(problem)?;
-    let timed_story = scenario.tell().map_err(problem)?.ok_or("the run has no story")?;
+    let timed_story = scenario.time_story().map_err(problem)?.ok_or("the run has no story")?;
     let answer = |question: &'a Question| {
         let answer = question.ask(scenario.clone(), &timed_story).map_err(problem)?.answer();
         let none = || {

@@ -8,8 +8,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
-use ringside_lab::format::{count, length};
-use ringside_lab::scenario::repeated_fields;
+use ringside_lab::format::{count, measured_duration};
+use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{Duration, ScenarioError};
 use ringside_teaching::lesson::{LESSONS, Lesson, built_in};
 use serde::Serialize;
@@ -150,7 +150,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
     let text = input::read(path)?;
     let name = input::name(path);
     let lesson = Lesson::parse(&text).map_err(|error| problem(&name, &text, &error))?;
-    for warning in repeated_fields(&text) {
+    for warning in duplicate_field_warnings(&text) {
         warn(&format!("{name}: {warning}"));
     }
     Ok(lesson)
@@ -171,7 +171,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
         print_json(&findings)?;
         return Ok(code);
     }
-    let stories_length = length(Duration::from_us((report.stories_ms * 1e3) as u64));
+    let stories_length = measured_duration(Duration::from_us((report.stories_ms * 1e3) as u64));
     let mut lines = vec![format!(
         "{}: {} in {} of stories, for a lesson of {}",
         lesson.name,

@@ -27,7 +27,7 @@ struct NodeStep {
 
 /// Returns the cards for the operations that the story of a scenario is about.
 pub(super) fn roles(scenario: &Scenario) -> Result<Vec<Card>, ScenarioError> {
-    let Some(timed_story) = scenario.tell()? else { return Ok(Vec::new()) };
+    let Some(timed_story) = scenario.time_story()? else { return Ok(Vec::new()) };
     let mut acted: Vec<RequestId> = Vec::new();
     for request in timed_story.steps.iter().filter_map(|step| step.request) {
         if !ClientId::of(request).is_background()

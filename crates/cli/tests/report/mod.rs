@@ -1,7 +1,7 @@
 //! `ringside report`, `ringside completions` and `ringside man`.
 
 use ringside_lab::Duration;
-use ringside_lab::format::{length, percent, thousands};
+use ringside_lab::format::{measured_duration, percent, thousands};
 use serde_json::Value;
 
 use crate::{Scratch, json, refused, ringside};
@@ -35,7 +35,7 @@ fn count(value: &Value, pointer: &str) -> String {
 }
 
 fn ms(value: &Value, pointer: &str) -> String {
-    length(Duration::from_us((number(value, pointer) * 1e3).round() as u64))
+    measured_duration(Duration::from_us((number(value, pointer) * 1e3).round() as u64))
 }
 
 #[test]

@@ -18,14 +18,14 @@ pub struct KeyHoldings {
     /// The replicas, in the order of the ring.
     pub replicas: Vec<NodeId>,
     /// The members, by number.
-    pub nodes: Vec<Held>,
+    pub nodes: Vec<NodeHolding>,
     /// The hints of the key.
     pub hints: Vec<Hint>,
 }
 
 /// The values that one node holds for a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Held {
+pub struct NodeHolding {
     /// The node.
     pub node: NodeId,
     /// Whether it runs.
@@ -66,7 +66,7 @@ impl Lab {
                     _ => siblings.map(values_of).unwrap_or_default(),
                 };
                 let is_deleted = siblings.is_some_and(|siblings| !siblings.is_live());
-                nodes.push(Held { node: view.id, is_up: view.up, values, is_deleted });
+                nodes.push(NodeHolding { node: view.id, is_up: view.up, values, is_deleted });
             }
         }
         KeyHoldings { data_type: key.data_type(), replicas, nodes, hints }
@@ -75,13 +75,13 @@ impl Lab {
 
 impl KeyHoldings {
     /// Whether a node is a replica, or holds the key all the same.
-    pub fn has_part(&self, held: &Held) -> bool {
+    pub fn has_part(&self, held: &NodeHolding) -> bool {
         self.replicas.contains(&held.node) || held.is_deleted || !held.values.is_empty()
     }
 
     /// Lists what the nodes hold: `A: v0; B: v1; C: nothing`.
     pub(super) fn describe(&self) -> String {
-        let describe_node = |held: &Held| {
+        let describe_node = |held: &NodeHolding| {
             let what = if held.is_deleted {
                 text!("a tombstone").to_owned()
             } else {

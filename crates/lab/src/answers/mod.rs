@@ -20,7 +20,7 @@ mod record;
 mod recorder;
 mod update_reasons;
 
-pub use holdings::{Held, Hint, KeyHoldings};
+pub use holdings::{Hint, KeyHoldings, NodeHolding};
 pub use recorder::Recorder;
 
 use ringside_language::text;
@@ -30,7 +30,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Key, Operation, RequestId};
 use serde::Serialize;
 
-use crate::format::{capital, client_name, client_text, list, update_clause};
+use crate::format::{capitalised, client_name, client_text, list, update_clause};
 use crate::lab::Lab;
 use crate::observers::Interest;
 use crate::scenario::{Scenario, ScenarioError};
@@ -58,14 +58,14 @@ pub struct Answer {
 #[derive(Clone, Debug, PartialEq)]
 pub enum AnswerSubject {
     /// A read, write or delete.
-    Request(Requested),
+    Request(RequestResult),
     /// A `show` command, with the values that each node held for the key.
     Show(KeyHoldings),
 }
 
 /// A request with its result.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Requested {
+pub struct RequestResult {
     /// The ID of the request.
     pub request: RequestId,
     /// The kind of operation.
@@ -93,7 +93,7 @@ pub enum Status {
 
 impl Answer {
     /// Returns the request, or `None` for a `show`.
-    pub const fn request(&self) -> Option<&Requested> {
+    pub const fn request(&self) -> Option<&RequestResult> {
         match &self.subject {
             AnswerSubject::Request(requested) => Some(requested),
             AnswerSubject::Show(_) => None,
@@ -121,7 +121,7 @@ impl Answer {
     pub fn sentence(&self) -> String {
         match &self.subject {
             AnswerSubject::Request(_) => {
-                format!("{}: {}.", capital(&self.question()), self.summary)
+                format!("{}: {}.", capitalised(&self.question()), self.summary)
             }
             AnswerSubject::Show(_) => text!(
                 "Values of {key} by node: {held}.",

@@ -12,76 +12,88 @@ use super::reasons::counted_fallbacks;
 use super::record::RequestRecord;
 use super::update_reasons::surprise_among;
 use super::{Status, describe_value, describe_values, values_of};
-use crate::format::{capital, client_text, first_few, list};
+use crate::format::{capitalised, client_text, first_few, list};
 use crate::observers::{Anomaly, describe_anomalies};
 
 /// The maximum number of nodes that a sentence lists by name.
-const NAMED: usize = 5;
+const MAX_NAMED_NODES: usize = 5;
 /// The maximum number of earlier reads whose results are compared with this read's result.
-const COMPARED_READS: usize = 10;
+const MAX_COMPARED_READS: usize = 10;
 
 /// Explains a successful read, using the requests on its key that began before the read ended.
-pub(super) struct Read<'run> {
+pub(super) struct ReadExplainer<'run> {
     record: &'run RequestRecord,
-    found: &'run Siblings,
-    earlier: &'run [&'run RequestRecord],
+    result: &'run Siblings,
+    earlier_requests: &'run [&'run RequestRecord],
     /// The nodes whose answers counted towards the quorum.
     voters: Vec<NodeId>,
     /// The versions that the read returned, and all versions that they replace.
-    included: Context,
+    result_context: Context,
 }
 
-impl<'run> Read<'run> {
+impl<'run> ReadExplainer<'run> {
     pub(super) fn new(
         record: &'run RequestRecord,
-        found: &'run Siblings,
-        earlier: &'run [&'run RequestRecord],
+        result: &'run Siblings,
+        earlier_requests: &'run [&'run RequestRecord],
     ) -> Self {
         let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
-        Self { record, found, earlier, voters, included: found.context() }
+        Self { record, result, earlier_requests, voters, result_context: result.context() }
     }
 
-    /// Explains the result. `is_history_whole` is true if the key has no requests besides the known earlier requests.
-    pub(super) fn reasons(&self, anomalies: &[Anomaly], is_history_whole: bool) -> Vec<String> {
+    /// Explains the result. `is_history_complete` is true if the key has no requests besides the known earlier requests.
+    pub(super) fn reasons(&self, anomalies: &[Anomaly], is_history_complete: bool) -> Vec<String> {
         let missed = if anomalies.iter().any(Anomaly::is_stale) {
-            self.missed_write()
+            self.explain_missed_write()
         } else {
-            self.missed_read()
+            self.explain_missed_read()
         };
-        let surprises = [missed, self.siblings(), self.unconfirmed_write(), self.dropped_write()];
+        let surprises = [
+            missed,
+            self.explain_siblings(),
+            self.explain_unconfirmed_write(),
+            self.explain_dropped_write(),
+        ];
         let mut sentences: Vec<String> = surprises.into_iter().flatten().collect();
         if sentences.is_empty() {
             if !anomalies.is_empty() {
-                sentences.push(format!("{}.", capital(&describe_anomalies(anomalies))));
-            } else if is_history_whole && self.writes().next().is_none() {
+                sentences.push(format!("{}.", capitalised(&describe_anomalies(anomalies))));
+            } else if is_history_complete && self.writes().next().is_none() {
                 sentences
                     .push(text!("Nobody has written {key}.", key = client_text(&self.record.key)));
             } else {
-                sentences.extend(self.disagreement());
+                sentences.extend(self.explain_disagreement());
             }
         }
-        sentences.extend(self.repairs());
+        sentences.extend(self.explain_repairs());
         sentences
     }
 
     /// Explains the result of a read of a counter or a set.
-    pub(super) fn reasons_of_state(&self, anomalies: &[Anomaly]) -> Vec<String> {
-        let missed = self.missed_write().or_else(|| {
-            (!anomalies.is_empty()).then(|| format!("{}.", capital(&describe_anomalies(anomalies))))
+    pub(super) fn reasons_for_crdt(&self, anomalies: &[Anomaly]) -> Vec<String> {
+        let missed = self.explain_missed_write().or_else(|| {
+            (!anomalies.is_empty())
+                .then(|| format!("{}.", capitalised(&describe_anomalies(anomalies))))
         });
-        let applied: Vec<&RequestRecord> = self
+        let applied_writes: Vec<&RequestRecord> = self
             .writes()
-            .filter(|write| write.dot.is_some_and(|dot| self.included.contains(dot)))
+            .filter(|write| write.dot.is_some_and(|dot| self.result_context.contains(dot)))
             .collect();
-        let surprises =
-            [missed, self.merge(), surprise_among(&applied, self.found), self.repairs()];
+        let surprises = [
+            missed,
+            self.explain_merge(),
+            surprise_among(&applied_writes, self.result),
+            self.explain_repairs(),
+        ];
         surprises.into_iter().flatten().collect()
     }
 
     /// Names two replicas whose counter or set states each lacked an update that the other replica had.
-    fn merge(&self) -> Option<String> {
-        let states =
-            || self.answers().filter_map(|(node, siblings)| Some((node, siblings.with_state()?)));
+    fn explain_merge(&self) -> Option<String> {
+        let states = || {
+            self.counted_answers()
+                .filter_map(|(node, siblings)| Some((node, siblings.with_state()?)))
+        };
         states().find_map(|(one, first)| {
             let (other, second) = states().find(|(_, second)| !first.includes(second) && !second.includes(first))?;
             Some(text!(
@@ -93,7 +105,7 @@ impl<'run> Read<'run> {
     }
 
     /// Lists the replicas' answers that counted towards the quorum.
-    fn answers(&self) -> impl Iterator<Item = (NodeId, &Siblings)> {
+    fn counted_answers(&self) -> impl Iterator<Item = (NodeId, &Siblings)> {
         self.record.until_answer().iter().filter_map(|entry| match &entry.kind {
             EntryKind::Node { event: Event::Answered { from, siblings, .. }, .. }
                 if self.voters.contains(from) =>
@@ -106,38 +118,43 @@ impl<'run> Read<'run> {
 
     /// Lists the earlier writes of the key, the latest first.
     fn writes(&self) -> impl Iterator<Item = &'run RequestRecord> {
-        self.earlier.iter().rev().copied().filter(|other| other.operation != Operation::Get)
+        self.earlier_requests
+            .iter()
+            .rev()
+            .copied()
+            .filter(|other| other.operation != Operation::Get)
     }
 
     /// Lists the writes that were acknowledged before the read began, the latest first.
-    fn acknowledged(&self) -> impl Iterator<Item = (&'run RequestRecord, &'run Version)> {
-        let ended = self.writes().filter(|write| write.has_ended_by(self.record.invoked));
-        ended.filter_map(|write| Some((write, &**write.acknowledged()?)))
+    fn acknowledged_writes(&self) -> impl Iterator<Item = (&'run RequestRecord, &'run Version)> {
+        let ended_writes = self.writes().filter(|write| write.has_ended_by(self.record.invoked));
+        ended_writes.filter_map(|write| Some((write, &**write.acknowledged()?)))
     }
 
-    fn writer_of(&self, version: &Version) -> Option<&'run RequestRecord> {
+    fn write_that_created(&self, version: &Version) -> Option<&'run RequestRecord> {
         self.writes().find(|write| write.dot == Some(version.dot))
     }
 
     /// Whether the result contains `version`, or a version that replaces it.
-    fn includes(&self, version: &Version) -> bool {
-        let by_rank = self.record.order == Some(Order::LastWriteWins);
-        match self.found.iter().next() {
+    fn result_includes(&self, version: &Version) -> bool {
+        let is_last_write_wins = self.record.order == Some(Order::LastWriteWins);
+        match self.result.iter().next() {
             // Last write wins and registers keep only one version, so compare the ranks.
-            Some(found) if found.state.is_none() && (by_rank || found.rank > 0) => {
+            Some(found) if found.state.is_none() && (is_last_write_wins || found.rank > 0) => {
                 found.last_write_rank() >= version.last_write_rank()
             }
-            _ => self.included.contains(version.dot),
+            _ => self.result_context.contains(version.dot),
         }
     }
 
     /// Names the latest acknowledged write that the result lacks.
-    fn missed_write(&self) -> Option<String> {
-        let (write, _) = self.acknowledged().find(|(_, version)| !self.includes(version))?;
-        let nodes = some(&self.voters);
+    fn explain_missed_write(&self) -> Option<String> {
+        let (write, _) =
+            self.acknowledged_writes().find(|(_, version)| !self.result_includes(version))?;
+        let nodes = list_nodes(&self.voters);
         let mut sentence = text!(
             "The read is stale: the answer came from {nodes}, which did not have {write}.",
-            write = write.name()
+            write = write.describe()
         );
         let fallbacks = counted_fallbacks(&write.frame());
         if !fallbacks.is_empty() {
@@ -151,38 +168,41 @@ impl<'run> Read<'run> {
     }
 
     /// Names an earlier read that returned a newer version than this read.
-    fn missed_read(&self) -> Option<String> {
-        let ended =
-            self.earlier.iter().rev().filter(|other| other.has_ended_by(self.record.invoked));
-        ended.filter(|other| other.found().is_some()).take(COMPARED_READS).find_map(|read| {
-            let newer = read.found()?.iter().find(|version| !self.includes(version))?;
+    fn explain_missed_read(&self) -> Option<String> {
+        let ended_requests = self
+            .earlier_requests
+            .iter()
+            .rev()
+            .filter(|other| other.has_ended_by(self.record.invoked));
+        ended_requests.filter(|other| other.found().is_some()).take(MAX_COMPARED_READS).find_map(|read| {
+            let newer = read.found()?.iter().find(|version| !self.result_includes(version))?;
             Some(text!(
                 "An earlier read by {who} returned {write}, but this answer came from {nodes}, which did not have it.",
-                who = read.who(),
-                write = self.writer_of(newer)?.name(),
-                nodes = some(&self.voters)
+                who = read.client_name(),
+                write = self.write_that_created(newer)?.describe(),
+                nodes = list_nodes(&self.voters)
             ))
         })
     }
 
     /// Names two concurrent writes whose versions the read returned as siblings.
-    fn siblings(&self) -> Option<String> {
-        if self.found.len() < 2 || !self.found.is_live() {
+    fn explain_siblings(&self) -> Option<String> {
+        if self.result.len() < 2 || !self.result.is_live() {
             return None;
         }
-        let mut writers =
-            self.writes().filter(|write| write.dot.is_some_and(|dot| self.found.contains(dot)));
-        let later = writers.next()?;
-        let earlier = writers.next()?;
-        let who = later.who();
-        let other = earlier.name();
+        let mut writes =
+            self.writes().filter(|write| write.dot.is_some_and(|dot| self.result.contains(dot)));
+        let later = writes.next()?;
+        let earlier = writes.next()?;
+        let who = later.client_name();
+        let other = earlier.describe();
         let is_repeated = ClientId::of(later.request) == ClientId::of(earlier.request)
             && later.value == earlier.value;
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
             _ if later.order != Some(Order::Dotted) => {
                 text!(
                     "Siblings: the clock of {write} does not cover the clock of {other}.",
-                    write = later.name()
+                    write = later.describe()
                 )
             }
             Some(value) if is_repeated => text!(
@@ -194,14 +214,14 @@ impl<'run> Read<'run> {
     }
 
     /// Names a write whose value the read returned, although the writer got no acknowledgement.
-    fn unconfirmed_write(&self) -> Option<String> {
-        let (now, _) = self.record.returned.as_ref()?;
-        let mut writers = self.found.iter().filter_map(|version| self.writer_of(version));
+    fn explain_unconfirmed_write(&self) -> Option<String> {
+        let (read_end, _) = self.record.returned.as_ref()?;
+        let mut writes = self.result.iter().filter_map(|version| self.write_that_created(version));
         let write =
-            writers.find(|write| write.status() != Status::Ok || !write.has_ended_by(*now))?;
-        let name = write.capital_name();
+            writes.find(|write| write.status() != Status::Ok || !write.has_ended_by(*read_end))?;
+        let name = write.describe_capitalised();
         Some(match write.status() {
-            _ if !write.has_ended_by(*now) => {
+            _ if !write.has_ended_by(*read_end) => {
                 text!("{name} has not ended yet, but a read can already see it.")
             }
             Status::Failed => text!("{name} failed, but a failed write is not undone."),
@@ -210,17 +230,23 @@ impl<'run> Read<'run> {
     }
 
     /// Names an acknowledged write that last write wins dropped, although the winning writer had not seen it.
-    fn dropped_write(&self) -> Option<String> {
-        let kept =
-            self.found.iter().next().filter(|_| self.record.order == Some(Order::LastWriteWins))?;
-        let winner = self.writer_of(kept)?;
-        let (loser, dropped) = self.acknowledged().find(|(_, version)| version.dot != kept.dot)?;
-        if kept.past.contains(dropped.dot) || !self.includes(dropped) {
+    fn explain_dropped_write(&self) -> Option<String> {
+        let winning_version = self
+            .result
+            .iter()
+            .next()
+            .filter(|_| self.record.order == Some(Order::LastWriteWins))?;
+        let winner = self.write_that_created(winning_version)?;
+        let (loser, losing_version) =
+            self.acknowledged_writes().find(|(_, version)| version.dot != winning_version.dot)?;
+        if winning_version.past.contains(losing_version.dot)
+            || !self.result_includes(losing_version)
+        {
             return None;
         }
-        let lost = loser.name();
-        let won = winner.name();
-        Some(if dropped.written == kept.written {
+        let lost = loser.describe();
+        let won = winner.describe();
+        Some(if losing_version.written == winning_version.written {
             text!(
                 "Last write wins: {won} and {lost} have the same timestamp, and a tie-break drops the second."
             )
@@ -234,11 +260,12 @@ impl<'run> Read<'run> {
     }
 
     /// Names two replicas that answered with different values.
-    fn disagreement(&self) -> Option<String> {
-        let (behind, old) = self.answers().find(|(_, siblings)| *siblings != self.found)?;
-        let (ahead, _) = self.answers().find(|(_, siblings)| *siblings == self.found)?;
+    fn explain_disagreement(&self) -> Option<String> {
+        let (behind, old) =
+            self.counted_answers().find(|(_, siblings)| *siblings != self.result)?;
+        let (ahead, _) = self.counted_answers().find(|(_, siblings)| *siblings == self.result)?;
         let old = describe_values(&values_of(old));
-        Some(if self.found.is_live() {
+        Some(if self.result.is_live() {
             text!("{behind} answered {old}, but {ahead} has a newer version.")
         } else {
             text!("{behind} answered {old}, but {ahead} has a newer tombstone.")
@@ -246,27 +273,27 @@ impl<'run> Read<'run> {
     }
 
     /// Names the replicas that read repair updated.
-    fn repairs(&self) -> Option<String> {
+    fn explain_repairs(&self) -> Option<String> {
         let repaired = self.record.entries.iter().filter_map(|entry| match entry.kind {
             EntryKind::Node { node, event: Event::Repaired { changed: true, .. } } => Some(node),
             _ => None,
         });
         let repaired: Vec<NodeId> = repaired.collect();
-        let late: Vec<NodeId> =
+        let late_replicas: Vec<NodeId> =
             repaired.iter().copied().filter(|node| !self.voters.contains(node)).collect();
-        let nodes = some(&repaired);
-        if late.is_empty() {
+        let nodes = list_nodes(&repaired);
+        if late_replicas.is_empty() {
             (!repaired.is_empty()).then(|| text!("Read repair updates {nodes}."))
         } else {
             Some(text!(
                 "Read repair updates {nodes}: it also waits for the later answer of {late}.",
-                late = some(&late)
+                late = list_nodes(&late_replicas)
             ))
         }
     }
 }
 
 /// Lists nodes for a sentence. A long list is cut short.
-fn some(nodes: &[NodeId]) -> String {
-    if nodes.len() > NAMED { first_few(nodes, NAMED) } else { list(nodes) }
+fn list_nodes(nodes: &[NodeId]) -> String {
+    if nodes.len() > MAX_NAMED_NODES { first_few(nodes, MAX_NAMED_NODES) } else { list(nodes) }
 }

@@ -5,8 +5,8 @@ use ringside_sim::{Endpoint, EntryKind, Loss, MessageKind, Outcome};
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
 use super::record::RequestRecord;
-use crate::format::{capital, list};
-use crate::views::frame::{Ask, OperationFrame, Vote};
+use crate::format::{capitalised, list};
+use crate::views::frame::{OperationFrame, ReplicaRequest, Vote};
 
 /// Explains how a request ended. An ordinary success needs no sentence.
 pub(super) fn of_outcome(record: &RequestRecord) -> Vec<String> {
@@ -30,14 +30,14 @@ pub(super) fn of_outcome(record: &RequestRecord) -> Vec<String> {
         Some(Outcome::Silence) if has_lost_reply(record) => {
             sentences.push(text!(
                 "The reply was lost, so {who} cannot know what happened.",
-                who = record.who()
+                who = record.client_name()
             ));
         }
         Some(Outcome::Refused) => {
             sentences.push(text!("No node accepted it, so no replica was asked.").to_owned());
         }
         Some(_) => sentences.extend(
-            frame.outcome.as_ref().map(|outcome| format!("{}.", capital(&outcome.description))),
+            frame.outcome.as_ref().map(|outcome| format!("{}.", capitalised(&outcome.description))),
         ),
         None => sentences.push(text!("It is still waiting for its quorum.").to_owned()),
     }
@@ -65,10 +65,9 @@ fn has_lost_reply(record: &RequestRecord) -> bool {
 
 /// Lists the fallbacks whose votes have counted for a write.
 pub(super) fn counted_fallbacks(frame: &OperationFrame) -> Vec<NodeId> {
-    let hinted = frame
-        .replicas
-        .iter()
-        .filter(|asked| asked.ask == Ask::Hint && matches!(asked.vote, Vote::Counted(_)));
+    let hinted = frame.replicas.iter().filter(|asked| {
+        asked.request_kind == ReplicaRequest::Hint && matches!(asked.vote, Vote::Counted(_))
+    });
     hinted.map(|asked| asked.node).collect()
 }
 

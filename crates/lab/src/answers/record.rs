@@ -10,7 +10,7 @@ use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Event, Instant, NodeId, Operation, RequestId, Response, Value};
 
 use super::{Status, describe_value};
-use crate::format::{capital, client_name, client_text, update_order};
+use crate::format::{capitalised, client_name, client_text, update_order};
 use crate::views::frame::{OperationFrame, operation_frame};
 
 /// A request with its journal entries.
@@ -99,20 +99,20 @@ impl RequestRecord {
     }
 
     /// Names the client within a sentence.
-    pub(super) fn who(&self) -> String {
+    pub(super) fn client_name(&self) -> String {
         client_name(ClientId::of(self.request))
     }
 
     /// Names a write within a sentence: `Ann’s write of v1`.
-    pub(super) fn name(&self) -> String {
+    pub(super) fn describe(&self) -> String {
         let value = self.value.as_ref().map(|value| describe_value(value.as_str()));
         if let Some(value) =
             value.as_ref().filter(|_| self.operation.is_update() && !self.is_preload)
         {
             let order = update_order(self.operation, value, &client_text(&self.key));
-            return text!("the update \u{201c}{order}\u{201d} by {who}", who = self.who());
+            return text!("the update \u{201c}{order}\u{201d} by {who}", who = self.client_name());
         }
-        match (value, ClientId::of(self.request).person().map(|_| self.who())) {
+        match (value, ClientId::of(self.request).person().map(|_| self.client_name())) {
             (Some(value), _) if self.is_preload => text!("the starting value {value}"),
             (Some(value), Some(who)) => text!("{who}\u{2019}s write of {value}"),
             (Some(value), None) => text!("the write of {value}"),
@@ -122,7 +122,7 @@ impl RequestRecord {
     }
 
     /// Names a write at the beginning of a sentence.
-    pub(super) fn capital_name(&self) -> String {
-        capital(&self.name())
+    pub(super) fn describe_capitalised(&self) -> String {
+        capitalised(&self.describe())
     }
 }

@@ -9,29 +9,29 @@ use ringside_store::settings::Order;
 use ringside_store::{Instant, Operation, RequestId, Settings};
 
 use super::holdings::clocks;
-use super::read_reasons::Read;
+use super::read_reasons::ReadExplainer;
 use super::record::RequestRecord;
 use super::{
-    Answer, AnswerSubject, Requested, Status, describe_values, reasons, update_reasons,
+    Answer, AnswerSubject, RequestResult, Status, describe_values, reasons, update_reasons,
     values_of_key,
 };
 use crate::lab::Lab;
 use crate::scenario::Command;
 
 /// The maximum number of earlier requests on a key that are examined to explain a read.
-const LOOKED_BACK: usize = 200;
+const MAX_EARLIER_REQUESTS: usize = 200;
 
 /// Records the requests that people and the schedule make. It ignores the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
     records: Vec<RequestRecord>,
-    indices: BTreeMap<RequestId, usize>,
+    record_indices: BTreeMap<RequestId, usize>,
     /// The scenario's future requests in order of time, each with its index in the scenario's events.
-    requests: VecDeque<(Instant, usize, Command)>,
+    pending_requests: VecDeque<(Instant, usize, Command)>,
     /// The scenario's future `show` commands, in the same form.
-    shows: VecDeque<(Instant, usize, Command)>,
-    shown: Vec<Answer>,
-    order: Option<Order>,
+    pending_shows: VecDeque<(Instant, usize, Command)>,
+    show_answers: Vec<Answer>,
+    version_order: Option<Order>,
     has_workload: bool,
 }
 
@@ -48,11 +48,11 @@ impl Recorder {
         });
         Self {
             records: Vec::new(),
-            indices: BTreeMap::new(),
-            requests,
-            shows,
-            shown: Vec::new(),
-            order: exact_order(&lab.scenario().store),
+            record_indices: BTreeMap::new(),
+            pending_requests: requests,
+            pending_shows: shows,
+            show_answers: Vec::new(),
+            version_order: plain_version_order(&lab.scenario().store),
             has_workload: false,
         }
     }
@@ -70,13 +70,14 @@ impl Recorder {
         max_entries: u64,
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
-        let stop = self.shows.front().map_or(until, |(at, ..)| until.min(*at));
+        let stop = self.pending_shows.front().map_or(until, |(at, ..)| until.min(*at));
         let has_arrived = lab.advance_with(stop, max_entries, &mut |entry| {
             self.observe(entry);
             sink(entry);
         });
         while has_arrived
-            && let Some((at, event, command)) = self.shows.pop_front_if(|(at, ..)| *at <= stop)
+            && let Some((at, event_index, command)) =
+                self.pending_shows.pop_front_if(|(at, ..)| *at <= stop)
             && let Command::Show(key) | Command::ShowClocks(key) = &command
         {
             let holdings = lab.holdings_of(key);
@@ -84,8 +85,8 @@ impl Recorder {
             if matches!(command, Command::ShowClocks(_)) {
                 remarks.extend(clocks(lab, key));
             }
-            self.shown.push(Answer {
-                line: line_of(lab, event),
+            self.show_answers.push(Answer {
+                line: example_line(lab, event_index),
                 at,
                 ended: Some(at),
                 key: key.clone(),
@@ -100,14 +101,14 @@ impl Recorder {
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
-                self.order = exact_order(settings);
+                self.version_order = plain_version_order(settings);
             }
             EntryKind::Invoked { request, .. } if !ClientId::of(*request).is_user() => {
                 self.has_workload = true;
             }
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 let event = self.take_event(entry.at, ClientId::of(*request), key.name());
-                self.indices.insert(*request, self.records.len());
+                self.record_indices.insert(*request, self.records.len());
                 self.records.push(RequestRecord {
                     request: *request,
                     operation: *operation,
@@ -116,7 +117,7 @@ impl Recorder {
                     invoked: entry.at,
                     is_preload: matches!(event, Some((_, Command::Preload { .. }))),
                     event: event.map(|(index, _)| index),
-                    order: self.order,
+                    order: self.version_order,
                     dot: None,
                     returned: None,
                     entries: vec![entry.clone()],
@@ -124,7 +125,7 @@ impl Recorder {
             }
             kind => {
                 let request = kind.request().filter(|request| ClientId::of(*request).is_user());
-                if let Some(index) = request.and_then(|request| self.indices.get(&request)) {
+                if let Some(index) = request.and_then(|request| self.record_indices.get(&request)) {
                     self.records[*index].add(entry);
                 }
             }
@@ -138,37 +139,39 @@ impl Recorder {
         client: ClientId,
         key: &str,
     ) -> Option<(usize, Command)> {
-        while self.requests.pop_front_if(|(at, ..)| *at < now).is_some() {}
-        let mut due = self.requests.iter().take_while(|(at, ..)| *at == now);
-        let position = due.position(|(.., command)| match command {
+        while self.pending_requests.pop_front_if(|(at, ..)| *at < now).is_some() {}
+        let mut due_events = self.pending_requests.iter().take_while(|(at, ..)| *at == now);
+        let position = due_events.position(|(.., command)| match command {
             Command::Retry(person) => person.client() == client,
-            Command::Preload { key: its, .. } => its == key && client.node().is_some(),
-            other => {
-                other.request().is_some_and(|asked| asked.client == client && asked.key == key)
+            Command::Preload { key: preloaded_key, .. } => {
+                preloaded_key == key && client.node().is_some()
             }
+            other => other
+                .request()
+                .is_some_and(|request| request.client == client && request.key == key),
         })?;
-        self.requests.remove(position).map(|(_, index, command)| (index, command))
+        self.pending_requests.remove(position).map(|(_, index, command)| (index, command))
     }
 
     /// Returns the answers so far, in the order in which they were requested.
     pub fn answers(&self, lab: &Lab) -> Vec<Answer> {
-        let mut on_key: BTreeMap<&str, Vec<&RequestRecord>> = BTreeMap::new();
+        let mut records_by_key: BTreeMap<&str, Vec<&RequestRecord>> = BTreeMap::new();
         for record in &self.records {
-            on_key.entry(&record.key).or_default().push(record);
+            records_by_key.entry(&record.key).or_default().push(record);
         }
         let mut answers = Vec::new();
         for record in self.records.iter().filter(|record| !record.is_preload) {
-            let others = &on_key[record.key.as_str()];
-            let end = others.partition_point(|other| {
+            let key_records = &records_by_key[record.key.as_str()];
+            let end = key_records.partition_point(|other| {
                 !record.has_ended_by(other.invoked) || other.invoked == record.invoked
             });
-            let earlier = &others[end.saturating_sub(LOOKED_BACK)..end];
+            let earlier = &key_records[end.saturating_sub(MAX_EARLIER_REQUESTS)..end];
             answers.push(Answer {
-                line: record.event.and_then(|event| line_of(lab, event)),
+                line: record.event.and_then(|event| example_line(lab, event)),
                 ..self.answer(lab, record, earlier)
             });
         }
-        answers.extend(self.shown.iter().cloned());
+        answers.extend(self.show_answers.iter().cloned());
         sort_by_key(&mut answers, |answer| answer.at);
         answers
     }
@@ -185,13 +188,13 @@ impl Recorder {
         };
         let mut sentences = reasons::of_outcome(record);
         if let Some(found) = record.found() {
-            let anomalies = lab.checker.anomalies.of(record.request);
-            let is_history_whole = !self.has_workload && earlier.len() < LOOKED_BACK;
-            let read = Read::new(record, found, earlier);
+            let anomalies = lab.checker.anomalies.for_request(record.request);
+            let is_history_complete = !self.has_workload && earlier.len() < MAX_EARLIER_REQUESTS;
+            let explainer = ReadExplainer::new(record, found, earlier);
             sentences.extend(if key.data_type().is_some() {
-                read.reasons_of_state(anomalies)
+                explainer.reasons_for_crdt(anomalies)
             } else {
-                read.reasons(anomalies, is_history_whole)
+                explainer.reasons(anomalies, is_history_complete)
             });
         } else if record.operation.is_update() {
             sentences.extend(update_reasons::of_update(record, earlier));
@@ -201,7 +204,7 @@ impl Recorder {
             at: record.invoked,
             ended: record.returned.as_ref().map(|(at, _)| *at),
             key: record.key.clone(),
-            subject: AnswerSubject::Request(Requested {
+            subject: AnswerSubject::Request(RequestResult {
                 request: record.request,
                 operation: record.operation,
                 value: record.value.as_ref().map(|value| value.as_str().to_owned()),
@@ -215,12 +218,12 @@ impl Recorder {
 }
 
 /// Returns the line of the typed example that an event of the scenario comes from.
-fn line_of(lab: &Lab, event: usize) -> Option<u32> {
-    lab.scenario().example.as_ref()?.lines.get(event).copied()
+fn example_line(lab: &Lab, event_index: usize) -> Option<u32> {
+    lab.scenario().example.as_ref()?.lines.get(event_index).copied()
 }
 
 /// Returns the rule that orders versions, or `None` if clock truncation or a register also affects the order.
-fn exact_order(settings: &Settings) -> Option<Order> {
+fn plain_version_order(settings: &Settings) -> Option<Order> {
     let is_exact = settings.versions.truncation.is_none() && !settings.quorum.register;
     is_exact.then_some(settings.versions.order)
 }

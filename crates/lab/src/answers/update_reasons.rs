@@ -39,8 +39,8 @@ pub(super) fn of_update(record: &RequestRecord, earlier: &[&RequestRecord]) -> V
 fn repeats(record: &RequestRecord, earlier: &RequestRecord) -> bool {
     earlier.status() != Status::Ok
         && earlier.has_ended_by(record.invoked)
-        && (earlier.who(), earlier.operation, &earlier.value)
-            == (record.who(), record.operation, &record.value)
+        && (earlier.client_name(), earlier.operation, &earlier.value)
+            == (record.client_name(), record.operation, &record.value)
 }
 
 /// Names an update that surprises among those that a read has found, which come with the latest first.
@@ -49,7 +49,7 @@ pub(super) fn surprise_among(applied: &[&RequestRecord], found: &Siblings) -> Op
         let unconfirmed = applied.iter().find(|update| update.status() != Status::Ok)?;
         return Some(text!(
             "The sum includes {update}, which was not confirmed.",
-            update = unconfirmed.name()
+            update = unconfirmed.describe()
         ));
     };
     set.members().find_map(|member| {
@@ -64,7 +64,7 @@ pub(super) fn surprise_among(applied: &[&RequestRecord], found: &Siblings) -> Op
         Some(text!(
             "An add wins: {member} stays, because {who} removed it without having seen all its adds.",
             member = describe_value(member.as_str()),
-            who = remove.who()
+            who = remove.client_name()
         ))
     })
 }

@@ -17,11 +17,11 @@ use serde::Serialize;
 
 use crate::lab::Lab;
 use crate::observers::metrics::Write as Seen;
-use crate::observers::verdict::{is_undone, latest_wins};
+use crate::observers::verdict::{had_no_effect, latest_wins};
 use crate::scenario::Scenario;
 
 /// The process that expires values. No client has this number.
-const STORE: u64 = 1 << 16;
+const EXPIRY_PROCESS: u64 = 1 << 16;
 
 /// Writes the history of all keys as the run's clients saw it, in the JSON lines format that [`ringside_checker::read`]
 /// parses.
@@ -42,18 +42,18 @@ const STORE: u64 = 1 << 16;
 /// The transcript keeps the operations in progress and the unique names of the user's values.
 #[derive(Clone, Debug)]
 pub struct Transcript {
-    operations: u32,
-    open: SortedMap<RequestId, OpenOperation>,
+    next_operation_id: u32,
+    open_operations: SortedMap<RequestId, OpenOperation>,
     /// The number of puts that the user has made.
-    by_hand: u64,
+    user_put_count: u64,
     /// The unique name of each value that the user has put, by request.
-    requests: BTreeMap<RequestId, String>,
+    names_by_request: BTreeMap<RequestId, String>,
     /// The same names by key and dot. A name is added once its write has a dot.
-    values: BTreeMap<(Key, Dot), String>,
+    names_by_dot: BTreeMap<(Key, Dot), String>,
     /// Whether all values have a time to live.
-    expire: bool,
+    has_default_ttl: bool,
     /// The versions of each key that each client has seen, without versions that were replaced since.
-    seen: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
+    seen_versions: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
     /// Whether a key keeps only one version, regardless of which versions its writer had seen.
     latest_wins: bool,
     /// The latest read that ended. The put of a read-modify-write directly follows its read.
@@ -66,7 +66,7 @@ struct OpenOperation {
     id: OperationId,
     operation: RegisterOperation<Key, Datum>,
     /// The versions of the key that the client had seen when the operation began.
-    seen: Vec<Arc<Version>>,
+    seen_versions: Vec<Arc<Version>>,
     /// The ID of the operation that expires the written value, if the value has a time to live.
     expiry: Option<OperationId>,
 }
@@ -84,13 +84,13 @@ impl Transcript {
     /// Creates a transcript that starts at the current state of a run.
     pub fn new(lab: &Lab) -> Self {
         Self {
-            operations: 0,
-            open: SortedMap::new(),
-            by_hand: 0,
-            requests: BTreeMap::new(),
-            values: BTreeMap::new(),
-            expire: lab.cluster().settings().deletes.default_ttl.is_some(),
-            seen: BTreeMap::new(),
+            next_operation_id: 0,
+            open_operations: SortedMap::new(),
+            user_put_count: 0,
+            names_by_request: BTreeMap::new(),
+            names_by_dot: BTreeMap::new(),
+            has_default_ttl: lab.cluster().settings().deletes.default_ttl.is_some(),
+            seen_versions: BTreeMap::new(),
             latest_wins: latest_wins(lab.cluster().settings()),
             last_read: None,
         }
@@ -106,12 +106,13 @@ impl Transcript {
     /// # Errors
     ///
     /// Returns any error from writing to `file`. The entry's lines may then be incomplete.
-    pub fn take(&mut self, entry: &Entry, file: &mut dyn Write) -> io::Result<()> {
+    pub fn write_entry(&mut self, entry: &Entry, file: &mut dyn Write) -> io::Result<()> {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, ttl }
                 if key.data_type().is_none() =>
             {
-                let value = value.as_ref().map(|value| self.name(*request, value.as_str()));
+                let value =
+                    value.as_ref().map(|value| self.unique_value_name(*request, value.as_str()));
                 let call = match (operation, value) {
                     (Operation::Get, _) => Call::Read(None),
                     (_, None) => Call::Write(Datum::Nothing),
@@ -122,7 +123,7 @@ impl Transcript {
                 let read = ClientId::modified_by(*request);
                 let read = self.last_read.filter(|(request, _)| Some(*request) == read);
                 let modifies = read.map(|(_, id)| id);
-                let requested = RegisterOperation {
+                let register_operation = RegisterOperation {
                     process,
                     key,
                     call,
@@ -133,32 +134,37 @@ impl Transcript {
                     is_unordered: false,
                 };
                 let id = self.next_id();
-                line(file, id, Phase::Invoke, &requested)?;
-                let key = (ClientId::of(*request), requested.key.clone());
-                let seen = self.seen.get(&key).cloned().unwrap_or_default();
-                let mut open = OpenOperation { id, operation: requested, seen, expiry: None };
-                if *operation == Operation::Put && (ttl.is_some() || self.expire) {
-                    self.expire(&mut open, file)?;
+                write_line(file, id, Phase::Invoke, &register_operation)?;
+                let key = (ClientId::of(*request), register_operation.key.clone());
+                let seen = self.seen_versions.get(&key).cloned().unwrap_or_default();
+                let mut open = OpenOperation {
+                    id,
+                    operation: register_operation,
+                    seen_versions: seen,
+                    expiry: None,
+                };
+                if *operation == Operation::Put && (ttl.is_some() || self.has_default_ttl) {
+                    self.begin_expiry(&mut open, file)?;
                 }
-                self.open.insert(*request, open);
+                self.open_operations.insert(*request, open);
             }
             EntryKind::Node {
                 event: Step::Coordinating { request, key, dot: Some(dot), .. },
                 ..
             } => {
-                if let Some(value) = self.requests.get(request) {
-                    self.values.insert((key.clone(), *dot), value.clone());
+                if let Some(value) = self.names_by_request.get(request) {
+                    self.names_by_dot.insert((key.clone(), *dot), value.clone());
                 }
             }
             EntryKind::Returned { request, outcome } => {
-                self.end(*request, outcome, file)?;
+                self.write_completion(*request, outcome, file)?;
             }
             EntryKind::Intervention(Intervention::Settings(settings)) => {
-                let expire = settings.deletes.default_ttl.is_some();
-                if expire && !self.expire {
-                    self.expire_open(file)?;
+                let has_default_ttl = settings.deletes.default_ttl.is_some();
+                if has_default_ttl && !self.has_default_ttl {
+                    self.begin_expiry_of_open_puts(file)?;
                 }
-                self.expire = expire;
+                self.has_default_ttl = has_default_ttl;
                 self.latest_wins = latest_wins(settings);
             }
             _ => {}
@@ -167,25 +173,25 @@ impl Transcript {
     }
 
     /// Returns a name for a put's value that is unique among the puts of its key.
-    fn name(&mut self, request: RequestId, text: &str) -> String {
+    fn unique_value_name(&mut self, request: RequestId, text: &str) -> String {
         if !ClientId::of(request).is_user() {
             return text.to_owned();
         }
-        self.by_hand += 1;
-        let name = format!("{text}#{}", self.by_hand);
-        self.requests.insert(request, name.clone());
+        self.user_put_count += 1;
+        let name = format!("{text}#{}", self.user_put_count);
+        self.names_by_request.insert(request, name.clone());
         name
     }
 
     /// Returns the result of a read, with the names of its values.
-    fn found(&self, key: &Key, siblings: &Siblings) -> Datum {
-        let live =
+    fn read_result(&self, key: &Key, siblings: &Siblings) -> Datum {
+        let live_values =
             siblings.iter().filter_map(|version| Some((version.dot, version.value.as_ref()?)));
         let name = |(dot, value): (Dot, &ringside_store::Value)| {
-            let by_hand = self.values.get(&(key.clone(), dot));
-            by_hand.map_or_else(|| value.as_str().to_owned(), String::clone)
+            let unique_name = self.names_by_dot.get(&(key.clone(), dot));
+            unique_name.map_or_else(|| value.as_str().to_owned(), String::clone)
         };
-        let mut values: Vec<String> = live.map(name).collect();
+        let mut values: Vec<String> = live_values.map(name).collect();
         match values.len() {
             0 => Datum::Nothing,
             1 => Datum::Value(values.remove(0)),
@@ -195,85 +201,101 @@ impl Transcript {
 
     /// Records the versions that a client has received. Returns whether they replace every version that the client had
     /// seen when its operation began.
-    fn see(&mut self, id: RequestId, open: &OpenOperation, versions: &[Arc<Version>]) -> bool {
+    fn record_seen_versions(
+        &mut self,
+        request: RequestId,
+        open: &OpenOperation,
+        versions: &[Arc<Version>],
+    ) -> bool {
         let latest_wins = self.latest_wins;
-        let replaces = |older: &Arc<Version>| {
+        let is_replaced = |older: &Arc<Version>| {
             let older = Seen::new(older, latest_wins);
             versions.iter().any(|version| older.is_replaced_by(version))
         };
-        let seen = self.seen.entry((ClientId::of(id), open.operation.key.clone())).or_default();
-        seen.retain(|older| !replaces(older));
+        let seen = self
+            .seen_versions
+            .entry((ClientId::of(request), open.operation.key.clone()))
+            .or_default();
+        seen.retain(|older| !is_replaced(older));
         seen.extend(versions.iter().cloned());
-        open.seen.iter().all(replaces)
+        open.seen_versions.iter().all(is_replaced)
     }
 
-    fn end(&mut self, id: RequestId, outcome: &Outcome, file: &mut dyn Write) -> io::Result<()> {
-        let Some(mut open) = self.open.remove(&id) else { return Ok(()) };
+    fn write_completion(
+        &mut self,
+        request: RequestId,
+        outcome: &Outcome,
+        file: &mut dyn Write,
+    ) -> io::Result<()> {
+        let Some(mut open) = self.open_operations.remove(&request) else { return Ok(()) };
         let phase = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                let found = self.found(&open.operation.key, siblings);
-                let live = siblings.values().count();
-                open.operation.is_partial = live > 0 && siblings.len() > live;
+                let found = self.read_result(&open.operation.key, siblings);
+                let live_count = siblings.values().count();
+                open.operation.is_partial = live_count > 0 && siblings.len() > live_count;
                 open.operation.call = Call::Read(Some(found));
                 let versions: Vec<Arc<Version>> = siblings.iter().cloned().collect();
-                open.operation.is_unordered = !self.see(id, &open, &versions);
-                self.last_read = Some((id, open.id));
+                open.operation.is_unordered = !self.record_seen_versions(request, &open, &versions);
+                self.last_read = Some((request, open.id));
                 Phase::Ok
             }
             Outcome::Answered(Response::Stored { version }) => {
-                open.operation.is_unordered = !self.see(id, &open, &[Arc::clone(version)]);
+                open.operation.is_unordered =
+                    !self.record_seen_versions(request, &open, &[Arc::clone(version)]);
                 if version.expires.is_some() && open.expiry.is_none() {
-                    self.expire(&mut open, file)?;
+                    self.begin_expiry(&mut open, file)?;
                 }
                 Phase::Ok
             }
-            _ if is_undone(outcome) || matches!(open.operation.call, Call::Read(_)) => Phase::Fail,
+            _ if had_no_effect(outcome) || matches!(open.operation.call, Call::Read(_)) => {
+                Phase::Fail
+            }
             _ => {
-                open.operation.is_unordered = !open.seen.is_empty();
+                open.operation.is_unordered = !open.seen_versions.is_empty();
                 Phase::Info
             }
         };
-        line(file, open.id, phase, &open.operation)?;
+        write_line(file, open.id, phase, &open.operation)?;
         let Some(expiry) = open.expiry else { return Ok(()) };
         // No client is notified of an expiry.
         let phase = if phase == Phase::Fail { phase } else { Phase::Info };
-        line(file, expiry, phase, &expiry_of(&open.operation))
+        write_line(file, expiry, phase, &expiry_operation(&open.operation))
     }
 
     /// Writes the invocation of the operation that expires a put's value. The value may expire at any later time.
-    fn expire(&mut self, open: &mut OpenOperation, file: &mut dyn Write) -> io::Result<()> {
+    fn begin_expiry(&mut self, open: &mut OpenOperation, file: &mut dyn Write) -> io::Result<()> {
         let id = self.next_id();
         open.expiry = Some(id);
-        line(file, id, Phase::Invoke, &expiry_of(&open.operation))
+        write_line(file, id, Phase::Invoke, &expiry_operation(&open.operation))
     }
 
     /// Begins an expiry for every put in progress that has no expiry yet.
-    fn expire_open(&mut self, file: &mut dyn Write) -> io::Result<()> {
-        let mut open = std::mem::take(&mut self.open);
+    fn begin_expiry_of_open_puts(&mut self, file: &mut dyn Write) -> io::Result<()> {
+        let mut open = std::mem::take(&mut self.open_operations);
         let mut puts = open.values_mut().filter(|open| {
             let is_put = matches!(open.operation.call, Call::Write(Datum::Value(_)));
             is_put && open.expiry.is_none()
         });
-        let written = puts.try_for_each(|open| self.expire(open, file));
+        let result = puts.try_for_each(|open| self.begin_expiry(open, file));
         drop(puts);
-        self.open = open;
-        written
+        self.open_operations = open;
+        result
     }
 
     fn next_id(&mut self) -> OperationId {
-        let id = OperationId(self.operations);
+        let id = OperationId(self.next_operation_id);
         // An ID only has to differ from the IDs of the operations in progress, so wrapping is safe.
-        self.operations = self.operations.wrapping_add(1);
+        self.next_operation_id = self.next_operation_id.wrapping_add(1);
         id
     }
 }
 
 /// Returns the write by which the store expires the value of a put.
-fn expiry_of(put: &RegisterOperation<Key, Datum>) -> RegisterOperation<Key, Datum> {
+fn expiry_operation(put: &RegisterOperation<Key, Datum>) -> RegisterOperation<Key, Datum> {
     let (key, call) = (put.key.clone(), Call::Write(Datum::Nothing));
     let end = Completion::Info(None);
     RegisterOperation {
-        process: STORE,
+        process: EXPIRY_PROCESS,
         key,
         call,
         invoked: 0,
@@ -284,7 +306,7 @@ fn expiry_of(put: &RegisterOperation<Key, Datum>) -> RegisterOperation<Key, Datu
     }
 }
 
-fn line(
+fn write_line(
     file: &mut dyn Write,
     id: OperationId,
     phase: Phase,

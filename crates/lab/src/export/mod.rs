@@ -72,7 +72,7 @@ impl RunExport {
         let Self { lab, until, writer, text } = self;
         lab.advance_with(*until, most, &mut |entry| match writer {
             // Writing to memory can't fail.
-            FormatWriter::History(transcript) => _ = transcript.take(entry, text),
+            FormatWriter::History(transcript) => _ = transcript.write_entry(entry, text),
             FormatWriter::Shiviz(shiviz) => {
                 text.extend(shiviz.lines(entry).into_iter().flat_map(String::into_bytes));
             }

@@ -53,7 +53,7 @@ impl Shiviz {
         if !self.background && is_background(entry, message) {
             return None;
         }
-        let kind = |message: &Envelope| format::capital(format::kind_name(message.kind));
+        let kind = |message: &Envelope| format::capitalised(format::kind_name(message.kind));
         let text = in_english(|| match (message, &entry.kind) {
             (Some(message), EntryKind::Sent { .. }) => {
                 Some(format!("{} to {}", kind(message), format::endpoint_name(message.to)))

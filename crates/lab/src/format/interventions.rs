@@ -27,17 +27,17 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
         }
         Intervention::Clock { node, skew: ClockSkew { skew_us, drift_ppm } } => text!(
             "{node}'s wall clock is off by {skew} and drifts by {drift_ppm} parts per million",
-            skew = signed(*skew_us)
+            skew = signed_duration(*skew_us)
         ),
         Intervention::Join(node) => text!("{node} is told to join the cluster"),
         Intervention::Leave(node) => text!("{node} is told to leave the cluster"),
         Intervention::Remove { node, by } => text!("{by} is told that {node} is gone permanently"),
         Intervention::Cut(links) => {
-            text!("the network was cut: {links} blocked", links = few_links(links))
+            text!("the network was cut: {links} blocked", links = describe_links(links))
         }
         Intervention::Heal => text!("the network healed: no link is blocked").to_owned(),
         Intervention::Mend(links) => {
-            text!("{links} healed", links = few_links(links))
+            text!("{links} healed", links = describe_links(links))
         }
         Intervention::Clog { from, to } => {
             text!("the link from {from} to {to} is clogged: messages wait")
@@ -78,7 +78,7 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
             text!("message {id} takes {by} longer")
         }
         Intervention::Latency(latency) => {
-            text!("messages between nodes now take {time}", time = average(latency))
+            text!("messages between nodes now take {time}", time = describe_mean_latency(latency))
         }
         Intervention::Legs(legs) => describe_legs(legs),
         Intervention::Regions(Some(Regions { count, apart })) if *count > 1 => {
@@ -147,7 +147,7 @@ pub(crate) fn describe_coordinator_choice(choice: CoordinatorChoice) -> &'static
 }
 
 /// Lists one or two links by name, or gives only their number if there are more.
-pub(crate) fn few_links(links: &[(NodeId, NodeId)]) -> String {
+pub(crate) fn describe_links(links: &[(NodeId, NodeId)]) -> String {
     if links.is_empty() || links.len() > 2 {
         return text!("{count} links", count = links.len());
     }
@@ -157,12 +157,12 @@ pub(crate) fn few_links(links: &[(NodeId, NodeId)]) -> String {
 }
 
 fn describe_legs(legs: &Legs) -> String {
-    let time = |leg: &Option<Latency>| leg.as_ref().map(average);
+    let describe_leg = |leg: &Option<Latency>| leg.as_ref().map(describe_mean_latency);
     let parts = [
-        time(&legs.w).map(|time| text!("writes take {time}")),
-        time(&legs.a).map(|time| text!("their acknowledgements {time}")),
-        time(&legs.r).map(|time| text!("reads {time}")),
-        time(&legs.s).map(|time| text!("their answers {time}")),
+        describe_leg(&legs.w).map(|time| text!("writes take {time}")),
+        describe_leg(&legs.a).map(|time| text!("their acknowledgements {time}")),
+        describe_leg(&legs.r).map(|time| text!("reads {time}")),
+        describe_leg(&legs.s).map(|time| text!("their answers {time}")),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     if parts.is_empty() {
@@ -171,7 +171,7 @@ fn describe_legs(legs: &Legs) -> String {
     text!("between nodes: {times}", times = joined(&parts))
 }
 
-fn average(latency: &Latency) -> String {
+fn describe_mean_latency(latency: &Latency) -> String {
     match latency.mean_us() / 1e3 {
         ms if ms.is_finite() => text!("{ms:.1} ms on average"),
         _ => text!("a delay without a finite average").to_owned(),
@@ -190,7 +190,7 @@ fn describe_settings(settings: &Settings) -> String {
 }
 
 /// Formats a number of microseconds as a signed duration: `-250ms`.
-pub(crate) fn signed(us: i64) -> String {
+pub(crate) fn signed_duration(us: i64) -> String {
     let sign = if us < 0 { "-" } else { "" };
     format!("{sign}{}", Duration::from_us(us.unsigned_abs()))
 }

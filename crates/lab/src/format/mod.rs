@@ -1,7 +1,7 @@
 //! The vocabulary of the log, the explanations and the app: one name for each thing, and one format for each kind of
 //! number.
 //!
-//! Names are written for the middle of a sentence, and [`capital`] capitalises them:
+//! Names are written for the middle of a sentence, and [`capitalised`] capitalises them:
 //!
 //! - [`kind_name`]: a kind of message, `acknowledgement`
 //! - [`operation_name`]: a kind of operation, `write`
@@ -16,34 +16,35 @@
 //!
 //! Why something is refused: [`Reason`].
 //!
-//! Times: [`length`] for what was measured, [`span`] for what was set, [`moment`] for an instant.
+//! Times: [`measured_duration`] for what was measured, [`configured_duration`] for what was set, [`moment`] for an instant.
 //!
 //! Numbers: [`percent`], [`rounded`], [`fixed`], [`thousands`], [`count`], [`bytes`].
 //!
 //! Lists: [`list`] (`A, B and C`), [`joined`] (`A, B, C`), [`first_few`] (`A, B and 98 more`).
 
-mod format;
 mod interventions;
 mod people;
 mod phrases;
+mod quantities;
 mod reasons;
 mod slo;
 
-pub use format::{
-    brief, bytes, capital, count, duration, first_few, fixed, joined, length, length_ms, list,
-    moment, moment_ms, percent, rounded, share_of, shortened, span, span_ms,
-};
 pub use interventions::describe_intervention;
-pub(crate) use interventions::{describe_coordinator_choice, few_links, signed};
+pub(crate) use interventions::{describe_coordinator_choice, describe_links, signed_duration};
 pub use people::Person;
 pub use phrases::{
     client_name, client_text, describe_levels, endpoint_name, kind_name, loss_reason,
     operation_name, setting_changes,
 };
 pub(crate) use phrases::{hint_refusal_reason, read_result, update_clause, update_order};
+pub use quantities::{
+    bytes, capitalised, configured_duration, configured_duration_ms, count, duration, first_few,
+    fixed, joined, list, measured_duration, measured_duration_ms, moment, moment_ms, percent,
+    rounded, share_of, shortened, shortened_message,
+};
 pub use reasons::Reason;
 pub use ringside_language::grouped as thousands;
 pub use slo::{
-    alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
+    describe_alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
     standing_name,
 };

@@ -7,12 +7,12 @@ use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severi
 pub fn indicator_name(indicator: Indicator) -> String {
     match indicator {
         Indicator::StalenessAge { quantile } => {
-            text!("staleness age, {percentile}", percentile = percentile(quantile))
+            text!("staleness age, {percentile}", percentile = format_percentile(quantile))
         }
         Indicator::StaleReadRate => text!("stale-read rate").to_owned(),
         Indicator::LostWrites => text!("lost writes").to_owned(),
         Indicator::Convergence { quantile } => {
-            text!("convergence, {percentile}", percentile = percentile(quantile))
+            text!("convergence, {percentile}", percentile = format_percentile(quantile))
         }
     }
 }
@@ -20,32 +20,32 @@ pub fn indicator_name(indicator: Indicator) -> String {
 /// Formats a value of an indicator with its unit: "340 ms", "2.1 s", "0.08%".
 pub fn indicator_value(indicator: Indicator, value: f64) -> String {
     match indicator {
-        Indicator::StalenessAge { .. } | Indicator::Convergence { .. } => time(value),
-        Indicator::StaleReadRate | Indicator::LostWrites => share(value),
+        Indicator::StalenessAge { .. } | Indicator::Convergence { .. } => format_duration(value),
+        Indicator::StaleReadRate | Indicator::LostWrites => format_share(value),
     }
 }
 
 /// Returns the name of an indicator for use within a sentence.
-fn phrase(indicator: Indicator) -> String {
+fn indicator_phrase(indicator: Indicator) -> String {
     match indicator {
         Indicator::StalenessAge { quantile } => {
-            text!("{percentile} of staleness age", percentile = percentile(quantile))
+            text!("{percentile} of staleness age", percentile = format_percentile(quantile))
         }
         Indicator::StaleReadRate => text!("the stale-read rate").to_owned(),
         Indicator::LostWrites => text!("the share of lost writes").to_owned(),
         Indicator::Convergence { quantile } => {
-            text!("{percentile} of convergence", percentile = percentile(quantile))
+            text!("{percentile} of convergence", percentile = format_percentile(quantile))
         }
     }
 }
 
 /// Returns a clause which says that the indicator had nothing to measure in the period that an alert rule covers.
-fn no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
+fn describe_no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
     if indicator == Indicator::LostWrites {
         return text!("no write was acknowledged or lost in that time");
     }
-    let is_of_reads = !matches!(indicator, Indicator::Convergence { .. });
-    match (is_of_reads, lasting == Lasting::AtOnce) {
+    let measures_reads = !matches!(indicator, Indicator::Convergence { .. });
+    match (measures_reads, lasting == Lasting::AtOnce) {
         (true, true) => text!("no read was measured within the window"),
         (true, false) => text!("no read was measured in the latest part of the window"),
         (false, true) => text!("no write converged or was pending within the window"),
@@ -97,13 +97,13 @@ pub fn describe_runbook_entry(entry: RunbookEntry) -> &'static str {
 }
 
 /// Describes why an alert ended.
-pub fn alert_end(end: &AlertEnd) -> String {
+pub fn describe_alert_end(end: &AlertEnd) -> String {
     let AlertEnd { indicator, rule, value, has_events, above_ms, compression } = *end;
     let limit = indicator_value(indicator, rule.above);
     match (rule.lasting, value) {
         (Lasting::Within { ms }, _) => {
-            let (phrase, needed) = (phrase(indicator), time(ms / compression));
-            let lasted = time(above_ms);
+            let (phrase, needed) = (indicator_phrase(indicator), format_duration(ms / compression));
+            let lasted = format_duration(above_ms);
             text!(
                 "{phrase} was above {limit} for {lasted} within the window, which is less than \
                  {needed}"
@@ -113,7 +113,7 @@ pub fn alert_end(end: &AlertEnd) -> String {
             text!("the window has too few reads for a rate").to_owned()
         }
         (_, Some(value)) => {
-            let (phrase, value) = (phrase(indicator), indicator_value(indicator, value));
+            let (phrase, value) = (indicator_phrase(indicator), indicator_value(indicator, value));
             if value == limit {
                 text!("{phrase} fell to {value}, which is not above {limit}")
             } else {
@@ -124,38 +124,38 @@ pub fn alert_end(end: &AlertEnd) -> String {
             text!("no write converged, and the pending writes were only just acknowledged")
                 .to_owned()
         }
-        (lasting, None) => no_events(indicator, lasting).to_owned(),
+        (lasting, None) => describe_no_events(indicator, lasting).to_owned(),
     }
 }
 
 /// Formats a quantile as a percentile: "p99.9".
-fn percentile(quantile: f64) -> String {
+fn format_percentile(quantile: f64) -> String {
     // Rounded, because 0.07 * 100 is not 7.
     format!("p{}", number(&((quantile * 1e8).round() / 1e6).to_string()))
 }
 
 /// Formats a share as a percentage, with two significant digits below 1%.
-fn share(value: f64) -> String {
+fn format_share(value: f64) -> String {
     let percent = value * 100.0;
-    let (mut decimals, mut leading) = (1, percent.abs());
-    while leading > 0.0 && leading < 1.0 && decimals < 7 {
-        (decimals, leading) = (decimals + 1, leading * 10.0);
+    let (mut decimals, mut scaled) = (1, percent.abs());
+    while scaled > 0.0 && scaled < 1.0 && decimals < 7 {
+        (decimals, scaled) = (decimals + 1, scaled * 10.0);
     }
-    text!("{number}%", number = decimal(percent, decimals))
+    text!("{number}%", number = format_decimal(percent, decimals))
 }
 
 /// Formats a time in milliseconds: "0.24 ms", "340 ms", "2.1 s", "3 min 20 s", "2 h 5 min".
-fn time(ms: f64) -> String {
+fn format_duration(ms: f64) -> String {
     let seconds = ms / 1_000.0;
     // Each bound is the value from which rounding would need the next format.
     if ms < 9.995 {
-        format!("{} ms", decimal(ms, 2))
+        format!("{} ms", format_decimal(ms, 2))
     } else if ms < 99.95 {
-        format!("{} ms", decimal(ms, 1))
+        format!("{} ms", format_decimal(ms, 1))
     } else if ms < 999.5 {
-        format!("{} ms", decimal(ms, 0))
+        format!("{} ms", format_decimal(ms, 0))
     } else if seconds < 59.95 {
-        format!("{} s", decimal(seconds, 1))
+        format!("{} s", format_decimal(seconds, 1))
     } else if seconds < 3_599.5 {
         two_units(seconds.round() as u64, 60, "min", "s")
     } else {
@@ -164,15 +164,15 @@ fn time(ms: f64) -> String {
 }
 
 /// Formats a count of small units as large units and a remainder. Omits a zero remainder.
-fn two_units(small: u64, per_large: u64, large_name: &str, small_name: &str) -> String {
-    match (small / per_large, small % per_large) {
+fn two_units(small_units: u64, per_large: u64, large_name: &str, small_name: &str) -> String {
+    match (small_units / per_large, small_units % per_large) {
         (large, 0) => format!("{large} {large_name}"),
-        (large, rest) => format!("{large} {large_name} {rest} {small_name}"),
+        (large, remainder) => format!("{large} {large_name} {remainder} {small_name}"),
     }
 }
 
 /// Formats a number with at most `decimals` decimals.
-fn decimal(value: f64, decimals: usize) -> String {
+fn format_decimal(value: f64, decimals: usize) -> String {
     let text = format!("{value:.decimals$}");
     if !text.contains('.') {
         return text;
@@ -202,7 +202,7 @@ mod tests {
             (7_500_000.0, "2 h 5 min"),
         ];
         for (ms, text) in times {
-            assert_eq!(time(ms), text, "{ms}");
+            assert_eq!(format_duration(ms), text, "{ms}");
         }
         let shares = [
             (0.0, "0%"),
@@ -214,7 +214,7 @@ mod tests {
             (1.0, "100%"),
         ];
         for (value, text) in shares {
-            assert_eq!(share(value), text, "{value}");
+            assert_eq!(format_share(value), text, "{value}");
         }
     }
 
@@ -266,7 +266,7 @@ mod tests {
                 "no write converged, and the pending writes were only just acknowledged",
             ),
         ] {
-            assert_eq!(alert_end(&end), expected);
+            assert_eq!(describe_alert_end(&end), expected);
         }
     }
 }

@@ -7,7 +7,7 @@ use ringside_model_checker::{Faults, Limits};
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{Next, OutcomeSearch, Question, Replay, Scope, Script, Setting};
+use super::{ModelSetup, OutcomeSearch, Question, Replay, Scope, Script, SearchProgress};
 use crate::lab::Lab;
 use crate::run::{LinkError, url_fragment};
 use crate::scenario::Scenario;
@@ -30,7 +30,7 @@ pub enum ModelCheckResult {
         /// The number of steps in the shortest run.
         moves: u32,
         /// The shortest run that shows the anomaly.
-        run: Box<Shortest>,
+        run: Box<ShortestRun>,
     },
     /// The search has reached a limit.
     Undecided {
@@ -45,7 +45,7 @@ pub enum ModelCheckResult {
 
 /// The shortest run that shows an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Shortest {
+pub struct ShortestRun {
     /// The text of a link that opens the run just after the anomaly.
     pub link: String,
     /// The time at which the link opens the run.
@@ -69,13 +69,13 @@ pub struct Shortest {
 pub struct Inquiry {
     question: Question,
     scope: Scope,
-    outcomes: OutcomeSearch,
+    search: OutcomeSearch,
 }
 
 impl Inquiry {
     /// Prepares a search over the interleavings of the question's default operations.
-    pub fn new(setting: &Setting, question: Question, limits: Limits) -> Self {
-        Self::of_script(setting, question.script(), question, limits)
+    pub fn new(setup: &ModelSetup, question: Question, limits: Limits) -> Self {
+        Self::of_script(setup, question.script(), question, limits)
     }
 
     /// Prepares a search over the interleavings of a scenario's first scheduled requests that could show the anomaly,
@@ -91,33 +91,33 @@ impl Inquiry {
         faults: Faults,
         limits: Limits,
     ) -> Result<Self, String> {
-        let (setting, script, tried) =
+        let (setup, script, checked_requests) =
             match Script::of_scenario(lab.scenario(), question, faults.crashes > 0) {
                 Some(script) => {
-                    let tried = script.lines.len();
-                    (Setting::of_own_nodes(lab)?, script, tried)
+                    let checked_requests = script.operations.len();
+                    (ModelSetup::of_scenario_nodes(lab)?, script, checked_requests)
                 }
                 None if lab.scenario().has_data_types() => {
                     return Err(
                         text!("Model checking does not support counters and sets.").to_owned()
                     );
                 }
-                None => (Setting::of_run(lab)?, question.script(), 0),
+                None => (ModelSetup::of_run(lab)?, question.script(), 0),
             };
-        let mut inquiry = Self::of_script(&setting.with_faults(faults)?, script, question, limits);
-        inquiry.scope.leave_out(lab.scenario(), tried);
+        let mut inquiry = Self::of_script(&setup.with_faults(faults)?, script, question, limits);
+        inquiry.scope.add_scenario_omissions(lab.scenario(), checked_requests);
         Ok(inquiry)
     }
 
-    fn of_script(setting: &Setting, script: Script, question: Question, limits: Limits) -> Self {
+    fn of_script(setup: &ModelSetup, script: Script, question: Question, limits: Limits) -> Self {
         let script = if question == Question::LostWrite { script.watching_disks() } else { script };
-        let scope = Scope::new(setting, &script, question);
-        Self { question, scope, outcomes: OutcomeSearch::new(setting, script, limits) }
+        let scope = Scope::new(setup, &script, question);
+        Self { question, scope, search: OutcomeSearch::new(setup, script, limits) }
     }
 
     /// Returns the operations whose interleavings are checked.
     pub const fn script(&self) -> &Script {
-        self.outcomes.script()
+        self.search.script()
     }
 
     /// Returns a description of what the search covers.
@@ -127,22 +127,24 @@ impl Inquiry {
 
     /// Explores up to `max_states` more states, or replays one run. Returns the result once it is known.
     pub fn advance(&mut self, max_states: u32) -> Option<ModelCheckResult> {
-        let next = self.outcomes.advance(max_states);
-        let states = self.outcomes.states();
-        match next {
-            Ok(Next::Searching) => None,
-            Ok(Next::Outcome(replay)) => {
+        let progress = self.search.advance(max_states);
+        let states = self.search.states();
+        match progress {
+            Ok(SearchProgress::Searching) => None,
+            Ok(SearchProgress::Outcome(replay)) => {
                 let request = self.question.shown_by(&replay.lab)?.request;
                 let moves = replay.moves.len() as u32;
-                Some(match self.shortest(*replay, request) {
+                Some(match self.build_shortest_run(*replay, request) {
                     Ok(run) => ModelCheckResult::Possible { states, moves, run: Box::new(run) },
                     Err(reason) => ModelCheckResult::Unsupported(reason),
                 })
             }
-            Ok(Next::Exhausted) => {
+            Ok(SearchProgress::Exhausted) => {
                 Some(ModelCheckResult::Never { states, scope: Box::new(self.scope.clone()) })
             }
-            Ok(Next::Stopped(moves)) => Some(ModelCheckResult::Undecided { states, moves }),
+            Ok(SearchProgress::Stopped(moves)) => {
+                Some(ModelCheckResult::Undecided { states, moves })
+            }
             Err(reason) => Some(ModelCheckResult::Unsupported(reason)),
         }
     }
@@ -157,25 +159,39 @@ impl Inquiry {
     }
 
     /// Turns a replay that shows the anomaly into a shareable run, whose scenario has the commands in its schedule.
-    fn shortest(&self, mut replay: Replay, request: Option<RequestId>) -> Result<Shortest, String> {
+    fn build_shortest_run(
+        &self,
+        mut replay: Replay,
+        request: Option<RequestId>,
+    ) -> Result<ShortestRun, String> {
         let at = replay.lab.now();
         replay.release_all();
-        let [n, r, w] = self.outcomes.setting().sizes();
-        let what = self.question.describe();
+        let [n, r, w] = self.search.setup().sizes();
+        let anomaly = self.question.describe();
         let moves = replay.moves.iter().map(|(_, description)| description);
-        let sentences: Vec<&str> = replay.start.iter().chain(moves).map(String::as_str).collect();
+        let sentences: Vec<&str> =
+            replay.start_description.iter().chain(moves).map(String::as_str).collect();
         let scenario = Scenario {
-            title: format!("{what}: N {n}, R {r}, W {w}"),
+            title: format!("{anomaly}: N {n}, R {r}, W {w}"),
             description: crate::format::shortened(&sentences.join(" "), 600),
             duration: (at + Duration::from_secs(1)).since(Instant::ZERO),
             ..replay.lab.to_scenario()
         };
         let mut lab = Lab::open(scenario).map_err(|error| error.to_string())?;
         lab.advance_to(at);
-        let Replay { start, moves, has_faults, .. } = replay;
-        let is_shortest = self.outcomes.is_shortest(moves.len() as u32);
+        let Replay { start_description: start, moves, has_faults, .. } = replay;
+        let is_shortest = self.search.is_shortest(moves.len() as u32);
         let key = self.script().key.clone();
-        Ok(Shortest { link: lab.link(), at, key, request, start, moves, has_faults, is_shortest })
+        Ok(ShortestRun {
+            link: lab.link(),
+            at,
+            key,
+            request,
+            start,
+            moves,
+            has_faults,
+            is_shortest,
+        })
     }
 }
 
@@ -230,7 +246,7 @@ impl ModelCheckResult {
     }
 }
 
-impl Shortest {
+impl ShortestRun {
     /// Returns the URL fragment that opens the run just after the anomaly, with its operation selected.
     pub fn url_fragment(&self) -> String {
         url_fragment(&self.link, Some(&self.key), self.request)

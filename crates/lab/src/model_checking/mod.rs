@@ -1,6 +1,6 @@
 //! Model checking: whether something can happen in any interleaving of the messages of a few operations.
 //!
-//! A [`Setting`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key. An
+//! A [`ModelSetup`] is a small cluster with the store's settings, and a [`Script`] is a few operations on one key. An
 //! [`OutcomeSearch`] uses `ringside_model_checker` to find a shortest path to each possible outcome. Each path is replayed as an
 //! ordinary run, in which commands hold and release the messages, so the usual checkers classify it. An [`Inquiry`]
 //! asks the checkers one [`Question`]. The search begins in each of several starting states, and "never" holds only
@@ -10,7 +10,7 @@
 //! use ringside_lab::model_checking::{Answer, Inquiry, Limits, Question, Setting};
 //!
 //! let ask = |r, w| {
-//!     let setting = Setting::plain(3, r, w).unwrap();
+//!     let setting = Setting::with_defaults(3, r, w).unwrap();
 //!     Inquiry::new(&setting, Question::StaleRead, Limits::default()).finish()
 //! };
 //! assert!(matches!(ask(1, 1), Answer::Possible { moves: 2, .. }));
@@ -18,20 +18,20 @@
 //! ```
 
 mod inquiry;
-mod outcomes;
 mod question;
 mod replay;
 mod scope;
 mod script;
-mod setting;
+mod search;
+mod setup;
 mod start;
 mod text;
 
-pub use inquiry::{Inquiry, ModelCheckResult, Shortest};
-pub use outcomes::{Next, OutcomeSearch};
+pub use inquiry::{Inquiry, ModelCheckResult, ShortestRun};
 pub use question::Question;
 pub use replay::Replay;
 pub use ringside_model_checker::{Faults, Limits};
 pub use scope::Scope;
 pub use script::Script;
-pub use setting::Setting;
+pub use search::{OutcomeSearch, SearchProgress};
+pub use setup::ModelSetup;

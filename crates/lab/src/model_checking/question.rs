@@ -8,7 +8,7 @@ use super::Script;
 use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
-use crate::story::{Moment, OfOperation};
+use crate::story::{Moment, OperationFilter};
 use crate::views::guarantees::Invariant;
 
 /// Something that may happen in some order of messages.
@@ -51,7 +51,9 @@ impl Question {
             Script::default().put(Person::FIRST).put(Person::SECOND).then_get(Person::FIRST)
         });
         match self {
-            Self::StaleRead => none().put(Person::SECOND).then_get(Person::FIRST).elsewhere(),
+            Self::StaleRead => {
+                none().put(Person::SECOND).then_get(Person::FIRST).through_another_node()
+            }
             Self::BackwardRead => none().put(Person::SECOND).get(Person::FIRST).get(Person::FIRST),
             Self::OwnWriteMissed => none().put(Person::FIRST).get(Person::FIRST),
             Self::Siblings => two(),
@@ -61,14 +63,14 @@ impl Question {
 
     /// Returns the run's first anomaly of this kind, or `None` if the run has no such anomaly.
     pub(super) fn shown_by(self, lab: &Lab) -> Option<FirstAnomaly> {
-        let is_it = |anomaly| match self {
+        let is_match = |anomaly| match self {
             Self::StaleRead => matches!(anomaly, Anomaly::Stale { .. }),
             Self::BackwardRead => anomaly == Anomaly::WentBack,
             Self::OwnWriteMissed => anomaly == Anomaly::MissedOwnWrite,
             Self::Siblings => matches!(anomaly, Anomaly::Conflict { .. }),
             Self::LostWrite => matches!(anomaly, Anomaly::Lost { .. }),
         };
-        lab.checker.anomalies.first(is_it).copied()
+        lab.checker.anomalies.first(is_match).copied()
     }
 
     /// Whether a run has shown the anomaly so far.
@@ -78,7 +80,7 @@ impl Question {
 
     /// Returns the question whether an invariant can break, if there is one.
     pub fn of_invariant(invariant: Invariant) -> Option<Self> {
-        Self::of_moment(&invariant.breach()?)
+        Self::of_moment(&invariant.violation_trigger()?)
     }
 
     /// Returns the question whether a condition can be met, if there is one. One with a filter has none.
@@ -91,7 +93,7 @@ impl Question {
             Moment::LostUpdate(filter) => (Self::LostWrite, filter),
             _ => return None,
         };
-        (*filter == OfOperation::default()).then_some(question)
+        (*filter == OperationFilter::default()).then_some(question)
     }
 
     /// Describes the anomaly in a sentence without its full stop.

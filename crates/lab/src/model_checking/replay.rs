@@ -8,8 +8,8 @@ use ringside_sim::{
 use ringside_store::version::Dot;
 use ringside_store::{Duration, Instant, NodeId, RequestId};
 
-use super::setting::PATIENCE;
-use super::start::Start;
+use super::setup::MAX_CLIENT_WAIT;
+use super::start::StartState;
 use super::{Script, text};
 use crate::lab::Lab;
 use crate::scenario::Command;
@@ -20,13 +20,13 @@ pub struct Replay {
     /// The run, paused after the last step.
     pub lab: Lab,
     /// Sentences that describe the starting state. Empty for the default starting state.
-    pub(super) start: Vec<String>,
+    pub(super) start_description: Vec<String>,
     /// The time and the description of each step.
     pub moves: Vec<(Instant, String)>,
     /// Whether any step is a fault.
     pub(super) has_faults: bool,
     /// The time that a message takes.
-    hop: Duration,
+    message_delay: Duration,
     /// For each operation that has begun, its request ID and, once it has ended, the dots of the versions in its
     /// answer. A failed operation has an empty list of dots.
     operations: Vec<Option<(RequestId, Option<Vec<Dot>>)>>,
@@ -41,27 +41,27 @@ impl Replay {
     ///
     /// Returns an error message if the cluster's answers differ from the answers that the explorer found.
     pub(super) fn new(
-        start: &Start,
+        start: &StartState,
         lab: &Lab,
         script: &Script,
         run: &Run,
     ) -> Result<Self, String> {
         let mut replay = Self {
             lab: lab.clone(),
-            start: start.description.clone(),
+            start_description: start.description.clone(),
             moves: Vec::new(),
             has_faults: false,
-            hop: start.hop(),
-            operations: vec![None; script.lines.len()],
+            message_delay: start.message_delay(),
+            operations: vec![None; script.operations.len()],
             messages: Vec::new(),
         };
-        let done = run.moves.iter().try_for_each(|step| replay.make(script, *step));
+        let applied = run.moves.iter().try_for_each(|step| replay.apply_move(script, *step));
         let expected = run.answers.iter().map(|answer| answer.as_ref().map(dots));
-        let found = replay
+        let actual = replay
             .operations
             .iter()
             .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
-        if done.is_none() || !expected.eq(found) {
+        if applied.is_none() || !expected.eq(actual) {
             return Err(text!(
                 "The result depends on how much time passes, which model checking does not cover."
             )
@@ -72,97 +72,109 @@ impl Replay {
 
     /// Releases the messages that are still held, so that the operations can finish.
     pub(super) fn release_all(&mut self) {
-        self.pass(2);
-        for id in self.held().map(|message| message.id).collect::<Vec<_>>() {
-            self.act(Command::Release(id));
+        self.wait_half_delays(2);
+        for id in self.held_messages().map(|message| message.id).collect::<Vec<_>>() {
+            self.execute(Command::Release(id));
         }
     }
 
-    fn make(&mut self, script: &Script, chosen: Move) -> Option<()> {
-        let is_behind = |node: NodeId| {
-            self.held().any(|message| {
+    fn apply_move(&mut self, script: &Script, step: Move) -> Option<()> {
+        let has_held_write = |node: NodeId| {
+            self.held_messages().any(|message| {
                 message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
             })
         };
-        self.moves.push((self.lab.now(), text::of_move(script, chosen, is_behind)));
-        self.has_faults |= !matches!(chosen, Move::Begin { .. } | Move::Deliver(_));
+        self.moves.push((self.lab.now(), text::of_move(script, step, has_held_write)));
+        self.has_faults |= !matches!(step, Move::Begin { .. } | Move::Deliver(_));
         // Messages are held halfway, so a released message needs half a delay to arrive. A new request or a duplicate
         // needs a whole delay.
-        let halves = match chosen {
+        let half_delays = match step {
             Move::Begin { operation, through } => {
-                let line = &script.lines[operation];
-                let command =
-                    script.command(line.client, line.operation, line.value.as_deref(), through);
+                let scripted = &script.operations[operation];
+                let command = script.command(
+                    scripted.client,
+                    scripted.operation,
+                    scripted.value.as_deref(),
+                    through,
+                );
                 self.operations[operation] = Some((self.lab.command(command).ok()??, None));
                 2
             }
-            Move::Deliver(sent) => self.act(Command::Release(self.find(sent)?)).map(|()| 1)?,
-            Move::Duplicate(sent) => self.act(Command::Duplicate(self.find(sent)?)).map(|()| 2)?,
-            Move::Lose(sent) => self.act(Command::Drop(self.find(sent)?)).map(|()| 0)?,
+            Move::Deliver(sent) => {
+                self.execute(Command::Release(self.find_message(sent)?)).map(|()| 1)?
+            }
+            Move::Duplicate(sent) => {
+                self.execute(Command::Duplicate(self.find_message(sent)?)).map(|()| 2)?
+            }
+            Move::Lose(sent) => {
+                self.execute(Command::Drop(self.find_message(sent)?)).map(|()| 0)?
+            }
             Move::Crash { node, is_wiped } => {
-                self.act(if is_wiped { Command::Wipe(node) } else { Command::Crash(node) })?;
-                self.pass(1);
-                self.act(Command::Restart(node)).map(|()| 0)?
+                self.execute(if is_wiped { Command::Wipe(node) } else { Command::Crash(node) })?;
+                self.wait_half_delays(1);
+                self.execute(Command::Restart(node)).map(|()| 0)?
             }
             Move::Timeout => return self.time_out(),
         };
-        self.pass(halves);
-        self.hold_new()?;
+        self.wait_half_delays(half_delays);
+        self.hold_new_messages()?;
         // Replies are not held. Wait until the reply arrives, so that the next operation begins after this one ends.
         if self.lab.in_flight().any(|message| message.kind == MessageKind::Reply) {
-            self.pass(2);
+            self.wait_half_delays(2);
         }
         Some(())
     }
 
     /// Lets all operations in progress time out.
     fn time_out(&mut self) -> Option<()> {
-        let end = self.lab.now() + PATIENCE;
+        let end = self.lab.now() + MAX_CLIENT_WAIT;
         while let Some(due) = self.lab.cluster().next_due().filter(|due| *due < end) {
             self.advance_to(due);
-            self.hold_new()?;
+            self.hold_new_messages()?;
         }
         self.advance_to(end);
         Some(())
     }
 
     /// Holds the messages that were just sent, once they are halfway.
-    fn hold_new(&mut self) -> Option<()> {
-        let new = self.note_new();
-        self.pass(1);
-        new.into_iter().try_for_each(|id| self.act(Command::Hold(id)))
+    fn hold_new_messages(&mut self) -> Option<()> {
+        let new_messages = self.record_new_messages();
+        self.wait_half_delays(1);
+        new_messages.into_iter().try_for_each(|id| self.execute(Command::Hold(id)))
     }
 
     /// Records the operations' messages that are newly in flight between nodes, and returns their IDs.
-    fn note_new(&mut self) -> Vec<MessageId> {
-        let is_between =
+    fn record_new_messages(&mut self) -> Vec<MessageId> {
+        let is_between_nodes =
             |message: &InFlight| !matches!(message.kind, MessageKind::Request | MessageKind::Reply);
-        let mut new: Vec<InFlight> =
+        let mut new_messages: Vec<InFlight> =
             self.lab.in_flight().filter(|message| message.held.is_none()).collect();
-        new.retain(|message| is_between(message) && !ClientId::of(message.request).is_background());
-        ringside_sorted::sort_few_by_key(&mut new, |message| message.id);
-        self.messages.extend(&new);
-        new.iter().map(|message| message.id).collect()
+        new_messages.retain(|message| {
+            is_between_nodes(message) && !ClientId::of(message.request).is_background()
+        });
+        ringside_sorted::sort_few_by_key(&mut new_messages, |message| message.id);
+        self.messages.extend(&new_messages);
+        new_messages.iter().map(|message| message.id).collect()
     }
 
-    /// Advances the run by `halves` times half a message delay. Background messages are dropped, so that none arrives.
-    fn pass(&mut self, halves: u8) {
-        for _ in 0..halves {
+    /// Advances the run by `half_delays` times half a message delay. Background messages are dropped, so that none arrives.
+    fn wait_half_delays(&mut self, half_delays: u8) {
+        for _ in 0..half_delays {
             let background = self
                 .lab
                 .in_flight()
                 .filter(|message| ClientId::of(message.request).is_background());
             for id in background.map(|message| message.id).collect::<Vec<_>>() {
-                self.act(Command::Drop(id));
+                self.execute(Command::Drop(id));
             }
-            self.advance_to(self.lab.now() + Duration::from_us(self.hop.as_us() / 2));
+            self.advance_to(self.lab.now() + Duration::from_us(self.message_delay.as_us() / 2));
         }
     }
 
     /// Advances the run, and records the answers that clients get.
     fn advance_to(&mut self, until: Instant) {
         let operations = &mut self.operations;
-        let mut note = |entry: &Entry| {
+        let mut record_answer = |entry: &Entry| {
             if let EntryKind::Returned { request, outcome } = &entry.kind
                 && let Some((_, answer)) =
                     operations.iter_mut().flatten().find(|operation| operation.0 == *request)
@@ -172,25 +184,24 @@ impl Replay {
                 *answer = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
             }
         };
-        while !self.lab.advance_with(until, u64::MAX, &mut note) {}
+        while !self.lab.advance_with(until, u64::MAX, &mut record_answer) {}
     }
 
-    fn act(&mut self, command: Command) -> Option<()> {
+    fn execute(&mut self, command: Command) -> Option<()> {
         self.lab.command(command).ok().map(drop)
     }
 
-    fn held(&self) -> impl Iterator<Item = InFlight> {
+    fn held_messages(&self) -> impl Iterator<Item = InFlight> {
         self.lab.in_flight().filter(|message| message.held.is_some())
     }
 
-    fn find(&self, sent: Sent) -> Option<MessageId> {
+    fn find_message(&self, sent: Sent) -> Option<MessageId> {
         let request = self.operations[sent.operation].as_ref()?.0;
-        let name = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
-        let mut alike = self
-            .messages
-            .iter()
-            .filter(|message| (message.from, message.to, message.kind, message.request) == name);
-        alike.nth(sent.earlier).map(|message| message.id)
+        let identity = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
+        let mut matching = self.messages.iter().filter(|message| {
+            (message.from, message.to, message.kind, message.request) == identity
+        });
+        matching.nth(sent.earlier).map(|message| message.id)
     }
 }
 

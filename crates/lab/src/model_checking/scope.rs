@@ -7,8 +7,8 @@ use ringside_store::settings::Order;
 use serde::{Deserialize, Serialize};
 
 use super::script::ScriptedOperation;
-use super::setting::uses_timestamp_order;
-use super::{Question, Script, Setting};
+use super::setup::uses_timestamp_order;
+use super::{ModelSetup, Question, Script};
 use crate::format::{Person, client_text};
 use crate::scenario::{Command, Scenario};
 
@@ -28,9 +28,9 @@ pub struct Scope {
 }
 
 impl Scope {
-    pub(super) fn new(setting: &Setting, script: &Script, question: Question) -> Self {
-        let nodes = setting.nodes(script);
-        let [n, ..] = setting.sizes();
+    pub(super) fn new(setup: &ModelSetup, script: &Script, question: Question) -> Self {
+        let nodes = setup.node_count(script);
+        let [n, ..] = setup.sizes();
         let cluster = if nodes == n {
             count!(nodes, "# node, which is the replica", "# nodes, all of them replicas")
         } else {
@@ -41,25 +41,29 @@ impl Scope {
             )
         };
         Self {
-            operations: operations(script),
+            operations: describe_operations(script),
             cluster,
-            faults: faults(setting.faults, script.watches_disks),
-            starting_states: starting_states(setting, script),
-            left_out: left_out(setting, script, question),
+            faults: describe_faults(setup.faults, script.watches_disks),
+            starting_states: describe_starting_states(setup, script),
+            left_out: describe_omissions(setup, script, question),
         }
     }
 
-    /// Adds the parts of a scenario that the search does not cover. `tried` is the number of scheduled requests that it
+    /// Adds the parts of a scenario that the search does not cover. `checked_requests` is the number of scheduled requests that it
     /// does cover.
-    pub(super) fn leave_out(&mut self, scenario: &Scenario, tried: usize) {
+    pub(super) fn add_scenario_omissions(&mut self, scenario: &Scenario, checked_requests: usize) {
         let commands = || scenario.events.iter().map(|event| &event.command);
-        let mut parts = Vec::new();
+        let mut clauses = Vec::new();
         if scenario.workload.on {
-            parts.push(text!("the scenario\u{2019}s workload").to_owned());
+            clauses.push(text!("the scenario\u{2019}s workload").to_owned());
         }
-        let others = commands().filter_map(Command::request).count() - tried;
-        if others > 0 {
-            parts.push(count!(others as u64, "# scheduled request", "# scheduled requests"));
+        let unchecked_requests = commands().filter_map(Command::request).count() - checked_requests;
+        if unchecked_requests > 0 {
+            clauses.push(count!(
+                unchecked_requests as u64,
+                "# scheduled request",
+                "# scheduled requests"
+            ));
         }
         let mut names: Vec<&str> = Vec::new();
         for command in commands().filter(|command| command.request().is_none()) {
@@ -68,21 +72,21 @@ impl Scope {
             }
         }
         if !names.is_empty() {
-            parts.push(text!("the scheduled commands ({names})", names = names.join(", ")));
+            clauses.push(text!("the scheduled commands ({names})", names = names.join(", ")));
         }
         if commands().filter_map(Command::request).any(|request| request.ttl.is_some()) {
-            parts.push(text!("the time to live of scheduled writes").to_owned());
+            clauses.push(text!("the time to live of scheduled writes").to_owned());
         }
         let network = &scenario.network;
         let is_lossy = network.links.iter().any(|link| link.loss.is_some_and(|loss| loss > 0.0));
         if is_lossy || network.loss > 0.0 || network.duplication > 0.0 {
-            parts.push(text!("the network\u{2019}s rates of loss and duplication").to_owned());
+            clauses.push(text!("the network\u{2019}s rates of loss and duplication").to_owned());
         }
-        self.left_out.splice(0..0, parts);
+        self.left_out.splice(0..0, clauses);
     }
 
     /// Lists the sections of the scope, each with its heading and its clauses.
-    pub fn parts(&self) -> [(&'static str, &[String]); 5] {
+    pub fn sections(&self) -> [(&'static str, &[String]); 5] {
         [
             (text!("Operations"), std::slice::from_ref(&self.operations)),
             (text!("Cluster"), std::slice::from_ref(&self.cluster)),
@@ -93,32 +97,32 @@ impl Scope {
     }
 }
 
-fn operations(script: &Script) -> String {
-    let steps: Vec<String> = script.lines.iter().map(operation).collect();
+fn describe_operations(script: &Script) -> String {
+    let steps: Vec<String> = script.operations.iter().map(describe_operation).collect();
     text!("on the key {key}, {steps}", key = client_text(&script.key), steps = steps.join(", "))
 }
 
-fn operation(line: &ScriptedOperation) -> String {
-    let who = match (Person::of(line.client), line.client.node()) {
+fn describe_operation(scripted: &ScriptedOperation) -> String {
+    let who = match (Person::of(scripted.client), scripted.client.node()) {
         (Some(person), _) => person.name(),
         (None, Some(node)) => text!("the client at {node}"),
         (None, None) => text!("a client").to_owned(),
     };
-    let clause = match line.operation {
+    let clause = match scripted.operation {
         Operation::Delete => text!("{who} deletes"),
-        Operation::Get if line.waits => text!("afterwards {who} reads"),
+        Operation::Get if scripted.waits_for_others => text!("afterwards {who} reads"),
         Operation::Get => text!("{who} reads"),
         _ => text!("{who} writes"),
     };
-    match line.through {
+    match scripted.through {
         Through::Any => clause,
         Through::Another => text!("{words} through another node", words = clause),
-        Through::Node(node) if line.client.node() == Some(node) => clause,
+        Through::Node(node) if scripted.client.node() == Some(node) => clause,
         Through::Node(node) => text!("{words} through {node}", words = clause),
     }
 }
 
-fn faults(faults: Faults, loses_disks: bool) -> Vec<String> {
+fn describe_faults(faults: Faults, loses_disks: bool) -> Vec<String> {
     let Faults { losses, duplicates, crashes, timeouts } = faults;
     let mut clauses = Vec::new();
     if losses > 0 {
@@ -153,19 +157,19 @@ fn faults(faults: Faults, loses_disks: bool) -> Vec<String> {
     clauses
 }
 
-fn starting_states(setting: &Setting, script: &Script) -> Vec<String> {
-    let store = &setting.store;
-    let mut clauses = vec![match script.old {
+fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> {
+    let store = &setup.store;
+    let mut clauses = vec![match script.initial_value {
         Some(_) => text!("all replicas hold an old value, which the clients have seen"),
         None => text!("the key is new"),
     }];
-    if setting.has_skew() && setting.has_own_nodes {
+    if setup.has_skew() && setup.uses_scenario_nodes {
         clauses.push(text!(
             "all writes are closer together than the clocks differ, or all are further apart"
         ));
-    } else if setting.has_skew() && store.quorum.register {
+    } else if setup.has_skew() && store.quorum.register {
         clauses.push(text!("the slowest and the fastest clock take part"));
-    } else if setting.has_skew() {
+    } else if setup.has_skew() {
         clauses.push(text!("the old value has the timestamp of the slowest or the fastest clock"));
     } else if uses_timestamp_order(store) {
         clauses.push(text!("the clocks agree"));
@@ -175,41 +179,45 @@ fn starting_states(setting: &Setting, script: &Script) -> Vec<String> {
             "all entries of a vector clock are old enough to be truncated, or none is"
         ));
     }
-    if setting.is_sloppy() {
+    if setup.is_sloppy() {
         clauses
             .push(text!("no partition, or any partition into two sides that suspect each other"));
     }
     clauses.into_iter().map(str::to_owned).collect()
 }
 
-fn left_out(setting: &Setting, script: &Script, question: Question) -> Vec<String> {
-    let store = &setting.store;
+fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -> Vec<String> {
+    let store = &setup.store;
     let latest_wins = store.versions.order == Order::LastWriteWins && !store.quorum.register;
-    let all = [
+    let omissions = [
         (true, text!("more operations, and overlapping requests by one client")),
         (true, text!("changes of settings or membership")),
         (true, text!("delays between a client and its coordinator")),
         (
-            !setting.has_own_nodes && setting.nodes(script) == setting.cluster.n,
+            !setup.uses_scenario_nodes && setup.node_count(script) == setup.cluster.n,
             text!("coordinators that are not replicas"),
         ),
-        (setting.is_sloppy(), text!("a partition that begins or heals between the operations")),
+        (setup.is_sloppy(), text!("a partition that begins or heals between the operations")),
         (
-            store.quorum.sloppy && !setting.is_sloppy(),
+            store.quorum.sloppy && !setup.is_sloppy(),
             text!("the sloppy quorum, which has no effect without gossip"),
         ),
         (uses_timestamp_order(store), text!("clock drift, and writes with equal timestamps")),
         (
-            latest_wins && setting.has_skew() && question == Question::StaleRead,
+            latest_wins && setup.has_skew() && question == Question::StaleRead,
             text!(
                 "a write that loses to an earlier write\u{2019}s timestamp, which counts as lost and not as missed"
             ),
         ),
-        (store.hints.on || setting.is_sloppy(), text!("the delivery and expiry of hints")),
+        (store.hints.on || setup.is_sloppy(), text!("the delivery and expiry of hints")),
         (store.anti_entropy.on, text!("anti-entropy")),
         (store.quorum.speculation.is_some(), text!("speculative reads")),
         (store.deletes.default_ttl.is_some(), text!("the expiry of values")),
         (store.deletes.grace.is_some(), text!("the removal of tombstones")),
     ];
-    all.into_iter().filter(|(applies, _)| *applies).map(|(_, clause)| clause.to_owned()).collect()
+    omissions
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, clause)| clause.to_owned())
+        .collect()
 }

@@ -10,13 +10,13 @@ use crate::format::Person;
 use crate::scenario::{Command, Scenario};
 
 /// The key that a script uses unless it comes from a scenario.
-const KEY: &str = "colour";
+const DEFAULT_KEY: &str = "colour";
 /// The value that the default key has at the start.
-const OLD: &str = "blue";
+const INITIAL_VALUE: &str = "blue";
 /// The values that successive puts write.
-const NEW: [&str; 3] = ["yellow", "green", "red"];
+const PUT_VALUES: [&str; 3] = ["yellow", "green", "red"];
 /// The number of scheduled requests per key from which a script's three operations are chosen.
-const CANDIDATES: usize = 24;
+const MAX_CANDIDATES: usize = 24;
 
 /// An operation of a script.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub(super) struct ScriptedOperation {
     pub(super) value: Option<String>,
     pub(super) through: Through,
     /// Whether the operation also waits until the earlier operations of other clients have ended.
-    pub(super) waits: bool,
+    pub(super) waits_for_others: bool,
 }
 
 /// A few operations on one key. Each client performs its own operations one after the other.
@@ -34,14 +34,19 @@ pub(super) struct ScriptedOperation {
 pub struct Script {
     pub(super) key: String,
     /// The value that all replicas hold and both people have seen at the start, or `None` if the key is new.
-    pub(super) old: Option<&'static str>,
-    pub(super) lines: Vec<ScriptedOperation>,
+    pub(super) initial_value: Option<&'static str>,
+    pub(super) operations: Vec<ScriptedOperation>,
     pub(super) watches_disks: bool,
 }
 
 impl Default for Script {
     fn default() -> Self {
-        Self { key: KEY.to_owned(), old: Some(OLD), lines: Vec::new(), watches_disks: false }
+        Self {
+            key: DEFAULT_KEY.to_owned(),
+            initial_value: Some(INITIAL_VALUE),
+            operations: Vec::new(),
+            watches_disks: false,
+        }
     }
 }
 
@@ -58,24 +63,26 @@ impl Script {
         let requests = || events.iter().filter_map(|event| event.command.request());
         let mut by_key: SortedMap<&str, Vec<ScriptedOperation>> = SortedMap::new();
         for request in requests().filter(|request| scenario.data_type(request.key).is_none()) {
-            let lines = by_key.entry(request.key).or_default();
-            if lines.len() < CANDIDATES {
-                lines.push(ScriptedOperation {
+            let candidates = by_key.entry(request.key).or_default();
+            if candidates.len() < MAX_CANDIDATES {
+                candidates.push(ScriptedOperation {
                     client: request.client,
                     operation: request.operation,
                     value: request.value.map(str::to_owned),
                     through: request.through.map_or(Through::Any, Through::Node),
-                    waits: false,
+                    waits_for_others: false,
                 });
             }
         }
         requests().find_map(|request| {
-            let lines = by_key.remove(request.key)?;
-            let chosen = choose(&lines, |lines| can_show(lines, question, loses_disks))?;
+            let candidates = by_key.remove(request.key)?;
+            let chosen = choose_three(&candidates, |operations| {
+                can_show_anomaly(operations, question, loses_disks)
+            })?;
             Some(Self {
                 key: request.key.to_owned(),
-                old: None,
-                lines: chosen,
+                initial_value: None,
+                operations: chosen,
                 watches_disks: false,
             })
         })
@@ -87,15 +94,16 @@ impl Script {
     }
 
     /// Lists the kinds of the operations.
-    pub fn operations(&self) -> impl Iterator<Item = Operation> {
-        self.lines.iter().map(|line| line.operation)
+    pub fn operation_kinds(&self) -> impl Iterator<Item = Operation> {
+        self.operations.iter().map(|scripted| scripted.operation)
     }
 
     /// Adds a put through any node.
     #[must_use]
     pub fn put(self, person: Person) -> Self {
-        let puts = self.operations().filter(|operation| *operation == Operation::Put).count();
-        self.add(person, Operation::Put, Some(NEW[puts % NEW.len()]), false)
+        let put_count =
+            self.operation_kinds().filter(|operation| *operation == Operation::Put).count();
+        self.add(person, Operation::Put, Some(PUT_VALUES[put_count % PUT_VALUES.len()]), false)
     }
 
     /// Adds a get through any node.
@@ -112,8 +120,11 @@ impl Script {
 
     /// Requires the last operation to use a different coordinator than the earlier operations.
     #[must_use]
-    pub fn elsewhere(mut self) -> Self {
-        self.lines.last_mut().into_iter().for_each(|line| line.through = Through::Another);
+    pub fn through_another_node(mut self) -> Self {
+        self.operations
+            .last_mut()
+            .into_iter()
+            .for_each(|scripted| scripted.through = Through::Another);
         self
     }
 
@@ -129,15 +140,15 @@ impl Script {
         person: Person,
         operation: Operation,
         value: Option<&str>,
-        waits: bool,
+        waits_for_others: bool,
     ) -> Self {
         let (client, value) = (person.client(), value.map(str::to_owned));
-        self.lines.push(ScriptedOperation {
+        self.operations.push(ScriptedOperation {
             client,
             operation,
             value,
             through: Through::Any,
-            waits,
+            waits_for_others,
         });
         self
     }
@@ -163,19 +174,19 @@ impl Script {
     }
 }
 
-/// Returns the earliest three candidates that `fits` accepts together. With fewer than three, tests all of them.
-fn choose(
-    lines: &[ScriptedOperation],
-    fits: impl Fn(&[&ScriptedOperation]) -> bool,
+/// Returns the earliest three candidates that `is_suitable` accepts together. With fewer than three, tests all of them.
+fn choose_three(
+    candidates: &[ScriptedOperation],
+    is_suitable: impl Fn(&[&ScriptedOperation]) -> bool,
 ) -> Option<Vec<ScriptedOperation>> {
-    if lines.len() < 3 {
-        return fits(&lines.iter().collect::<Vec<_>>()).then(|| lines.to_vec());
+    if candidates.len() < 3 {
+        return is_suitable(&candidates.iter().collect::<Vec<_>>()).then(|| candidates.to_vec());
     }
-    for third in 2..lines.len() {
+    for third in 2..candidates.len() {
         for second in 1..third {
             for first in 0..second {
-                let three = [&lines[first], &lines[second], &lines[third]];
-                if fits(&three) {
+                let three = [&candidates[first], &candidates[second], &candidates[third]];
+                if is_suitable(&three) {
                     return Some(three.into_iter().cloned().collect());
                 }
             }
@@ -185,21 +196,29 @@ fn choose(
 }
 
 /// Whether some store could show the anomaly of a question with these operations on a new key.
-fn can_show(lines: &[&ScriptedOperation], question: Question, loses_disks: bool) -> bool {
-    let of_kind = |kind| (0..lines.len()).filter(move |index| lines[*index].operation == kind);
-    let puts = || of_kind(Operation::Put);
-    let gets = || of_kind(Operation::Get);
-    let writes = || puts().chain(of_kind(Operation::Delete));
-    let is_own = |one: usize, other: usize| lines[one].client == lines[other].client;
-    let may_precede = |write: usize, read: usize| write < read || !is_own(write, read);
+fn can_show_anomaly(
+    operations: &[&ScriptedOperation],
+    question: Question,
+    loses_disks: bool,
+) -> bool {
+    let indices_of =
+        |kind| (0..operations.len()).filter(move |index| operations[*index].operation == kind);
+    let puts = || indices_of(Operation::Put);
+    let gets = || indices_of(Operation::Get);
+    let writes = || puts().chain(indices_of(Operation::Delete));
+    let is_same_client =
+        |one: usize, other: usize| operations[one].client == operations[other].client;
+    let may_precede = |write: usize, read: usize| write < read || !is_same_client(write, read);
     let may_find_value = |read: usize| puts().any(|put| may_precede(put, read));
     match question {
         Question::StaleRead => gets().any(may_find_value),
         Question::BackwardRead => gets().any(|first| {
-            may_find_value(first) && gets().any(|second| first < second && is_own(first, second))
+            may_find_value(first)
+                && gets().any(|second| first < second && is_same_client(first, second))
         }),
         Question::OwnWriteMissed => gets().any(|read| {
-            may_find_value(read) && writes().any(|write| write < read && is_own(write, read))
+            may_find_value(read)
+                && writes().any(|write| write < read && is_same_client(write, read))
         }),
         Question::Siblings => {
             gets().any(|read| writes().filter(|write| may_precede(*write, read)).count() > 1)

@@ -12,7 +12,7 @@ use crate::format::{Person, client_text, kind_name};
 pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) -> bool) -> String {
     match chosen {
         Move::Begin { operation, through: node } => {
-            let line = &script.lines[operation];
+            let line = &script.operations[operation];
             let value = client_text(line.value.as_deref().unwrap_or_default());
             let who =
                 Person::of(line.client).map_or_else(|| text!("Somebody").to_owned(), Person::name);

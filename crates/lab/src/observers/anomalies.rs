@@ -11,7 +11,7 @@ use ringside_staleness::Read;
 use ringside_store::{Duration, Instant, RequestId};
 use serde::Serialize;
 
-use crate::format::{length, moment};
+use crate::format::{measured_duration, moment};
 use crate::observers::{Mark, MarkKind};
 
 /// An anomaly of one operation.
@@ -68,7 +68,7 @@ impl Anomaly {
     }
 
     /// Returns the kind of mark that shows this anomaly on the timeline.
-    pub const fn mark(self) -> MarkKind {
+    pub const fn mark_kind(self) -> MarkKind {
         match self {
             Self::Stale { .. } => MarkKind::StaleRead,
             Self::WentBack => MarkKind::BackwardRead,
@@ -88,7 +88,7 @@ impl Anomaly {
                 count!(writes, "stale by # write", "stale by # writes")
             }
             Self::Stale { writes, age } => {
-                let age = length(age);
+                let age = measured_duration(age);
                 count!(writes, "stale by # write, {age}", "stale by # writes, {age}")
             }
             Self::WentBack => text!("older than its client\u{2019}s earlier read").to_owned(),
@@ -130,9 +130,9 @@ pub(crate) struct FirstAnomaly {
 /// The anomalies of all the user's operations and of the latest workload operations.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Anomalies {
-    found: BTreeMap<RequestId, Vec<Anomaly>>,
+    by_request: BTreeMap<RequestId, Vec<Anomaly>>,
     /// The first anomaly of each kind.
-    firsts: Vec<FirstAnomaly>,
+    first_of_each_kind: Vec<FirstAnomaly>,
     /// The workload operations that have anomalies, in the order in which the anomalies were found.
     workload_requests: VecDeque<RequestId>,
 }
@@ -140,42 +140,42 @@ pub(crate) struct Anomalies {
 impl Anomalies {
     /// Adds an anomaly of an operation.
     pub(crate) fn add(&mut self, request: RequestId, anomaly: Anomaly) {
-        let anomalies = self.found.entry(request).or_default();
+        let anomalies = self.by_request.entry(request).or_default();
         let is_first = anomalies.is_empty();
         anomalies.push(anomaly);
         if is_first && !ClientId::of(request).is_user() {
             self.workload_requests.push_back(request);
-            self.shorten(MAX_WORKLOAD_OPERATIONS);
+            self.keep_latest(MAX_WORKLOAD_OPERATIONS);
         }
     }
 
     /// Records an anomaly and the position of its mark, if it is the first anomaly of its kind.
-    pub(crate) fn note_first(&mut self, mark: &Mark, anomaly: Anomaly) {
+    pub(crate) fn record_if_first(&mut self, mark: &Mark, anomaly: Anomaly) {
         if self.first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
             let Mark { at, number: entry, request, .. } = *mark;
-            self.firsts.push(FirstAnomaly { at, entry, request, anomaly });
+            self.first_of_each_kind.push(FirstAnomaly { at, entry, request, anomaly });
         }
     }
 
     /// Returns the earliest anomaly whose kind matches a predicate.
-    pub(crate) fn first(&self, is: impl Fn(Anomaly) -> bool) -> Option<&FirstAnomaly> {
-        self.firsts.iter().find(|first| is(first.anomaly))
+    pub(crate) fn first(&self, predicate: impl Fn(Anomaly) -> bool) -> Option<&FirstAnomaly> {
+        self.first_of_each_kind.iter().find(|first| predicate(first.anomaly))
     }
 
     /// The anomalies of an operation.
-    pub(crate) fn of(&self, request: RequestId) -> &[Anomaly] {
-        self.found.get(&request).map_or(&[], Vec::as_slice)
+    pub(crate) fn for_request(&self, request: RequestId) -> &[Anomaly] {
+        self.by_request.get(&request).map_or(&[], Vec::as_slice)
     }
 
     /// Drops the anomalies that are too old to appear in a checkpoint's journal.
-    pub(crate) fn thin(&mut self) {
-        self.shorten(MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
+    pub(crate) fn trim_for_checkpoint(&mut self) {
+        self.keep_latest(MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
     }
 
-    fn shorten(&mut self, max_operations: usize) {
+    fn keep_latest(&mut self, max_operations: usize) {
         let surplus = self.workload_requests.len().saturating_sub(max_operations);
         for request in self.workload_requests.drain(..surplus) {
-            self.found.remove(&request);
+            self.by_request.remove(&request);
         }
     }
 }
@@ -202,7 +202,7 @@ mod tests {
             "stale by 1 write, 340 ms; older than its client\u{2019}s earlier read; missed its \
              client\u{2019}s own write; conflict of 2 versions"
         );
-        let kinds: Vec<MarkKind> = found.iter().map(|anomaly| anomaly.mark()).collect();
+        let kinds: Vec<MarkKind> = found.iter().map(|anomaly| anomaly.mark_kind()).collect();
         let sessions = [MarkKind::BackwardRead, MarkKind::MissedWrite];
         assert_eq!(kinds[1..3], sessions);
         assert_eq!((kinds[0], kinds[3]), (MarkKind::StaleRead, MarkKind::Conflict));
@@ -219,12 +219,15 @@ mod tests {
             anomalies.add(workload_request(ordinal), Anomaly::MissedOwnWrite);
         }
         assert_eq!(
-            [anomalies.of(workload_request(0)).len(), anomalies.of(workload_request(1)).len()],
+            [
+                anomalies.for_request(workload_request(0)).len(),
+                anomalies.for_request(workload_request(1)).len()
+            ],
             [0, 2]
         );
-        anomalies.thin();
-        assert_eq!(anomalies.of(own), [Anomaly::WentBack]);
-        assert_eq!(anomalies.found.len(), 1 + MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
-        assert_eq!(anomalies.of(workload_request(MAX_WORKLOAD_OPERATIONS)).len(), 2);
+        anomalies.trim_for_checkpoint();
+        assert_eq!(anomalies.for_request(own), [Anomaly::WentBack]);
+        assert_eq!(anomalies.by_request.len(), 1 + MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
+        assert_eq!(anomalies.for_request(workload_request(MAX_WORKLOAD_OPERATIONS)).len(), 2);
     }
 }

@@ -8,9 +8,9 @@ use ringside_store::{Instant, Quorum, RequestId, Response, Value};
 use super::{Anomalies, Anomaly, MarkKind, Observer, marks};
 
 /// The maximum number of columns.
-const COLUMNS_MAX: usize = 72;
+const MAX_COLUMNS: usize = 72;
 /// The number of the latest columns that are never merged.
-const SINGLE: usize = 8;
+const UNMERGED_COLUMNS: usize = 8;
 
 /// One operation or change of the cluster, or several in a row.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -75,7 +75,8 @@ impl Observer for TimelineColumns {
                 match outcome {
                     Outcome::Answered(Response::Found { .. }) => {
                         column.reads = 1;
-                        column.stale = anomalies.of(*request).iter().any(Anomaly::is_stale).into();
+                        column.stale =
+                            anomalies.for_request(*request).iter().any(Anomaly::is_stale).into();
                     }
                     Outcome::Answered(Response::Stored { version }) => {
                         column.writes = 1;
@@ -85,15 +86,15 @@ impl Observer for TimelineColumns {
                 }
             }
             EntryKind::Intervention(Intervention::Quorum(quorum)) => column.quorum = Some(*quorum),
-            _ if marks::of(entry).is_some_and(|mark| mark.kind == MarkKind::Fault) => {
+            _ if marks::mark_for_entry(entry).is_some_and(|mark| mark.kind == MarkKind::Fault) => {
                 column.has_fault = true;
             }
             _ => return,
         }
         let columns = &mut self.0;
-        if columns.len() == COLUMNS_MAX {
+        if columns.len() == MAX_COLUMNS {
             let weight = |index: &usize| columns[index - 1].events + columns[*index].events;
-            let lightest = (1..COLUMNS_MAX - SINGLE).min_by_key(weight).unwrap_or(1);
+            let lightest = (1..MAX_COLUMNS - UNMERGED_COLUMNS).min_by_key(weight).unwrap_or(1);
             let later = columns.remove(lightest);
             columns[lightest - 1].append(later);
         }

@@ -88,9 +88,9 @@ impl Mark {
         self.kind == MarkKind::Alert
     }
 
-    /// Whether the mark is still in the future for a run that is at `now` and has written `written` entries.
-    pub(crate) fn is_ahead_of(&self, now: Instant, written: u64) -> bool {
-        self.at > now || (self.number >= written && !self.is_between_entries())
+    /// Whether the mark is still in the future for a run that is at `now` and has written `entries_written` entries.
+    pub(crate) fn is_ahead_of(&self, now: Instant, entries_written: u64) -> bool {
+        self.at > now || (self.number >= entries_written && !self.is_between_entries())
     }
 }
 
@@ -106,30 +106,31 @@ impl MarkLog {
 
     /// Adds a mark if the entry is a fault or a failed operation.
     pub(crate) fn observe(&mut self, entry: &Entry) {
-        if let Some(mark) = of(entry) {
+        if let Some(mark) = mark_for_entry(entry) {
             self.push(mark);
         }
     }
 
     /// Adds marks for the alerts and anomalies that the metrics have found since the previous call, and attaches the
-    /// anomalies to their operations. `number` is the number of the latest journal entry, and `ended` is the operation
+    /// anomalies to their operations. `entry_number` is the number of the latest journal entry, and `ended_request` is the operation
     /// that ended with that entry.
-    pub(crate) fn collect(
+    pub(crate) fn collect_findings(
         &mut self,
         metrics: &mut MetricsObserver,
         anomalies: &mut Anomalies,
-        number: u64,
-        ended: Option<RequestId>,
+        entry_number: u64,
+        ended_request: Option<RequestId>,
     ) {
-        let alert = |at| Mark { at, number, kind: MarkKind::Alert, request: None };
-        metrics.take_alerts().into_iter().map(alert).for_each(|mark| self.push(mark));
+        let alert_mark =
+            |at| Mark { at, number: entry_number, kind: MarkKind::Alert, request: None };
+        metrics.take_alerts().into_iter().map(alert_mark).for_each(|mark| self.push(mark));
         for FoundAnomaly { at, request, anomaly } in metrics.take_anomalies() {
-            let request = request.or(ended);
+            let request = request.or(ended_request);
             if let Some(request) = request {
                 anomalies.add(request, anomaly);
             }
-            let mark = Mark { at, number, kind: anomaly.mark(), request };
-            anomalies.note_first(&mark, anomaly);
+            let mark = Mark { at, number: entry_number, kind: anomaly.mark_kind(), request };
+            anomalies.record_if_first(&mark, anomaly);
             self.push(mark);
         }
     }
@@ -144,7 +145,7 @@ impl MarkLog {
 }
 
 /// Returns the mark for a fault or a failed operation, or `None` for any other entry.
-pub(super) fn of(entry: &Entry) -> Option<Mark> {
+pub(super) fn mark_for_entry(entry: &Entry) -> Option<Mark> {
     let (kind, request) = match &entry.kind {
         EntryKind::Intervention(
             Intervention::Hold(_)

@@ -26,15 +26,15 @@ pub struct Mechanisms {
     /// Queues and overload at nodes.
     pub mailbox: MailboxCounters,
     /// Digest reads and speculative reads.
-    pub asking: AskCounters,
+    pub asking: ReadStrategyCounters,
     /// The hint counts of each node's current disk.
     #[serde(skip)]
-    disks: SortedMap<NodeId, HintsOfDisk>,
+    hints_by_disk: SortedMap<NodeId, DiskHintCounts>,
 }
 
 /// The hint counts of one disk: the hints that it holds now, and the totals that it has ever stored and adopted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct HintsOfDisk {
+struct DiskHintCounts {
     held: u64,
     kept: u64,
     adopted: u64,
@@ -155,7 +155,7 @@ pub struct MailboxCounters {
 
 /// Counters of digest reads and speculative reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct AskCounters {
+pub struct ReadStrategyCounters {
     /// Digest answers that coordinators counted.
     pub digests: u64,
     /// Reads whose digests differed.
@@ -167,12 +167,12 @@ pub struct AskCounters {
 }
 
 /// The name and the value of a counter.
-type Row = (&'static str, u64);
+type CounterRow = (&'static str, u64);
 
 impl Mechanisms {
     /// Returns the name and the non-zero counters of each mechanism. Mechanisms with only zeros are left out.
-    pub fn rows(&self) -> Vec<(&'static str, Vec<Row>)> {
-        let all: [(&str, Vec<Row>); 9] = [
+    pub fn rows(&self) -> Vec<(&'static str, Vec<CounterRow>)> {
+        let all: [(&str, Vec<CounterRow>); 9] = [
             ("hinted handoff", self.hints.rows().into()),
             ("read repair", self.read_repair.rows().into()),
             ("anti-entropy", self.anti_entropy.rows().into()),
@@ -183,24 +183,24 @@ impl Mechanisms {
             ("mailboxes", self.mailbox.rows().into()),
             ("read strategies", self.asking.rows().into()),
         ];
-        let counted = all.into_iter().map(|(name, mut rows)| {
+        let nonzero = all.into_iter().map(|(name, mut rows)| {
             rows.retain(|(_, count)| *count > 0);
             (name, rows)
         });
-        counted.filter(|(_, rows)| !rows.is_empty()).collect()
+        nonzero.filter(|(_, rows)| !rows.is_empty()).collect()
     }
 
     /// Updates the hint counters when a node's hints change or its disk is wiped.
     pub(crate) fn record(&mut self, observation: &Observation) {
         match observation.kind {
             ObservationKind::Hints { node, held, kept, adopted, .. } => {
-                let now = HintsOfDisk { held: u64::from(held), kept, adopted };
-                let before = self.disks.insert(node, now).unwrap_or_default();
-                self.hints.kept += kept - before.kept;
-                self.hints.dropped += adopted - before.adopted;
+                let current = DiskHintCounts { held: u64::from(held), kept, adopted };
+                let previous = self.hints_by_disk.insert(node, current).unwrap_or_default();
+                self.hints.kept += kept - previous.kept;
+                self.hints.dropped += adopted - previous.adopted;
             }
             ObservationKind::Wiped(node) => {
-                self.hints.dropped += self.disks.remove(&node).map_or(0, |disk| disk.held);
+                self.hints.dropped += self.hints_by_disk.remove(&node).map_or(0, |disk| disk.held);
             }
             _ => {}
         }
@@ -215,17 +215,17 @@ impl Mechanisms {
             }
             EntryKind::Queued { waiting, .. } => {
                 self.mailbox.queued += 1;
-                raise(&mut self.mailbox.longest, u64::from(*waiting));
+                update_max(&mut self.mailbox.longest, u64::from(*waiting));
             }
             EntryKind::Lost { why: Loss::Full, .. } => self.mailbox.refused += 1,
             EntryKind::Returned {
                 outcome: Outcome::Answered(Response::Found { siblings, .. }),
                 ..
             } => {
-                let live = siblings.values().count() as u64;
-                if live > 1 {
+                let live_versions = siblings.values().count() as u64;
+                if live_versions > 1 {
                     self.siblings.conflicting_reads += 1;
-                    self.siblings.versions_returned += live;
+                    self.siblings.versions_returned += live_versions;
                 }
             }
             _ => {}
@@ -236,7 +236,7 @@ impl Mechanisms {
     fn observe_operation(&mut self, event: &Event) {
         match event {
             Event::Stored { siblings, .. } => {
-                raise(&mut self.siblings.widest, u64::from(*siblings));
+                update_max(&mut self.siblings.widest, u64::from(*siblings));
             }
             Event::Overloaded { .. } => self.mailbox.overloaded += 1,
             Event::Truncated { .. } => self.siblings.truncated += 1,
@@ -248,11 +248,11 @@ impl Mechanisms {
             Event::Repairing { .. } => self.read_repair.sent += 1,
             Event::Repaired { changed, siblings, .. } => {
                 self.read_repair.changed += u64::from(*changed);
-                raise(&mut self.siblings.widest, u64::from(*siblings));
+                update_max(&mut self.siblings.widest, u64::from(*siblings));
             }
             Event::HintKept { held, .. } => {
                 self.hints.writes += 1;
-                raise(&mut self.hints.most_held, u64::from(*held));
+                update_max(&mut self.hints.most_held, u64::from(*held));
             }
             Event::HintRefused { .. } => self.hints.refused += 1,
             _ => {}
@@ -274,7 +274,7 @@ impl Mechanisms {
             }
             Event::Exchanged { changed, siblings, .. } => {
                 self.anti_entropy.keys_fixed += u64::from(*changed);
-                raise(&mut self.siblings.widest, u64::from(*siblings));
+                update_max(&mut self.siblings.widest, u64::from(*siblings));
             }
             Event::ExchangeThrottled { left, .. } => {
                 self.anti_entropy.throttled += u64::from(*left);
@@ -301,7 +301,7 @@ impl Mechanisms {
 }
 
 impl HintCounters {
-    const fn rows(&self) -> [Row; 7] {
+    const fn rows(&self) -> [CounterRow; 7] {
         [
             ("writes kept", self.writes),
             ("writes not kept", self.refused),
@@ -315,7 +315,7 @@ impl HintCounters {
 }
 
 impl RepairCounters {
-    const fn rows(&self) -> [Row; 3] {
+    const fn rows(&self) -> [CounterRow; 3] {
         [
             ("repairs sent", self.sent),
             ("changed a replica", self.changed),
@@ -325,7 +325,7 @@ impl RepairCounters {
 }
 
 impl ExchangeCounters {
-    const fn rows(&self) -> [Row; 7] {
+    const fn rows(&self) -> [CounterRow; 7] {
         [
             ("exchanges started", self.begun),
             ("completed", self.completed),
@@ -339,7 +339,7 @@ impl ExchangeCounters {
 }
 
 impl SiblingCounters {
-    const fn rows(&self) -> [Row; 4] {
+    const fn rows(&self) -> [CounterRow; 4] {
         // One version is the common case, and not worth a row.
         let widest = if self.widest > 1 { self.widest } else { 0 };
         [
@@ -352,7 +352,7 @@ impl SiblingCounters {
 }
 
 impl StreamCounters {
-    const fn rows(&self) -> [Row; 6] {
+    const fn rows(&self) -> [CounterRow; 6] {
         [
             ("ranges started", self.begun),
             ("ranges resumed", self.resumed),
@@ -365,13 +365,13 @@ impl StreamCounters {
 }
 
 impl TombstoneCounters {
-    const fn rows(&self) -> [Row; 2] {
+    const fn rows(&self) -> [CounterRow; 2] {
         [("tombstones dropped", self.collected), ("values expired", self.expired)]
     }
 }
 
 impl DetectorCounters {
-    const fn rows(&self) -> [Row; 3] {
+    const fn rows(&self) -> [CounterRow; 3] {
         [
             ("suspicions", self.suspected),
             ("ended", self.recovered),
@@ -381,7 +381,7 @@ impl DetectorCounters {
 }
 
 impl MailboxCounters {
-    const fn rows(&self) -> [Row; 4] {
+    const fn rows(&self) -> [CounterRow; 4] {
         [
             ("messages queued", self.queued),
             ("longest queue", self.longest),
@@ -391,8 +391,8 @@ impl MailboxCounters {
     }
 }
 
-impl AskCounters {
-    const fn rows(&self) -> [Row; 4] {
+impl ReadStrategyCounters {
+    const fn rows(&self) -> [CounterRow; 4] {
         [
             ("digests", self.digests),
             ("digest mismatches", self.digest_mismatches),
@@ -402,6 +402,6 @@ impl AskCounters {
     }
 }
 
-fn raise(highest: &mut u64, seen: u64) {
-    *highest = seen.max(*highest);
+fn update_max(max: &mut u64, value: u64) {
+    *max = value.max(*max);
 }

@@ -26,8 +26,8 @@ pub(crate) use interest::is_about_operations;
 pub use line::Column;
 pub use marks::{Mark, MarkKind};
 pub use mechanisms::{
-    AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
-    RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
+    DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
+    ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
 pub(crate) use run_checker::RunChecker;
 
@@ -57,7 +57,7 @@ pub(crate) trait Observer: Clone {
     fn record(&mut self, _observation: &Observation) {}
 
     /// Returns a copy for a checkpoint. The copy may leave out data that is older than the checkpoint's journal.
-    fn thinned(&self) -> Self {
+    fn clone_for_checkpoint(&self) -> Self {
         self.clone()
     }
 }
@@ -91,8 +91,8 @@ macro_rules! observers {
             }
 
             /// Returns a copy for a checkpoint.
-            pub(crate) fn thinned(&self) -> Self {
-                Self { $($name: self.$name.thinned(),)* }
+            pub(crate) fn clone_for_checkpoint(&self) -> Self {
+                Self { $($name: self.$name.clone_for_checkpoint(),)* }
             }
         }
     };

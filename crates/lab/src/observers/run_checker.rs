@@ -37,12 +37,12 @@ impl RunChecker {
     /// Reads an entry of the journal.
     pub(crate) fn observe(&mut self, entry: &Entry) {
         if self.metrics.close_seconds(entry.at) {
-            self.collect(entry.number.saturating_sub(1), None);
+            self.collect_findings(entry.number.saturating_sub(1), None);
         }
         if is_about_operations(&entry.kind) {
             self.summary.observe(entry);
             self.metrics.observe(entry);
-            self.collect(entry.number, Some(entry));
+            self.collect_findings(entry.number, Some(entry));
             self.marks.observe(entry);
         }
     }
@@ -50,15 +50,15 @@ impl RunChecker {
     /// Processes an omniscient observation.
     pub(crate) fn record(&mut self, observation: Observation) {
         self.summary.record(&observation);
-        let before = observation.before.saturating_sub(1);
+        let previous_entry = observation.before.saturating_sub(1);
         self.metrics.record(observation);
-        self.collect(before, None);
+        self.collect_findings(previous_entry, None);
     }
 
     /// Advances to a moment, after all entries of the journal up to it.
-    pub(crate) fn pass(&mut self, now: Instant, journal: &Journal) {
-        self.metrics.pass(now);
-        self.collect(journal.written().saturating_sub(1), None);
+    pub(crate) fn advance_to(&mut self, now: Instant, journal: &Journal) {
+        self.metrics.advance_to(now);
+        self.collect_findings(journal.written().saturating_sub(1), None);
         self.summary.copy_counts(journal);
     }
 
@@ -68,18 +68,18 @@ impl RunChecker {
     }
 
     /// Returns a copy for a checkpoint.
-    pub(crate) fn thinned(&self) -> Self {
+    pub(crate) fn clone_for_checkpoint(&self) -> Self {
         let mut copy = self.clone();
-        copy.anomalies.thin();
+        copy.anomalies.trim_for_checkpoint();
         copy
     }
 
     /// Adds marks for the findings of the metrics since the previous call. `number` is the number of the latest journal
     /// entry. `ended` is that entry, if the findings are about it.
-    fn collect(&mut self, number: u64, ended: Option<&Entry>) {
+    fn collect_findings(&mut self, number: u64, ended: Option<&Entry>) {
         if self.metrics.has_findings() {
             let ended = ended.and_then(|entry| entry.kind.request());
-            self.marks.collect(&mut self.metrics, &mut self.anomalies, number, ended);
+            self.marks.collect_findings(&mut self.metrics, &mut self.anomalies, number, ended);
         }
     }
 }

@@ -27,14 +27,14 @@ pub(crate) struct TimedEvent {
     key: Option<Key>,
     /// The time of the event.
     pub(crate) at: Instant,
-    pub(crate) what: VersionEvent,
+    pub(crate) kind: VersionEvent,
 }
 
 /// An event in the history of a key's versions.
 #[derive(Clone, Debug)]
 pub(crate) enum VersionEvent {
     /// A node assigned a dot to a write.
-    Named {
+    DotAssigned {
         /// The coordinator of the write.
         node: NodeId,
         /// The dot that identifies the new version.
@@ -49,7 +49,7 @@ pub(crate) enum VersionEvent {
     /// A read returned siblings.
     Found(Siblings),
     /// A node received a write, but the versions that it holds did not change.
-    Unmoved(NodeId, Dot),
+    Unchanged(NodeId, Dot),
     /// A node lost its disk.
     Wiped(NodeId),
     /// A write was acknowledged to its client.
@@ -62,36 +62,34 @@ pub(crate) enum VersionEvent {
 #[derive(Clone, Debug, Default)]
 struct EventLog {
     /// The time from which the log is complete, or `None` if it is complete from the start of the run.
-    since: Option<Instant>,
-    happened: VecDeque<TimedEvent>,
+    complete_since: Option<Instant>,
+    events: VecDeque<TimedEvent>,
 }
 
 impl EventLog {
-    fn push(&mut self, happened: TimedEvent, max_events: usize) {
-        self.happened.push_back(happened);
-        self.shorten(max_events);
+    fn push(&mut self, event: TimedEvent, max_events: usize) {
+        self.events.push_back(event);
+        self.keep_latest(max_events);
     }
 
-    fn shorten(&mut self, max_events: usize) {
-        while self.happened.len() > max_events {
-            self.happened.pop_front();
-            self.since = self.happened.front().map(|event| event.at);
+    fn keep_latest(&mut self, max_events: usize) {
+        while self.events.len() > max_events {
+            self.events.pop_front();
+            self.complete_since = self.events.front().map(|event| event.at);
         }
     }
 
     /// Returns a copy with the latest `max_events` events.
-    fn latest(&self, max_events: usize) -> Self {
-        let first = self.happened.len().saturating_sub(max_events);
-        let happened: VecDeque<TimedEvent> = self.happened.range(first..).cloned().collect();
-        let oldest = happened.front().filter(|_| first > 0).map(|event| event.at);
-        Self { since: oldest.or(self.since), happened }
+    fn clone_latest(&self, max_events: usize) -> Self {
+        let first = self.events.len().saturating_sub(max_events);
+        let events: VecDeque<TimedEvent> = self.events.range(first..).cloned().collect();
+        let oldest = events.front().filter(|_| first > 0).map(|event| event.at);
+        Self { complete_since: oldest.or(self.complete_since), events }
     }
 
     /// Lists the events that affect a key, oldest first.
-    fn of<'log>(&'log self, key: &'log Key) -> impl Iterator<Item = &'log TimedEvent> {
-        self.happened
-            .iter()
-            .filter(move |event| event.key.as_ref().is_none_or(|other| other == key))
+    fn events_of<'log>(&'log self, key: &'log Key) -> impl Iterator<Item = &'log TimedEvent> {
+        self.events.iter().filter(move |event| event.key.as_ref().is_none_or(|other| other == key))
     }
 }
 
@@ -100,11 +98,11 @@ impl EventLog {
 /// Each key that the user has sent requests for has its own log, so that a fast workload does not push its events out.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lineages {
-    all: EventLog,
+    shared_log: EventLog,
     /// The logs of the keys that the user has sent requests for, the most recently used last.
-    own: Vec<(Key, EventLog)>,
+    user_logs: Vec<(Key, EventLog)>,
     /// The operations that have not ended, with the values that they write.
-    open: HashTable<RequestId, (Key, Operation, Option<Value>)>,
+    open_operations: HashTable<RequestId, (Key, Operation, Option<Value>)>,
 }
 
 impl Observer for Lineages {
@@ -117,24 +115,27 @@ impl Observer for Lineages {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 if ClientId::of(*request).is_user() {
-                    self.adopt(at, key);
+                    self.track_user_key(at, key);
                 }
-                self.open.insert(*request, (key.clone(), *operation, value.clone()));
+                self.open_operations.insert(*request, (key.clone(), *operation, value.clone()));
             }
             EntryKind::Node {
                 node,
                 event: Event::Coordinating { request, key, dot: Some(dot), .. },
             } => {
-                let value = self.open.get(request).and_then(|(.., value)| value.clone());
-                let what = VersionEvent::Named { node: *node, dot: *dot, request: *request, value };
-                self.note(at, key, what);
+                let value = self.open_operations.get(request).and_then(|(.., value)| value.clone());
+                let kind =
+                    VersionEvent::DotAssigned { node: *node, dot: *dot, request: *request, value };
+                self.push_event(at, key, kind);
             }
             EntryKind::Node { node, event: Event::Stored { key, dot, changed: false, .. } } => {
-                self.note(at, key, VersionEvent::Unmoved(*node, *dot));
+                self.push_event(at, key, VersionEvent::Unchanged(*node, *dot));
             }
             EntryKind::Returned { request, outcome } => {
-                let Some((key, operation, _)) = self.open.swap_remove(request) else { return };
-                let what = match outcome {
+                let Some((key, operation, _)) = self.open_operations.swap_remove(request) else {
+                    return;
+                };
+                let kind = match outcome {
                     Outcome::Answered(Response::Stored { version }) => {
                         VersionEvent::Acknowledged(Arc::clone(version))
                     }
@@ -144,7 +145,7 @@ impl Observer for Lineages {
                     _ if operation == Operation::Get => return,
                     _ => VersionEvent::Failed(*request),
                 };
-                self.note(at, &key, what);
+                self.push_event(at, &key, kind);
             }
             _ => {}
         }
@@ -153,62 +154,69 @@ impl Observer for Lineages {
     fn record(&mut self, observation: &Observation) {
         match &observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
-                self.note(observation.at, key, VersionEvent::Held(*node, siblings.clone()));
+                self.push_event(observation.at, key, VersionEvent::Held(*node, siblings.clone()));
             }
             ObservationKind::Wiped(node) => {
-                let (at, what) = (observation.at, VersionEvent::Wiped(*node));
-                for (_, log) in &mut self.own {
+                let (at, kind) = (observation.at, VersionEvent::Wiped(*node));
+                for (_, log) in &mut self.user_logs {
                     log.push(
-                        TimedEvent { key: None, at, what: what.clone() },
+                        TimedEvent { key: None, at, kind: kind.clone() },
                         MAX_EVENTS_PER_USER_KEY,
                     );
                 }
-                self.all.push(TimedEvent { key: None, at, what }, MAX_SHARED_EVENTS);
+                self.shared_log.push(TimedEvent { key: None, at, kind }, MAX_SHARED_EVENTS);
             }
             _ => {}
         }
     }
 
     /// Drops the older events of the shared log. The logs of the user's keys stay complete.
-    fn thinned(&self) -> Self {
-        let all = self.all.latest(MAX_SHARED_EVENTS_AT_CHECKPOINT);
-        Self { all, own: self.own.clone(), open: self.open.clone() }
+    fn clone_for_checkpoint(&self) -> Self {
+        let shared_log = self.shared_log.clone_latest(MAX_SHARED_EVENTS_AT_CHECKPOINT);
+        Self {
+            shared_log,
+            user_logs: self.user_logs.clone(),
+            open_operations: self.open_operations.clone(),
+        }
     }
 }
 
 impl Lineages {
-    fn note(&mut self, at: Instant, key: &Key, what: VersionEvent) {
-        let happened = TimedEvent { key: Some(key.clone()), at, what };
-        match self.own.iter_mut().find(|(own, _)| own == key) {
-            Some((_, log)) => log.push(happened, MAX_EVENTS_PER_USER_KEY),
-            None => self.all.push(happened, MAX_SHARED_EVENTS),
+    fn push_event(&mut self, at: Instant, key: &Key, kind: VersionEvent) {
+        let event = TimedEvent { key: Some(key.clone()), at, kind };
+        match self.user_logs.iter_mut().find(|(user_key, _)| user_key == key) {
+            Some((_, log)) => log.push(event, MAX_EVENTS_PER_USER_KEY),
+            None => self.shared_log.push(event, MAX_SHARED_EVENTS),
         }
     }
 
     /// Gives a key its own log, starting with its events from the shared log. If the key already has a log, marks that
     /// log as the most recently used.
-    fn adopt(&mut self, at: Instant, key: &Key) {
-        if let Some(index) = self.own.iter().position(|(own, _)| own == key) {
-            self.own[index..].rotate_left(1);
+    fn track_user_key(&mut self, at: Instant, key: &Key) {
+        if let Some(index) = self.user_logs.iter().position(|(user_key, _)| user_key == key) {
+            self.user_logs[index..].rotate_left(1);
             return;
         }
-        if self.own.len() == MAX_USER_KEYS {
-            self.own.remove(0);
+        if self.user_logs.len() == MAX_USER_KEYS {
+            self.user_logs.remove(0);
             // The evicted key's events are not in the shared log, so the shared log is complete only from now on.
-            self.all.since = Some(at);
+            self.shared_log.complete_since = Some(at);
         }
-        let happened = self.all.of(key).cloned().collect();
-        let mut log = EventLog { since: self.all.since, happened };
-        log.shorten(MAX_EVENTS_PER_USER_KEY);
-        self.own.push((key.clone(), log));
+        let events = self.shared_log.events_of(key).cloned().collect();
+        let mut log = EventLog { complete_since: self.shared_log.complete_since, events };
+        log.keep_latest(MAX_EVENTS_PER_USER_KEY);
+        self.user_logs.push((key.clone(), log));
     }
 
     /// Returns the time since which a key's history is complete, and the key's events, oldest first. The time is `None`
     /// if the history is complete from the start of the run.
-    pub(crate) fn of<'log>(&'log self, key: &'log Key) -> (Option<Instant>, Vec<&'log TimedEvent>) {
-        match self.own.iter().find(|(own, _)| own == key) {
-            Some((_, log)) => (log.since, log.happened.iter().collect()),
-            None => (self.all.since, self.all.of(key).collect()),
+    pub(crate) fn history_of<'log>(
+        &'log self,
+        key: &'log Key,
+    ) -> (Option<Instant>, Vec<&'log TimedEvent>) {
+        match self.user_logs.iter().find(|(user_key, _)| user_key == key) {
+            Some((_, log)) => (log.complete_since, log.events.iter().collect()),
+            None => (self.shared_log.complete_since, self.shared_log.events_of(key).collect()),
         }
     }
 }
@@ -222,12 +230,19 @@ mod tests {
         let mut log = EventLog::default();
         for us in 1..=5 {
             let at = Instant::from_us(us);
-            log.push(TimedEvent { key: None, at, what: VersionEvent::Wiped(NodeId(0)) }, 9);
+            log.push(TimedEvent { key: None, at, kind: VersionEvent::Wiped(NodeId(0)) }, 9);
         }
-        let latest = log.latest(3);
-        assert_eq!((latest.since, latest.happened.len()), (Some(Instant::from_us(3)), 3));
-        assert_eq!((log.latest(5).since, log.latest(9).happened.len()), (None, 5));
-        log.shorten(4);
-        assert_eq!(log.latest(4).since, Some(Instant::from_us(2)), "dropped events stay dropped");
+        let latest = log.clone_latest(3);
+        assert_eq!((latest.complete_since, latest.events.len()), (Some(Instant::from_us(3)), 3));
+        assert_eq!(
+            (log.clone_latest(5).complete_since, log.clone_latest(9).events.len()),
+            (None, 5)
+        );
+        log.keep_latest(4);
+        assert_eq!(
+            log.clone_latest(4).complete_since,
+            Some(Instant::from_us(2)),
+            "dropped events stay dropped"
+        );
     }
 }

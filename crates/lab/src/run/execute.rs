@@ -9,7 +9,7 @@ use crate::run::CommandError;
 use crate::scenario::ScenarioError;
 use crate::scenario::{
     Command, LatencyModel, Legs, MAX_EVENTS, Planned, Service, UserRequest, Workload, check, legs,
-    pairs,
+    link_endpoints,
 };
 
 impl Run {
@@ -25,10 +25,12 @@ impl Run {
             | Command::Get { .. }
             | Command::Delete { .. }
             | Command::Ask { .. }
-            | Command::Request(_) => return self.request(command).map(Some),
+            | Command::Request(_) => return self.start_request(command).map(Some),
             Command::Retry(person) => {
-                let last = self.last_requests.get(person).cloned();
-                return self.request(&last.ok_or(CommandError::NothingToRetry(*person))?).map(Some);
+                let last_request = self.last_requests.get(person).cloned();
+                return self
+                    .start_request(&last_request.ok_or(CommandError::NothingToRetry(*person))?)
+                    .map(Some);
             }
             Command::Preload { key, value } => {
                 _ = cluster.preload(&cluster.key(key), Value::new(value))?;
@@ -40,7 +42,9 @@ impl Run {
             Command::Show(_) | Command::ShowClocks(_) => {}
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
-            Command::Quorum { n, r, w } => cluster.set_quorum(check::quorum(*n, *r, *w)?)?,
+            Command::Quorum { n, r, w } => {
+                cluster.set_quorum(check::checked_quorum(*n, *r, *w)?)?
+            }
             Command::Levels { read, write } => {
                 cluster.set_levels(Levels { read: *read, write: *write })?;
             }
@@ -54,7 +58,7 @@ impl Run {
             Command::Loss(share) => cluster.set_loss(*share),
             Command::Duplication(share) => cluster.set_duplication(*share),
             Command::Reordering(share) => cluster.set_reordering(*share),
-            Command::Chaos(dial) => cluster.set_chaos(*dial),
+            Command::Chaos(level) => cluster.set_chaos(*level),
             Command::Crash(node) => cluster.crash(*node)?,
             Command::Restart(node) => cluster.restart(*node)?,
             Command::Wipe(node) => cluster.wipe(*node)?,
@@ -68,8 +72,8 @@ impl Run {
             Command::Partition(side) => cluster.partition(side)?,
             Command::Isolate(node) => cluster.isolate(*node)?,
             Command::Heal => cluster.heal(),
-            Command::Cut(links) => cluster.cut(&pairs(links))?,
-            Command::HealLinks(links) => cluster.heal_links(&pairs(links))?,
+            Command::Cut(links) => cluster.cut(&link_endpoints(links))?,
+            Command::HealLinks(links) => cluster.heal_links(&link_endpoints(links))?,
             Command::Clog(link) => cluster.clog(link.from, link.to)?,
             Command::Unclog(link) => cluster.unclog(link.from, link.to)?,
             Command::SlowLink { from, to, by } => cluster.slow_link(*from, *to, *by)?,
@@ -87,7 +91,7 @@ impl Run {
     }
 
     /// Starts the request of a command, and remembers it for a retry.
-    fn request(&mut self, command: &Command) -> Result<RequestId, CommandError> {
+    fn start_request(&mut self, command: &Command) -> Result<RequestId, CommandError> {
         let Some(UserRequest { client, operation, key, value, through, ttl }) = command.request()
         else {
             unreachable!("the command makes a request");
@@ -104,12 +108,12 @@ impl Run {
                 detailed.handling(),
             );
             if let (Ok(_), Some(quorum)) = (&request, detailed.quorum) {
-                let least = if operation == Operation::Get {
-                    &mut self.least_own_r
+                let min_quorum = if operation == Operation::Get {
+                    &mut self.min_request_r
                 } else {
-                    &mut self.least_own_w
+                    &mut self.min_request_w
                 };
-                *least = quorum.min(*least);
+                *min_quorum = quorum.min(*min_quorum);
             }
             (request?, Command::Request(Box::new(detailed.clone().without_faults())))
         } else {
@@ -125,8 +129,8 @@ impl Run {
     }
 
     fn set_workload(&mut self, workload: &Workload) -> Result<(), CommandError> {
-        let changed = self.cluster.set_workload(workload.to_sim());
-        changed.map_err(|error| ScenarioError::new("load", error.reason()))?;
+        let result = self.cluster.set_workload(workload.to_sim());
+        result.map_err(|error| ScenarioError::new("load", error.reason()))?;
         self.workload = workload.clone();
         Ok(())
     }
@@ -144,8 +148,8 @@ impl Run {
     }
 
     fn set_legs(&mut self, models: Option<&Legs>) -> Result<(), CommandError> {
-        let regions = legs::regions_in_force(models, self.regions);
-        self.check_centres(regions)?;
+        let regions = legs::effective_regions(models, self.regions);
+        self.check_regions_match_centres(regions)?;
         self.cluster.set_legs(legs::to_sim(models)?);
         self.legs = models.cloned();
         if self.cluster.channels().regions != regions {
@@ -154,22 +158,22 @@ impl Run {
         Ok(())
     }
 
-    fn set_regions(&mut self, named: Option<Regions>) -> Result<(), CommandError> {
-        let regions = legs::regions_in_force(self.legs.as_ref(), named);
-        self.check_centres(regions)?;
-        self.regions = named;
+    fn set_regions(&mut self, explicit_regions: Option<Regions>) -> Result<(), CommandError> {
+        let regions = legs::effective_regions(self.legs.as_ref(), explicit_regions);
+        self.check_regions_match_centres(regions)?;
+        self.regions = explicit_regions;
         self.cluster.set_regions(regions);
         Ok(())
     }
 
     /// Checks that there is one region for each data centre. Having no regions is also valid, and means that there is
     /// no extra delay between data centres.
-    fn check_centres(&self, regions: Option<Regions>) -> Result<(), CommandError> {
-        let centres = self.cluster.placement().map(|placement| placement.replicas.len());
-        let count = regions.map_or(1, |regions| regions.count);
-        match centres {
-            Some(centres) if count > 1 && usize::from(count) != centres => {
-                Err(CommandError::RegionsAreCentres(centres))
+    fn check_regions_match_centres(&self, regions: Option<Regions>) -> Result<(), CommandError> {
+        let centre_count = self.cluster.placement().map(|placement| placement.replicas.len());
+        let region_count = regions.map_or(1, |regions| regions.count);
+        match centre_count {
+            Some(centre_count) if region_count > 1 && usize::from(region_count) != centre_count => {
+                Err(CommandError::RegionsAreCentres(centre_count))
             }
             _ => Ok(()),
         }
@@ -189,7 +193,8 @@ impl Run {
             return Err(CommandError::ScheduleFull);
         }
         self.schedule.add(at, (*planned.command).clone());
-        self.cluster.note_plan(at, &self.journal_translations.write(|| planned.command.describe()));
+        self.cluster
+            .note_plan(at, &self.journal_translations.record(|| planned.command.describe()));
         Ok(())
     }
 
@@ -199,8 +204,9 @@ impl Run {
     ///
     /// Fails if no command has this number, or if the command was already executed or cancelled.
     fn cancel(&mut self, number: u32) -> Result<(), CommandError> {
-        let due = self.schedule.take(number).ok_or(CommandError::NotPlanned(number))?;
-        self.cluster.note_cancelled(&self.journal_translations.write(|| due.command.describe()));
+        let cancelled = self.schedule.take(number).ok_or(CommandError::NotPlanned(number))?;
+        self.cluster
+            .note_cancelled(&self.journal_translations.record(|| cancelled.command.describe()));
         Ok(())
     }
 }

@@ -12,11 +12,11 @@ pub(crate) struct JournalTranslations(SortedMap<String, String>);
 
 impl JournalTranslations {
     /// Returns the English text for the journal, and remembers its translation.
-    pub(crate) fn write(&mut self, describe: impl Fn() -> String) -> String {
+    pub(crate) fn record(&mut self, describe: impl Fn() -> String) -> String {
         let english = Names::default().in_texts(|| in_english(&describe));
-        let own = describe();
-        if english != own {
-            self.0.insert(english.clone(), own);
+        let translated = describe();
+        if english != translated {
+            self.0.insert(english.clone(), translated);
         }
         english
     }
@@ -29,6 +29,8 @@ impl JournalTranslations {
         else {
             return text;
         };
-        self.0.get(english.as_str()).map_or(text.clone(), |own| text.replace(english.as_str(), own))
+        self.0
+            .get(english.as_str())
+            .map_or(text.clone(), |translated| text.replace(english.as_str(), translated))
     }
 }

@@ -23,9 +23,9 @@ use crate::scenario::Scenario;
 pub(crate) const FORMAT: u8 = 3;
 
 /// The maximum length of a link that is accepted.
-const LONGEST_LINK: usize = 200_000;
+const MAX_LINK_BYTES: usize = 200_000;
 /// The maximum size of a link's content after decompression.
-const LONGEST_UNPACKED: usize = 4_000_000;
+const MAX_UNPACKED_BYTES: usize = 4_000_000;
 
 /// The content of a link: everything that determines a run, and the time at which the link was copied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,25 +38,25 @@ pub(crate) struct LinkContent {
 impl LinkContent {
     /// Packs a run into URL-safe text.
     pub(crate) fn pack(&self) -> String {
-        Self::pack_plain(&self.plain())
+        Self::pack_bytes(&self.to_bytes())
     }
 
     /// Packs a run, unless the link would be too long to be read again.
-    pub(crate) fn pack_short(&self) -> Result<String, LinkError> {
-        let plain = self.plain();
-        let is_short = plain.len() <= LONGEST_UNPACKED;
-        let link = is_short.then(|| Self::pack_plain(&plain));
-        link.filter(|link| link.len() <= LONGEST_LINK)
-            .ok_or(LinkError::TooLong { most: LONGEST_LINK })
+    pub(crate) fn try_pack(&self) -> Result<String, LinkError> {
+        let uncompressed = self.to_bytes();
+        let is_within_limit = uncompressed.len() <= MAX_UNPACKED_BYTES;
+        let link = is_within_limit.then(|| Self::pack_bytes(&uncompressed));
+        link.filter(|link| link.len() <= MAX_LINK_BYTES)
+            .ok_or(LinkError::TooLong { most: MAX_LINK_BYTES })
     }
 
-    fn plain(&self) -> Vec<u8> {
+    fn to_bytes(&self) -> Vec<u8> {
         // Serialisation can only fail when memory runs out, which aborts the program.
         postcard::to_allocvec(self).unwrap_or_default()
     }
 
-    fn pack_plain(plain: &[u8]) -> String {
-        let body = miniz_oxide::deflate::compress_to_vec(plain, 9);
+    fn pack_bytes(uncompressed: &[u8]) -> String {
+        let body = miniz_oxide::deflate::compress_to_vec(uncompressed, 9);
         let mut bytes = vec![FORMAT];
         bytes.extend(checksum(&body));
         bytes.extend(body);
@@ -72,21 +72,22 @@ impl LinkContent {
         let link = clean_link(link);
         // The part after the question mark is for the app.
         let link = link.split_once('?').map_or(&*link, |(run, _)| run);
-        if link.len() > LONGEST_LINK {
+        if link.len() > MAX_LINK_BYTES {
             return Err(LinkError::Damaged);
         }
         let bytes = URL_SAFE_NO_PAD.decode(link).map_err(|_| LinkError::Damaged)?;
-        let (head, body) = bytes.split_at_checked(5).ok_or(LinkError::Damaged)?;
-        if head[1..] != checksum(body) {
+        let (header, body) = bytes.split_at_checked(5).ok_or(LinkError::Damaged)?;
+        if header[1..] != checksum(body) {
             return Err(LinkError::Damaged);
         }
-        if head[0] != FORMAT {
-            return Err(LinkError::Format { found: head[0] });
+        if header[0] != FORMAT {
+            return Err(LinkError::Format { found: header[0] });
         }
-        let plain = miniz_oxide::inflate::decompress_to_vec_with_limit(body, LONGEST_UNPACKED)
-            .map_err(|_| LinkError::Damaged)?;
-        match postcard::take_from_bytes(&plain) {
-            Ok((packed, [])) => Ok(packed),
+        let uncompressed =
+            miniz_oxide::inflate::decompress_to_vec_with_limit(body, MAX_UNPACKED_BYTES)
+                .map_err(|_| LinkError::Damaged)?;
+        match postcard::take_from_bytes(&uncompressed) {
+            Ok((content, [])) => Ok(content),
             _ => Err(LinkError::Damaged),
         }
     }
@@ -98,8 +99,8 @@ pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>)
     let operation =
         operation.filter(|_| key.is_some()).map(|request| format!("operation={}", request.0));
     let view: Vec<String> = key.into_iter().chain(operation).collect();
-    let mark = if view.is_empty() { "" } else { "?" };
-    format!("#{link}{mark}{}", view.join("&"))
+    let separator = if view.is_empty() { "" } else { "?" };
+    format!("#{link}{separator}{}", view.join("&"))
 }
 
 /// Recovers a link in the app's own form, `run` or `run?view`, from text that was passed on by mail or chat. The text
@@ -118,13 +119,13 @@ pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>)
 /// assert_eq!(clean_link("https://mail.example/?url=http%3A%2F%2Flocalhost%2F%23AbC&data=1"), "AbC");
 /// ```
 pub fn clean_link(text: &str) -> String {
-    let unwrapped = unwrapped(text);
+    let unwrapped = unwrap_redirect(text);
     let link = fragment(unwrapped.as_deref().unwrap_or(text));
     match link.split_once('?') {
-        Some((run, view)) => with_view(&percent_decode_str(run).decode_utf8_lossy(), view),
+        Some((run, view)) => clean_run_and_view(&percent_decode_str(run).decode_utf8_lossy(), view),
         // An encoded question mark means that the whole link was percent-encoded a second time.
         None => match percent_decode_str(link).decode_utf8_lossy().split_once('?') {
-            Some((run, view)) => with_view(run, view),
+            Some((run, view)) => clean_run_and_view(run, view),
             None => clean_run(&percent_decode_str(link).decode_utf8_lossy()),
         },
     }
@@ -133,17 +134,17 @@ pub fn clean_link(text: &str) -> String {
 /// Whether a text contains something that looks like a link, even a damaged one: a `#` followed by at least 20
 /// base64url characters.
 pub fn has_link(text: &str) -> bool {
-    let unwrapped = unwrapped(text);
+    let unwrapped = unwrap_redirect(text);
     let text = unwrapped.as_deref().unwrap_or(text);
-    let is_run = |rest: &str| {
-        rest.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte)).count()
+    let starts_with_run = |tail: &str| {
+        tail.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte)).count()
             >= 20
     };
-    ["#", "%23"].iter().any(|mark| text.split(mark).skip(1).any(is_run))
+    ["#", "%23"].iter().any(|separator| text.split(separator).skip(1).any(starts_with_run))
 }
 
 /// Returns the original URL from a mail service's redirect URL, or `None` if the text is not such a redirect.
-fn unwrapped(text: &str) -> Option<String> {
+fn unwrap_redirect(text: &str) -> Option<String> {
     if text.contains('#') {
         return None;
     }
@@ -179,44 +180,44 @@ fn unwrapped(text: &str) -> Option<String> {
 
 /// Returns the part of a text after the `#`, which may be encoded, or the whole text if it has none.
 fn fragment(text: &str) -> &str {
-    let before_view = text.split('?').next().unwrap_or_default();
-    let encoded = before_view.find("%23").map(|at| &text[at + "%23".len()..]);
-    text.split_once('#').map(|(_, link)| link).or(encoded).unwrap_or(text)
+    let before_query = text.split('?').next().unwrap_or_default();
+    let after_encoded_hash = before_query.find("%23").map(|at| &text[at + "%23".len()..]);
+    text.split_once('#').map(|(_, link)| link).or(after_encoded_hash).unwrap_or(text)
 }
 
 /// Cleans both parts of a link, and joins them with a question mark.
-fn with_view(run: &str, view: &str) -> String {
+fn clean_run_and_view(run: &str, view: &str) -> String {
     // Trailing punctuation is not part of the link: the app percent-encodes all such characters except the dot, and
     // never ends a link with a dot or an encoded space.
-    let is_foreign =
+    let is_trailing_junk =
         |character: char| !character.is_ascii_alphanumeric() && !"-_~%=&".contains(character);
-    let mut view = view.trim_end_matches(is_foreign);
+    let mut view = view.trim_end_matches(is_trailing_junk);
     while let Some(shorter) =
         ["%20", "%09", "%0A", "%0D"].iter().find_map(|suffix| view.strip_suffix(suffix))
     {
-        view = shorter.trim_end_matches(is_foreign);
+        view = shorter.trim_end_matches(is_trailing_junk);
     }
     let view: String = view.chars().filter(|character| !is_invisible(*character)).collect();
     format!("{}?{view}", clean_run(run))
 }
 
 fn clean_run(run: &str) -> String {
-    let is_letter =
+    let is_base64 =
         |character: char| character.is_ascii_alphanumeric() || matches!(character, '-' | '_');
-    let run = run.trim_start_matches(|character| !is_letter(character));
+    let run = run.trim_start_matches(|character| !is_base64(character));
     let lines = run.lines().map(|line| line.trim_start_matches(['>', '|', ' ']));
     // Quoted-printable mail puts an equals sign at the end of each line that it wraps.
-    let letters = lines
+    let characters = lines
         .flat_map(str::chars)
         .filter(|character| !is_invisible(*character) && *character != '=');
-    letters.take_while(|character| is_letter(*character)).collect()
+    characters.take_while(|character| is_base64(*character)).collect()
 }
 
 /// Whether a character is a space, a line break, or invisible, such as the zero-width space.
-fn is_invisible(letter: char) -> bool {
-    letter.is_whitespace()
-        || letter.is_control()
-        || matches!(letter, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
+fn is_invisible(character: char) -> bool {
+    character.is_whitespace()
+        || character.is_control()
+        || matches!(character, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
 }
 
 fn checksum(body: &[u8]) -> [u8; 4] {

@@ -46,17 +46,17 @@ pub(crate) struct Run {
     pub(crate) journal_translations: JournalTranslations,
     /// The user's commands: first the executed commands, then any future commands that are still to be replayed.
     commands: Vec<(Instant, Command)>,
-    done: usize,
+    executed_commands: usize,
     /// The lowest R that any single request has chosen for itself.
-    pub(crate) least_own_r: u16,
+    pub(crate) min_request_r: u16,
     /// The lowest W that any single request has chosen for itself.
-    pub(crate) least_own_w: u16,
+    pub(crate) min_request_w: u16,
     /// The command that repeats each person's last request.
     last_requests: SortedMap<Person, Command>,
 }
 
 /// A command of the user that a run has executed.
-pub(crate) struct ByHand {
+pub(crate) struct UserCommand {
     pub(crate) command: Command,
     /// The request ID, if the command is a put, get or delete.
     pub(crate) request: Option<RequestId>,
@@ -85,9 +85,9 @@ impl Run {
             schedule,
             commands: Vec::new(),
             journal_translations: JournalTranslations::default(),
-            done: 0,
-            least_own_r: u16::MAX,
-            least_own_w: u16::MAX,
+            executed_commands: 0,
+            min_request_r: u16::MAX,
+            min_request_w: u16::MAX,
             last_requests: SortedMap::new(),
         })
     }
@@ -105,12 +105,12 @@ impl Run {
         let mut nodes =
             scheduled.fold(scenario.cluster.nodes, |nodes, command| command.nodes_after(nodes));
         for (index, (at, command)) in commands.iter().enumerate() {
-            let within = |error: ScenarioError| error.within(format!("commands[{index}]"));
-            command.check(nodes).map_err(within)?;
-            scenario.check_type(command).map_err(within)?;
+            let locate = |error: ScenarioError| error.within(format!("commands[{index}]"));
+            command.check(nodes).map_err(locate)?;
+            scenario.check_type(command).map_err(locate)?;
             nodes = command.nodes_after(nodes);
-            let before = index.checked_sub(1).map(|before| commands[before].0);
-            if before.is_some_and(|before| before > *at) || *at > moment {
+            let previous_at = index.checked_sub(1).map(|previous| commands[previous].0);
+            if previous_at.is_some_and(|previous_at| previous_at > *at) || *at > moment {
                 return Err(LinkError::Damaged);
             }
         }
@@ -142,38 +142,39 @@ impl Run {
     /// schedule.
     pub(crate) fn to_scenario(&self) -> Scenario {
         let mut scenario = self.scenario.clone();
-        let by_hand = self
+        let user_events = self
             .commands()
             .iter()
             .map(|(at, command)| Event { at: at.since(Instant::ZERO), command: command.clone() });
         // Commands at the same instant keep their order: scheduled commands come first, as they did in the run.
-        let (before, more) = (scenario.events.len() as u32, by_hand.len() as u32);
-        scenario.events.extend(by_hand);
+        let (scheduled_count, user_count) =
+            (scenario.events.len() as u32, user_events.len() as u32);
+        scenario.events.extend(user_events);
         for event in &mut scenario.events {
             // Planned commands are numbered after the scenario's events, so adding events shifts their numbers.
             if let Command::Cancel(number) = &mut event.command
-                && *number >= before
+                && *number >= scheduled_count
             {
-                *number += more;
+                *number += user_count;
             }
         }
         scenario.duration = scenario.duration.max(self.now().since(Instant::ZERO));
         scenario
     }
 
-    /// Returns a copy from which the run can continue. It has only the journal entries from `first` on.
-    pub(crate) fn copy_since(&mut self, first: u64) -> Self {
+    /// Returns a copy from which the run can continue. It has only the journal entries from `first_entry` on.
+    pub(crate) fn copy_since(&mut self, first_entry: u64) -> Self {
         // Take the journal out before cloning, because it is the largest part of a run.
         let journal = std::mem::take(self.cluster.journal_mut());
         let mut copy = self.clone();
-        *copy.cluster.journal_mut() = journal.copy_since(first);
+        *copy.cluster.journal_mut() = journal.copy_since(first_entry);
         *self.cluster.journal_mut() = journal;
         copy
     }
 
     /// The user's commands up to now, each with its time.
     pub(crate) fn commands(&self) -> &[(Instant, Command)] {
-        &self.commands[..self.done]
+        &self.commands[..self.executed_commands]
     }
 
     /// The user's commands, including those in the future after a seek to the past.
@@ -188,48 +189,49 @@ impl Run {
 
     /// Records a command that the user has just given, and discards the future commands that were still to be replayed.
     pub(crate) fn add_command(&mut self, command: Command) {
-        self.commands.truncate(self.done);
+        self.commands.truncate(self.executed_commands);
         self.commands.push((self.now(), command));
-        self.done += 1;
+        self.executed_commands += 1;
     }
 
     /// Returns the time of the next scheduled command and the time of the user's next command.
-    fn due(&self) -> (Option<Instant>, Option<Instant>) {
-        let scheduled = self.schedule.next_at();
-        let by_hand = self.commands.get(self.done).map(|(at, _)| *at);
-        (scheduled, by_hand)
+    fn next_due_times(&self) -> (Option<Instant>, Option<Instant>) {
+        let scheduled_at = self.schedule.next_at();
+        let user_at = self.commands.get(self.executed_commands).map(|(at, _)| *at);
+        (scheduled_at, user_at)
     }
 
     /// Returns the time of the next command, whether it comes from the schedule or from the user.
-    pub(crate) fn next_command(&self) -> Option<Instant> {
-        let (scheduled, by_hand) = self.due();
-        scheduled.into_iter().chain(by_hand).min()
+    pub(crate) fn next_command_time(&self) -> Option<Instant> {
+        let (scheduled_at, user_at) = self.next_due_times();
+        scheduled_at.into_iter().chain(user_at).min()
     }
 
     /// Executes the next command. Returns it if it came from the user and was not refused. At the same instant,
     /// scheduled commands come before the user's commands.
-    pub(crate) fn execute_next(&mut self) -> Option<ByHand> {
-        let (scheduled, by_hand) = self.due();
-        let is_scheduled = scheduled.is_some_and(|at| by_hand.is_none_or(|by_hand| at <= by_hand));
+    pub(crate) fn execute_next(&mut self) -> Option<UserCommand> {
+        let (scheduled_at, user_at) = self.next_due_times();
+        let is_scheduled =
+            scheduled_at.is_some_and(|at| user_at.is_none_or(|user_at| at <= user_at));
         let command = if is_scheduled {
             self.schedule.pop()
         } else {
-            self.done += 1;
-            self.commands.get(self.done - 1).map(|(_, command)| command.clone())
+            self.executed_commands += 1;
+            self.commands.get(self.executed_commands - 1).map(|(_, command)| command.clone())
         };
         let command = command?;
         match self.execute(&command) {
-            Ok(request) => (!is_scheduled).then_some(ByHand { command, request }),
+            Ok(request) => (!is_scheduled).then_some(UserCommand { command, request }),
             Err(error) => {
-                self.note_refusal(&command, &error);
+                self.record_refusal(&command, &error);
                 None
             }
         }
     }
 
     /// Writes into the journal that a command was refused.
-    fn note_refusal(&mut self, command: &Command, error: &CommandError) {
-        self.cluster.note_refusal(&self.journal_translations.write(|| error.to_string()));
+    fn record_refusal(&mut self, command: &Command, error: &CommandError) {
+        self.cluster.note_refusal(&self.journal_translations.record(|| error.to_string()));
         let reason = error.to_string();
         let (at, command) = (self.now(), command.describe());
         self.schedule.note_refusal(Refusal { at, command, reason });

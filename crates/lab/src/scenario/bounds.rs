@@ -9,21 +9,21 @@ use ringside_store::{Duration, NodeId};
 use crate::scenario::ScenarioError;
 
 /// The result of a check.
-pub type Check = Result<(), ScenarioError>;
+pub type CheckResult = Result<(), ScenarioError>;
 
 /// The longest duration that a field may hold, such as that of a run, a timeout or a delay.
-pub const LONGEST: Duration = Duration::from_secs(1_000 * 86_400);
+pub const MAX_DURATION: Duration = Duration::from_secs(1_000 * 86_400);
 
 /// Checks that a value lies within bounds.
 ///
 /// # Errors
 ///
 /// Names the field at `path`, with the bounds.
-pub fn between<T: PartialOrd + Display + Copy>(
+pub fn check_range<T: PartialOrd + Display + Copy>(
     path: &str,
     value: T,
     bounds: RangeInclusive<T>,
-) -> Check {
+) -> CheckResult {
     if bounds.contains(&value) {
         return Ok(());
     }
@@ -32,17 +32,20 @@ pub fn between<T: PartialOrd + Display + Copy>(
 }
 
 /// Checks that a duration is neither zero nor too long.
-pub(crate) fn positive(path: &str, duration: Duration) -> Check {
+pub(crate) fn check_positive(path: &str, duration: Duration) -> CheckResult {
     if duration == Duration::ZERO {
         return Err(ScenarioError::new(path, text!("must be longer than zero")));
     }
-    not_too_long(path, duration)
+    check_max_duration(path, duration)
 }
 
-/// Checks that a duration is at most [`LONGEST`].
-pub(crate) fn not_too_long(path: &str, duration: Duration) -> Check {
-    if duration > LONGEST {
-        return Err(ScenarioError::new(path, text!("{duration} is longer than {LONGEST}")));
+/// Checks that a duration is at most [`MAX_DURATION`].
+pub(crate) fn check_max_duration(path: &str, duration: Duration) -> CheckResult {
+    if duration > MAX_DURATION {
+        return Err(ScenarioError::new(
+            path,
+            text!("{duration} is longer than {LONGEST}", LONGEST = MAX_DURATION),
+        ));
     }
     Ok(())
 }
@@ -52,7 +55,7 @@ pub(crate) fn not_too_long(path: &str, duration: Duration) -> Check {
 /// # Errors
 ///
 /// Names the field at `path`, with the bounds.
-pub fn short(path: &str, text: &str, most: usize) -> Check {
+pub fn check_length(path: &str, text: &str, most: usize) -> CheckResult {
     if text.len() > most {
         let reason = text!("{length} bytes long, but the maximum is {most}", length = text.len());
         return Err(ScenarioError::new(path, reason));
@@ -61,7 +64,7 @@ pub fn short(path: &str, text: &str, most: usize) -> Check {
 }
 
 /// Checks that a node is one of the first `nodes`.
-pub(crate) fn known(path: &str, node: NodeId, nodes: u16) -> Check {
+pub(crate) fn check_node(path: &str, node: NodeId, nodes: u16) -> CheckResult {
     if node.0 < nodes {
         return Ok(());
     }
@@ -71,7 +74,7 @@ pub(crate) fn known(path: &str, node: NodeId, nodes: u16) -> Check {
     Err(ScenarioError::new(path, reason))
 }
 
-/// As [`known`], but accepts a person's own node too.
-pub(crate) fn known_or_person(path: &str, node: NodeId, nodes: u16) -> Check {
-    if node.person().is_some() { Ok(()) } else { known(path, node, nodes) }
+/// As [`check_node`], but accepts a person's own node too.
+pub(crate) fn check_node_or_person(path: &str, node: NodeId, nodes: u16) -> CheckResult {
+    if node.person().is_some() { Ok(()) } else { check_node(path, node, nodes) }
 }

@@ -8,7 +8,10 @@ use ringside_sim::{
 };
 use ringside_store::{Duration, Partitioning, Quorum, QuorumError, Settings};
 
-use super::bounds::{Check, between, known, known_or_person, not_too_long, positive, short};
+use super::bounds::{
+    CheckResult, check_length, check_max_duration, check_node, check_node_or_person,
+    check_positive, check_range,
+};
 use super::clock::Clock;
 use super::legs::check_regions;
 use super::{Cluster, FORMAT, Network, Scenario, Service, legs, names};
@@ -17,13 +20,13 @@ use crate::scenario::ScenarioError;
 use ringside_sorted::sort_by_key;
 
 /// The maximum length of a key, in bytes.
-pub const LONGEST_KEY: usize = 256;
+pub const MAX_KEY_BYTES: usize = 256;
 /// The maximum length of a value, in bytes.
-pub const LONGEST_VALUE: usize = 4_096;
+pub const MAX_VALUE_BYTES: usize = 4_096;
 /// The maximum length of a typed example, in bytes.
-pub const LONGEST_EXAMPLE: usize = 500_000;
+pub const MAX_EXAMPLE_BYTES: usize = 500_000;
 /// The maximum length of a title or description, in bytes.
-const LONGEST_TEXT: usize = 2_000;
+const MAX_TEXT_BYTES: usize = 2_000;
 /// The maximum number of events in a schedule.
 pub const MAX_EVENTS: usize = 10_000;
 /// The maximum number of messages that may wait at a node.
@@ -47,22 +50,23 @@ impl Scenario {
             );
             return Err(ScenarioError::new("format", reason));
         }
-        short("title", &self.title, LONGEST_TEXT)?;
-        short("description", &self.description, LONGEST_TEXT)?;
-        positive("duration", self.duration)?;
+        check_length("title", &self.title, MAX_TEXT_BYTES)?;
+        check_length("description", &self.description, MAX_TEXT_BYTES)?;
+        check_positive("duration", self.duration)?;
         self.cluster.check().map_err(|error| error.within("cluster"))?;
         names::check(&self.names).map_err(|error| error.within("names"))?;
         self.check_keys().map_err(|error| error.within("keys"))?;
         if let Some(example) = &self.example {
-            short("example.text", &example.text, LONGEST_EXAMPLE)?;
+            check_length("example.text", &example.text, MAX_EXAMPLE_BYTES)?;
         }
-        settings(&self.store).map_err(|error| error.within("store"))?;
+        check_settings(&self.store).map_err(|error| error.within("store"))?;
         self.network.check(self.cluster.nodes).map_err(|error| error.within("network"))?;
-        let regions = legs::regions_in_force(self.network.legs.as_ref(), self.network.regions);
+        let regions = legs::effective_regions(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
         self.workload.check().map_err(|error| error.within("load"))?;
-        let slo = self.slo.check();
-        slo.map_err(|error| ScenarioError::new(error.path, error.reason.reason()).within("slo"))?;
+        let slo_check = self.slo.check();
+        slo_check
+            .map_err(|error| ScenarioError::new(error.path, error.reason.reason()).within("slo"))?;
         if self.events.len() > MAX_EVENTS {
             let reason = text!(
                 "{count} entries, but the maximum is {MOST_EVENTS}",
@@ -73,21 +77,22 @@ impl Scenario {
         }
         // Check the commands in order of time, because a command may name a node that joined through an earlier
         // command.
-        let mut order: Vec<usize> = (0..self.events.len()).collect();
-        sort_by_key(&mut order, |&index| self.events[index].at);
-        let mut nodes = self.cluster.nodes;
-        for index in order {
+        let mut indices_by_time: Vec<usize> = (0..self.events.len()).collect();
+        sort_by_key(&mut indices_by_time, |&index| self.events[index].at);
+        let mut node_count = self.cluster.nodes;
+        for index in indices_by_time {
             let event = &self.events[index];
-            let within = |error: ScenarioError| error.within(format!("events[{index}]"));
-            not_too_long("at", event.at).map_err(within)?;
-            event.command.check(nodes).map_err(|e| within(e.within("do")))?;
-            self.check_type(&event.command).map_err(|e| within(e.within("do")))?;
-            let placed = self.cluster.check_command(&event.command);
-            placed.map_err(|e| within(e.within(event.command.name()).within("do")))?;
-            nodes = event.command.nodes_after(nodes);
+            let locate = |error: ScenarioError| error.within(format!("events[{index}]"));
+            check_max_duration("at", event.at).map_err(locate)?;
+            event.command.check(node_count).map_err(|error| locate(error.within("do")))?;
+            self.check_type(&event.command).map_err(|error| locate(error.within("do")))?;
+            let placement_check = self.cluster.check_command(&event.command);
+            placement_check
+                .map_err(|error| locate(error.within(event.command.name()).within("do")))?;
+            node_count = event.command.nodes_after(node_count);
         }
         if let Some(story) = &self.story {
-            story.check(nodes).map_err(|error| error.within("story"))?;
+            story.check(node_count).map_err(|error| error.within("story"))?;
         }
         Ok(())
     }
@@ -100,9 +105,11 @@ impl Scenario {
     pub fn to_config(&self) -> Result<Config, ScenarioError> {
         self.check()?;
         let Cluster { nodes, partitions, request_timeout, coordinator, .. } = self.cluster;
-        let equal = partitions.map(|partitions| Partitioning::EqualPartitions { partitions });
-        let (declared_keys, partitioning) =
-            self.declare_keys(equal.unwrap_or_else(|| self.cluster.tokens.to_partitioning()));
+        let equal_partitions =
+            partitions.map(|partitions| Partitioning::EqualPartitions { partitions });
+        let (declared_keys, partitioning) = self.declare_keys(
+            equal_partitions.unwrap_or_else(|| self.cluster.tokens.to_partitioning()),
+        );
         Ok(Config {
             seed: self.seed,
             nodes,
@@ -129,11 +136,11 @@ impl Scenario {
 }
 
 impl Cluster {
-    fn check(&self) -> Check {
-        between("nodes", self.nodes, 1..=MAX_NODES)?;
+    fn check(&self) -> CheckResult {
+        check_range("nodes", self.nodes, 1..=MAX_NODES)?;
         self.tokens.check(self.nodes)?;
         if let Some(partitions) = self.partitions {
-            between("partitions", partitions, u32::from(self.nodes)..=MAX_PARTITIONS)?;
+            check_range("partitions", partitions, u32::from(self.nodes)..=MAX_PARTITIONS)?;
         }
         self.quorum()?;
         if self.n > self.nodes {
@@ -141,14 +148,14 @@ impl Cluster {
                 text!("n is {n}, but there are only {nodes} nodes", n = self.n, nodes = self.nodes);
             return Err(ScenarioError::new("n", reason));
         }
-        positive("request_timeout", self.request_timeout)?;
+        check_positive("request_timeout", self.request_timeout)?;
         self.service.to_sim().map_err(|error| error.within("service"))?;
         for (index, clock) in self.clocks.iter().enumerate() {
-            let within = |error: ScenarioError| error.within(format!("clocks[{index}]"));
-            clock.check(self.nodes).map_err(within)?;
+            let locate = |error: ScenarioError| error.within(format!("clocks[{index}]"));
+            clock.check(self.nodes).map_err(locate)?;
             if self.clocks[..index].iter().any(|other| other.node == clock.node) {
                 let reason = text!("node {node} is named twice", node = clock.node);
-                return Err(within(ScenarioError::new("node", reason)));
+                return Err(locate(ScenarioError::new("node", reason)));
             }
         }
         Ok(())
@@ -156,26 +163,26 @@ impl Cluster {
 
     /// Returns N, R and W.
     pub(super) fn quorum(&self) -> Result<Quorum, ScenarioError> {
-        quorum(self.n, self.r, self.w)
+        checked_quorum(self.n, self.r, self.w)
     }
 }
 
 /// Builds a quorum from N, R and W, or returns an error that names the invalid value.
-pub(crate) fn quorum(n: u16, r: u16, w: u16) -> Result<Quorum, ScenarioError> {
+pub(crate) fn checked_quorum(n: u16, r: u16, w: u16) -> Result<Quorum, ScenarioError> {
     Quorum::new(n, r, w)
         .map_err(|error: QuorumError| ScenarioError::new(error.field(), error.reason()))
 }
 
 /// Checks the store's settings.
-pub(crate) fn settings(settings: &Settings) -> Check {
+pub(crate) fn check_settings(settings: &Settings) -> CheckResult {
     settings.check().map_err(|error| ScenarioError::new(error.field, error.bound.reason()))
 }
 
 impl Clock {
-    pub(crate) fn check(&self, nodes: u16) -> Check {
-        known_or_person("node", self.node, nodes)?;
-        not_too_long("skew", Duration::from_us(self.skew.0.unsigned_abs()))?;
-        between("drift_ppm", self.drift_ppm, -MAX_DRIFT_PPM..=MAX_DRIFT_PPM)
+    pub(crate) fn check(&self, nodes: u16) -> CheckResult {
+        check_node_or_person("node", self.node, nodes)?;
+        check_max_duration("skew", Duration::from_us(self.skew.0.unsigned_abs()))?;
+        check_range("drift_ppm", self.drift_ppm, -MAX_DRIFT_PPM..=MAX_DRIFT_PPM)
     }
 
     /// Returns the simulator's form of the clock.
@@ -193,22 +200,22 @@ impl Service {
     pub(crate) fn to_sim(&self) -> Result<SimService, ScenarioError> {
         let time = self.time.as_ref().map(super::latency::LatencyModel::to_latency).transpose();
         let time = time.map_err(|error| error.within("time"))?;
-        between("mailbox", self.mailbox, 0..=MAX_MAILBOX_SIZE)?;
+        check_range("mailbox", self.mailbox, 0..=MAX_MAILBOX_SIZE)?;
         Ok(SimService { time, mailbox: self.mailbox })
     }
 }
 
 impl Network {
-    fn check(&self, nodes: u16) -> Check {
-        positive("client_timeout", self.client_timeout)?;
-        between("loss", self.loss, 0.0..=1.0)?;
-        between("duplication", self.duplication, 0.0..=1.0)?;
-        between("reordering", self.reordering, 0.0..=1.0)?;
+    fn check(&self, nodes: u16) -> CheckResult {
+        check_positive("client_timeout", self.client_timeout)?;
+        check_range("loss", self.loss, 0.0..=1.0)?;
+        check_range("duplication", self.duplication, 0.0..=1.0)?;
+        check_range("reordering", self.reordering, 0.0..=1.0)?;
         for (index, link) in self.links.iter().enumerate() {
-            let within = |error: ScenarioError| error.within(format!("links[{index}]"));
-            known("from", link.from, nodes).map_err(within)?;
-            known("to", link.to, nodes).map_err(within)?;
-            between("loss", link.loss.unwrap_or(0.0), 0.0..=1.0).map_err(within)?;
+            let locate = |error: ScenarioError| error.within(format!("links[{index}]"));
+            check_node("from", link.from, nodes).map_err(locate)?;
+            check_node("to", link.to, nodes).map_err(locate)?;
+            check_range("loss", link.loss.unwrap_or(0.0), 0.0..=1.0).map_err(locate)?;
         }
         check_regions(self.regions).map_err(|error| error.within("regions"))?;
         self.to_channels().map(|_| ())
@@ -218,14 +225,14 @@ impl Network {
         let links = self.links.iter().enumerate().map(|(index, link)| {
             let latency =
                 link.latency.as_ref().map(super::latency::LatencyModel::to_latency).transpose();
-            let latency =
-                latency.map_err(|e| e.within("latency").within(format!("links[{index}]")))?;
+            let latency = latency
+                .map_err(|error| error.within("latency").within(format!("links[{index}]")))?;
             Ok(((link.from, link.to), SimLink { latency, loss: link.loss }))
         });
         Ok(Channels {
             latency: self.latency.to_latency().map_err(|error| error.within("latency"))?,
             legs: legs::to_sim(self.legs.as_ref()).map_err(|error| error.within("legs"))?,
-            regions: legs::regions_in_force(self.legs.as_ref(), self.regions),
+            regions: legs::effective_regions(self.legs.as_ref(), self.regions),
             client_latency: self
                 .client_latency
                 .to_latency()

@@ -7,7 +7,7 @@ use ringside_language::text;
 use ringside_store::{Duration, NodeId, ParseDurationError};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::format::signed;
+use crate::format::signed_duration;
 
 /// The inaccuracy of a node's wall clock: `{"node": "A", "skew": "-250ms", "drift_ppm": 40}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,7 +32,7 @@ pub struct Skew(pub i64);
 
 impl fmt::Display for Skew {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&signed(self.0))
+        f.write_str(&signed_duration(self.0))
     }
 }
 

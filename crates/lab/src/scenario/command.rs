@@ -6,14 +6,16 @@ use ringside_store::{Duration, Level, Levels, NodeId, Operation, Settings};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::bounds::{Check, between, known, not_too_long, positive, short};
-use super::check::{self, LONGEST_KEY, LONGEST_VALUE};
+use super::bounds::{
+    CheckResult, check_length, check_max_duration, check_node, check_positive, check_range,
+};
+use super::check::{self, MAX_KEY_BYTES, MAX_VALUE_BYTES};
 use super::links::{check_link, check_links, check_partition, check_swizzle};
 use super::planned::Planned;
 use super::request::{DetailedRequest, UserRequest};
 use super::{Clock, LatencyModel, Legs, Service, Workload, legs};
 use crate::format::{
-    Person, client_name, client_text, describe_coordinator_choice, describe_levels, few_links,
+    Person, client_name, client_text, describe_coordinator_choice, describe_levels, describe_links,
     joined, operation_name, update_order,
 };
 use crate::scenario::ScenarioError;
@@ -279,80 +281,80 @@ impl Command {
     /// # Errors
     ///
     /// Returns an error that names a value that is invalid regardless of the cluster's state.
-    pub(crate) fn check(&self, nodes: u16) -> Check {
+    pub(crate) fn check(&self, nodes: u16) -> CheckResult {
         self.check_values(nodes).map_err(|error| error.within(self.name()))
     }
 
-    fn check_values(&self, nodes: u16) -> Check {
+    fn check_values(&self, nodes: u16) -> CheckResult {
         match self {
             Self::Deliver(receivers) => {
-                receivers.iter().try_for_each(|node| known("", *node, nodes))
+                receivers.iter().try_for_each(|node| check_node("", *node, nodes))
             }
             Self::Sync(from, to) => check_link(DirectedLink { from: *from, to: *to }, nodes),
             Self::Quorum { n, r, w } => {
-                check::quorum(*n, *r, *w)?;
+                check::checked_quorum(*n, *r, *w)?;
                 check_replicas(*n, nodes)
             }
             Self::Workload(workload) => workload.check(),
             Self::Service(service) => service.to_sim().map(|_| ()),
-            Self::Settings(settings) => check::settings(settings),
+            Self::Settings(settings) => check::check_settings(settings),
             Self::Latency(model) => model.to_latency().map(|_| ()),
             Self::Legs(models) => legs::to_sim(models.as_ref()).map(|_| ()),
             Self::Regions(regions) => legs::check_regions(*regions),
             Self::Loss(share)
             | Self::Duplication(share)
             | Self::Reordering(share)
-            | Self::Chaos(share) => between("", *share, 0.0..=1.0),
+            | Self::Chaos(share) => check_range("", *share, 0.0..=1.0),
             Self::Crash(node)
             | Self::Restart(node)
             | Self::Wipe(node)
             | Self::Pause(node)
             | Self::Resume(node)
-            | Self::Leave(node) => known("", *node, nodes),
+            | Self::Leave(node) => check_node("", *node, nodes),
             Self::Slow { node, by } => {
-                known("node", *node, nodes)?;
-                not_too_long("by", *by)
+                check_node("node", *node, nodes)?;
+                check_max_duration("by", *by)
             }
             Self::Clock(clock) => clock.check(nodes),
             Self::Join(node) => check_join(*node, nodes),
             Self::Remove { node, by } => {
-                known("node", *node, nodes)?;
-                by.map_or(Ok(()), |by| known("by", by, nodes))
+                check_node("node", *node, nodes)?;
+                by.map_or(Ok(()), |by| check_node("by", by, nodes))
             }
             Self::Partition(side) => check_partition(side, nodes),
             Self::Isolate(node) => {
-                known("", *node, nodes)?;
+                check_node("", *node, nodes)?;
                 check_partition(&[*node], nodes)
             }
             Self::Cut(links) | Self::HealLinks(links) => check_links(links, nodes),
             Self::Clog(link) | Self::Unclog(link) => check_link(*link, nodes),
             Self::SlowLink { from, to, by } => {
                 check_link(DirectedLink { from: *from, to: *to }, nodes)?;
-                not_too_long("by", *by)
+                check_max_duration("by", *by)
             }
             Self::LossyLink { from, to, share } => {
                 check_link(DirectedLink { from: *from, to: *to }, nodes)?;
-                share.map_or(Ok(()), |share| between("share", share, 0.0..=1.0))
+                share.map_or(Ok(()), |share| check_range("share", share, 0.0..=1.0))
             }
             Self::Swizzle { nodes: isolated, every } => check_swizzle(isolated, *every, nodes),
-            Self::Delay { message: _, by } => positive("by", *by),
+            Self::Delay { message: _, by } => check_positive("by", *by),
             Self::Plan(planned) => planned.check(nodes),
-            _ => self.check_request(nodes),
+            _ => self.check_key_command(nodes),
         }
     }
 
     /// Checks a command that names a key. Any other command that gets here has no values to check.
-    fn check_request(&self, nodes: u16) -> Check {
-        self.request().map_or(Ok(()), |asked| check_asked(&asked, nodes))?;
+    fn check_key_command(&self, nodes: u16) -> CheckResult {
+        self.request().map_or(Ok(()), |request| check_user_request(&request, nodes))?;
         match self {
-            Self::Inform { key, through } => check_request(key, *through, nodes),
+            Self::Inform { key, through } => check_key_and_coordinator(key, *through, nodes),
             Self::InformPeople { key } | Self::Show(key) | Self::ShowClocks(key) => {
-                check_request(key, None, nodes)
+                check_key_and_coordinator(key, None, nodes)
             }
             Self::Request(request) => request.check(nodes),
             Self::Preload { key, value } => {
-                short("value", value, LONGEST_VALUE)?;
-                check_request(key, None, nodes)
+                check_length("value", value, MAX_VALUE_BYTES)?;
+                check_key_and_coordinator(key, None, nodes)
             }
             _ => Ok(()),
         }
@@ -369,7 +371,7 @@ impl Command {
             | Self::Get { .. }
             | Self::Delete { .. }
             | Self::Ask { .. }
-            | Self::Request(_) => self.request().map(asked).unwrap_or_default(),
+            | Self::Request(_) => self.request().map(describe_request).unwrap_or_default(),
             Self::Retry(person) => text!("let {who} retry", who = person.name()),
             Self::Preload { key, value } => {
                 text!(
@@ -444,8 +446,12 @@ impl Command {
             }
             Self::Isolate(node) => text!("isolate {node}"),
             Self::Heal => text!("heal the network").to_owned(),
-            Self::Cut(links) => text!("cut {links}", links = few_links(&pairs(links))),
-            Self::HealLinks(links) => text!("heal {links}", links = few_links(&pairs(links))),
+            Self::Cut(links) => {
+                text!("cut {links}", links = describe_links(&link_endpoints(links)))
+            }
+            Self::HealLinks(links) => {
+                text!("heal {links}", links = describe_links(&link_endpoints(links)))
+            }
             Self::Clog(DirectedLink { from, to }) => text!("clog {from} to {to}"),
             Self::Unclog(DirectedLink { from, to }) => text!("unclog {from} to {to}"),
             Self::SlowLink { from, to, by } => text!("slow {from} to {to} by {by}"),
@@ -468,11 +474,11 @@ impl Command {
 }
 
 /// Returns the sender and the receiver of each link.
-pub(crate) fn pairs(links: &[DirectedLink]) -> Vec<(NodeId, NodeId)> {
+pub(crate) fn link_endpoints(links: &[DirectedLink]) -> Vec<(NodeId, NodeId)> {
     links.iter().map(|link| (link.from, link.to)).collect()
 }
 
-fn asked(request: UserRequest<'_>) -> String {
+fn describe_request(request: UserRequest<'_>) -> String {
     let key = client_text(request.key);
     let order = match request.value {
         Some(value) if request.operation.is_update() => {
@@ -487,17 +493,17 @@ fn asked(request: UserRequest<'_>) -> String {
         Some(node) => text!("{order} through {node}"),
         None => order,
     };
-    let is_other = request.client.person().is_some_and(|person| person > 0);
-    if is_other { text!("{order}, as another person") } else { order }
+    let is_other_person = request.client.person().is_some_and(|person| person > 0);
+    if is_other_person { text!("{order}, as another person") } else { order }
 }
 
-fn check_asked(asked: &UserRequest<'_>, nodes: u16) -> Check {
-    match (asked.operation, asked.value) {
+fn check_user_request(request: &UserRequest<'_>, nodes: u16) -> CheckResult {
+    match (request.operation, request.value) {
         (Operation::Get | Operation::Delete, None) => {}
         (Operation::Get | Operation::Delete, Some(_)) => {
             return Err(ScenarioError::new("value", text!("a get or a delete takes no value")));
         }
-        (_, Some(value)) => short("value", value, LONGEST_VALUE)?,
+        (_, Some(value)) => check_length("value", value, MAX_VALUE_BYTES)?,
         (operation, None) => {
             return Err(ScenarioError::new(
                 "value",
@@ -505,29 +511,29 @@ fn check_asked(asked: &UserRequest<'_>, nodes: u16) -> Check {
             ));
         }
     }
-    check_request(asked.key, asked.through, nodes)?;
-    if asked.operation.is_update() && asked.ttl.is_some() {
+    check_key_and_coordinator(request.key, request.through, nodes)?;
+    if request.operation.is_update() && request.ttl.is_some() {
         return Err(ScenarioError::new("ttl", text!("counters and sets do not expire")));
     }
-    asked.ttl.map_or(Ok(()), |ttl| positive("ttl", ttl))
+    request.ttl.map_or(Ok(()), |ttl| check_positive("ttl", ttl))
 }
 
-fn check_request(key: &str, through: Option<NodeId>, nodes: u16) -> Check {
+fn check_key_and_coordinator(key: &str, through: Option<NodeId>, nodes: u16) -> CheckResult {
     if key.is_empty() {
         return Err(ScenarioError::new("key", text!("must not be empty")));
     }
-    short("key", key, LONGEST_KEY)?;
-    through.map_or(Ok(()), |node| known("through", node, nodes))
+    check_length("key", key, MAX_KEY_BYTES)?;
+    through.map_or(Ok(()), |node| check_node("through", node, nodes))
 }
 
-fn check_replicas(n: u16, nodes: u16) -> Check {
+fn check_replicas(n: u16, nodes: u16) -> CheckResult {
     if n <= nodes {
         return Ok(());
     }
     Err(ScenarioError::new("n", text!("n is {n}, but there are only {nodes} nodes")))
 }
 
-fn check_join(node: NodeId, nodes: u16) -> Check {
+fn check_join(node: NodeId, nodes: u16) -> CheckResult {
     if node.0 >= MAX_NODES {
         return Err(ScenarioError::new("", text!("the maximum is {MAX_NODES} nodes")));
     }

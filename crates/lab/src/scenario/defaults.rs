@@ -102,5 +102,5 @@ pub(super) fn fill_in(scenario: &mut Map<String, Value>, names: &Names) {
         next += GAP;
         end = end.max(next);
     }
-    scenario.entry("duration").or_insert_with(|| end.min(super::LONGEST).to_string().into());
+    scenario.entry("duration").or_insert_with(|| end.min(super::MAX_DURATION).to_string().into());
 }

@@ -20,26 +20,28 @@ const CURLY_QUOTES: [char; 6] =
 /// Returns the line and column at which the text stops being valid JSON.
 pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
     // Text that was pasted may begin with the byte order mark of its file.
-    let text = plain_json(text.strip_prefix('\u{feff}').unwrap_or(text));
+    let text = blank_out_extensions(text.strip_prefix('\u{feff}').unwrap_or(text));
     if text.trim().is_empty() {
         return Err(ScenarioError::new("", text!("it is empty")));
     }
     serde_json::from_str(&text).map_err(|error| {
         let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
-        let rest = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
+        let from_error = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
         let reason = error.to_string();
         let reason = reason.split(" at line ").next().unwrap_or_default();
         // If a curly quote was meant to close a string, the parser reports the error only in the next field or line.
-        let before =
+        let previous_line =
             text.lines().nth(error.line().saturating_sub(2)).filter(|_| error.column() == 0);
-        let reason = if rest.starts_with(CURLY_QUOTES) || has_curly_end(before.unwrap_or(line)) {
+        let reason = if from_error.starts_with(CURLY_QUOTES)
+            || is_closed_by_curly_quote(previous_line.unwrap_or(line))
+        {
             text!("not JSON: replace the curly quotation marks with straight ones (\")").to_owned()
-        } else if rest.starts_with('\'') {
+        } else if from_error.starts_with('\'') {
             text!("not JSON: strings and field names need double quotes, not single quotes")
                 .to_owned()
-        } else if rest.starts_with('#') {
+        } else if from_error.starts_with('#') {
             text!("not JSON: a comment begins with //, not with #").to_owned()
-        } else if rest.starts_with("/*") {
+        } else if from_error.starts_with("/*") {
             text!("not JSON: this comment is never closed").to_owned()
         } else if reason == "key must be a string" {
             text!("not JSON: a field name needs double quotes").to_owned()
@@ -56,28 +58,28 @@ pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
 }
 
 /// Whether a line has a curly quote and an unmatched straight quote.
-fn has_curly_end(line: &str) -> bool {
+fn is_closed_by_curly_quote(line: &str) -> bool {
     line.contains(CURLY_QUOTES) && line.replace("\\\"", "").matches('"').count() % 2 == 1
 }
 
 /// Whether a text starts with `{`, ignoring comments and white space.
 pub fn is_json_object(text: &str) -> bool {
-    plain_json(text).trim_start().starts_with('{')
+    blank_out_extensions(text).trim_start().starts_with('{')
 }
 
 /// Replaces comments and trailing commas with spaces. Everything else keeps its line and column.
-pub(super) fn plain_json(text: &str) -> Cow<'_, str> {
+pub(super) fn blank_out_extensions(text: &str) -> Cow<'_, str> {
     let bytes = text.as_bytes();
-    let mut blanks = Vec::new();
+    let mut ranges_to_blank = Vec::new();
     // Track a comma that may turn out to be trailing, and the last byte that was not white space or a comment.
-    let mut comma = None;
+    let mut pending_comma = None;
     let mut previous = b'[';
-    let mut at = 0;
-    while let Some(&byte) = bytes.get(at) {
-        let rest = &bytes[at..];
-        let comment = match rest {
+    let mut offset = 0;
+    while let Some(&byte) = bytes.get(offset) {
+        let remaining = &bytes[offset..];
+        let comment_length = match remaining {
             [b'/', b'/', ..] => {
-                Some(rest.iter().position(|byte| *byte == b'\n').unwrap_or(rest.len()))
+                Some(remaining.iter().position(|byte| *byte == b'\n').unwrap_or(remaining.len()))
             }
             [b'/', b'*', inside @ ..] => match inside.windows(2).position(|pair| pair == b"*/") {
                 Some(end) => Some(end + 4),
@@ -85,70 +87,71 @@ pub(super) fn plain_json(text: &str) -> Cow<'_, str> {
             },
             _ => None,
         };
-        if let Some(length) = comment {
-            blanks.push(at..at + length);
-            at += length;
+        if let Some(length) = comment_length {
+            ranges_to_blank.push(offset..offset + length);
+            offset += length;
             continue;
         }
         if !byte.is_ascii_whitespace() {
-            if let (Some(comma), b']' | b'}') = (comma, byte) {
-                blanks.push(comma..comma + 1);
+            if let (Some(comma), b']' | b'}') = (pending_comma, byte) {
+                ranges_to_blank.push(comma..comma + 1);
             }
-            comma = (byte == b',' && !b"[{,".contains(&previous)).then_some(at);
+            pending_comma = (byte == b',' && !b"[{,".contains(&previous)).then_some(offset);
             previous = byte;
         }
-        at += if byte == b'"' { string_length(rest) } else { 1 };
+        offset += if byte == b'"' { string_length(remaining) } else { 1 };
     }
-    if blanks.is_empty() {
+    if ranges_to_blank.is_empty() {
         return Cow::Borrowed(text);
     }
-    let mut plain = bytes.to_vec();
-    for index in blanks.into_iter().flatten().filter(|index| bytes[*index] != b'\n') {
-        plain[index] = b' ';
+    let mut blanked = bytes.to_vec();
+    for index in ranges_to_blank.into_iter().flatten().filter(|index| bytes[*index] != b'\n') {
+        blanked[index] = b' ';
     }
-    Cow::Owned(String::from_utf8_lossy(&plain).into_owned())
+    Cow::Owned(String::from_utf8_lossy(&blanked).into_owned())
 }
 
 /// Returns the number of bytes of the string at the beginning of a text, with its quotation marks.
 pub(super) fn string_length(text: &[u8]) -> usize {
-    let mut at = 1;
-    while let Some(&byte) = text.get(at) {
-        at += if byte == b'\\' { 2 } else { 1 };
+    let mut offset = 1;
+    while let Some(&byte) = text.get(offset) {
+        offset += if byte == b'\\' { 2 } else { 1 };
         if byte == b'"' {
             break;
         }
     }
-    at.min(text.len())
+    offset.min(text.len())
 }
 
 /// Returns warnings for the first few fields that occur twice in one object. The parser uses only the last occurrence.
-pub fn repeated_fields(text: &str) -> Vec<String> {
+pub fn duplicate_field_warnings(text: &str) -> Vec<String> {
     const MAX_WARNINGS: usize = 5;
-    let text = plain_json(text);
+    let text = blank_out_extensions(text);
     let bytes = text.as_bytes();
     let mut warnings = Vec::new();
     // The field names seen so far in each open object, with their line numbers.
-    let mut objects: Vec<BTreeMap<&[u8], u32>> = Vec::new();
+    let mut open_objects: Vec<BTreeMap<&[u8], u32>> = Vec::new();
     let mut line = 1;
-    let mut string: &[u8] = &[];
-    let mut at = 0;
-    while at < bytes.len() && warnings.len() < MAX_WARNINGS {
-        let length = if bytes[at] == b'"' { string_length(&bytes[at..]) } else { 1 };
-        match bytes[at] {
+    let mut last_string: &[u8] = &[];
+    let mut offset = 0;
+    while offset < bytes.len() && warnings.len() < MAX_WARNINGS {
+        let length = if bytes[offset] == b'"' { string_length(&bytes[offset..]) } else { 1 };
+        match bytes[offset] {
             b'\n' => line += 1,
-            b'{' => objects.push(BTreeMap::new()),
-            b'}' => _ = objects.pop(),
-            b'"' => string = &bytes[at..at + length],
+            b'{' => open_objects.push(BTreeMap::new()),
+            b'}' => _ = open_objects.pop(),
+            b'"' => last_string = &bytes[offset..offset + length],
             b':' => {
-                if let Some(first) = objects.last_mut().and_then(|names| names.insert(string, line))
+                if let Some(first) =
+                    open_objects.last_mut().and_then(|names| names.insert(last_string, line))
                 {
-                    let name = shortened(&String::from_utf8_lossy(string), 60);
+                    let name = shortened(&String::from_utf8_lossy(last_string), 60);
                     warnings.push(text!("line {line}: the field {name} appears twice, so its value on line {first} is ignored"));
                 }
             }
             _ => {}
         }
-        at += length;
+        offset += length;
     }
     warnings
 }
@@ -190,14 +193,14 @@ mod tests {
     fn only_a_field_of_the_same_object_is_repeated() {
         let text = "{\"a\": {\"b\": 1},\n\"b\": [{\"a\": \":\"}, {\"a\": 2}],\n\"a\": 3}";
         let expected = "line 3: the field \"a\" appears twice, so its value on line 1 is ignored";
-        assert_eq!(repeated_fields(text), [expected]);
+        assert_eq!(duplicate_field_warnings(text), [expected]);
     }
 
     proptest! {
         #[test]
         fn every_byte_keeps_its_position(text in "[\\[\\]{}\":,\\\\ /*\n\u{e9}1]{0,40}") {
-            prop_assert_eq!(plain_json(&text).len(), text.len());
-            let _ = (read_json(&text), repeated_fields(&text));
+            prop_assert_eq!(blank_out_extensions(&text).len(), text.len());
+            let _ = (read_json(&text), duplicate_field_warnings(&text));
         }
     }
 }

@@ -5,8 +5,8 @@ use ringside_store::crdt::{DataType, Update};
 use ringside_store::{Key, NodeId, Operation, Partitioning};
 use serde::{Deserialize, Serialize};
 
-use super::bounds::{Check, between, known, short};
-use super::{Command, LONGEST_KEY, Scenario, ScenarioError, Tokens};
+use super::bounds::{CheckResult, check_length, check_node, check_range};
+use super::{Command, MAX_KEY_BYTES, Scenario, ScenarioError, Tokens};
 use crate::format::Reason;
 
 /// The maximum number of declared keys.
@@ -30,8 +30,8 @@ pub struct DeclaredKey {
 }
 
 impl Scenario {
-    pub(super) fn check_keys(&self) -> Check {
-        between("", self.keys.len(), 0..=MAX_DECLARED_KEYS)?;
+    pub(super) fn check_keys(&self) -> CheckResult {
+        check_range("", self.keys.len(), 0..=MAX_DECLARED_KEYS)?;
         for (index, placed) in self.keys.iter().enumerate() {
             let within = |error: ScenarioError| error.within(format!("[{index}]"));
             self.check_key(placed).map_err(within)?;
@@ -45,15 +45,15 @@ impl Scenario {
         Ok(())
     }
 
-    fn check_key(&self, DeclaredKey { key, at, on, data_type }: &DeclaredKey) -> Check {
-        short("key", key, LONGEST_KEY)?;
+    fn check_key(&self, DeclaredKey { key, at, on, data_type }: &DeclaredKey) -> CheckResult {
+        check_length("key", key, MAX_KEY_BYTES)?;
         match (at, &self.cluster.tokens) {
             (Some(at), Tokens::Placed(tokens)) if on.is_empty() => {
-                between("at", *at, 0..=tokens.ring - 1)
+                check_range("at", *at, 0..=tokens.ring - 1)
             }
             (None, _) if on.is_empty() && data_type.is_some() => Ok(()),
             (None, _) if (1..=usize::from(self.cluster.nodes)).contains(&on.len()) => {
-                on.iter().try_for_each(|node| known("on", *node, self.cluster.nodes))
+                on.iter().try_for_each(|node| check_node("on", *node, self.cluster.nodes))
             }
             _ => Err(ScenarioError::new(
                 "",
@@ -75,7 +75,7 @@ impl Scenario {
     }
 
     /// Checks that the request of a command fits the type of its key.
-    pub(crate) fn check_type(&self, command: &Command) -> Check {
+    pub(crate) fn check_type(&self, command: &Command) -> CheckResult {
         let (key, operation, value) = match (command, command.request()) {
             (Command::Plan(planned), _) => return self.check_type(&planned.command),
             (Command::Preload { key, value }, _) if self.data_type(key).is_some() => {

@@ -12,13 +12,13 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde::{Serialize, Serializer, de};
 
-use super::bounds::{Check, between, not_too_long};
+use super::bounds::{CheckResult, check_max_duration, check_range};
 use super::latency::LatencyModel;
 use crate::format::{duration, joined, rounded};
 use crate::scenario::ScenarioError;
 
 /// The number of regions in the WAN preset: one for each of the PBS paper's three replicas.
-const REGIONS_OF_WAN: u16 = 3;
+const WAN_REGION_COUNT: u16 = 3;
 
 /// The delays of the four message legs in the WARS model (write, acknowledgement, read, response). In files this is a
 /// preset's name or an object: `"LNKD-DISK"`, or `{"w": {"exponential": {"mean": "20ms"}}}`.
@@ -56,7 +56,7 @@ impl Legs {
     /// Returns the invalid leg and the reason.
     pub(crate) fn to_sim(&self) -> Result<SimLegs, ScenarioError> {
         match self {
-            Self::Preset(preset) => Ok(of_preset(&preset.legs())),
+            Self::Preset(preset) => Ok(preset_to_sim(&preset.legs())),
             Self::Own(models) => models.to_sim(),
         }
     }
@@ -65,7 +65,7 @@ impl Legs {
     pub fn regions(&self) -> Option<Regions> {
         let Self::Preset(preset) = self else { return None };
         let apart = duration(preset.legs().remote_ms);
-        (apart > Duration::ZERO).then_some(Regions { count: REGIONS_OF_WAN, apart })
+        (apart > Duration::ZERO).then_some(Regions { count: WAN_REGION_COUNT, apart })
     }
 }
 
@@ -80,7 +80,7 @@ impl Legs {
             (text!("a read"), r),
             (text!("an answer"), s),
         ];
-        let part = |(name, leg): (&str, Option<Latency>)| {
+        let describe_leg = |(name, leg): (&str, Option<Latency>)| {
             let mean_ms = leg?.mean_us() / 1e3;
             Some(if mean_ms.is_finite() {
                 format!("{name} {} ms", rounded(mean_ms, 1))
@@ -88,7 +88,7 @@ impl Legs {
                 text!("{name} without a finite mean")
             })
         };
-        let parts: Vec<String> = legs.into_iter().filter_map(part).collect();
+        let parts: Vec<String> = legs.into_iter().filter_map(describe_leg).collect();
         if parts.is_empty() {
             return String::new();
         }
@@ -111,7 +111,7 @@ impl LegModels {
     }
 }
 
-fn of_preset(legs: &pbs::Legs) -> SimLegs {
+fn preset_to_sim(legs: &pbs::Legs) -> SimLegs {
     let leg = |delay: &Delay| -> Option<Latency> { delay.to_latency() };
     SimLegs { w: leg(&legs.w), a: leg(&legs.a), r: leg(&legs.r), s: leg(&legs.s) }
 }
@@ -122,14 +122,17 @@ pub(crate) fn to_sim(legs: Option<&Legs>) -> Result<SimLegs, ScenarioError> {
 }
 
 /// Returns the regions that apply: the explicit regions if there are any, or else the regions of the legs' preset.
-pub(crate) fn regions_in_force(legs: Option<&Legs>, named: Option<Regions>) -> Option<Regions> {
-    named.or_else(|| legs.and_then(Legs::regions))
+pub(crate) fn effective_regions(
+    legs: Option<&Legs>,
+    explicit_regions: Option<Regions>,
+) -> Option<Regions> {
+    explicit_regions.or_else(|| legs.and_then(Legs::regions))
 }
 
-pub(crate) fn check_regions(regions: Option<Regions>) -> Check {
+pub(crate) fn check_regions(regions: Option<Regions>) -> CheckResult {
     let Some(Regions { count, apart }) = regions else { return Ok(()) };
-    between("count", count, 1..=MAX_NODES)?;
-    not_too_long("apart", apart)
+    check_range("count", count, 1..=MAX_NODES)?;
+    check_max_duration("apart", apart)
 }
 
 impl Serialize for Legs {
@@ -145,7 +148,7 @@ impl Serialize for Legs {
 impl<'de> Deserialize<'de> for Legs {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
-            deserializer.deserialize_any(NameOrModels)
+            deserializer.deserialize_any(LegsVisitor)
         } else {
             Self::deserialize(deserializer)
         }
@@ -153,9 +156,9 @@ impl<'de> Deserialize<'de> for Legs {
 }
 
 /// A visitor that accepts a preset's name or an object with models.
-struct NameOrModels;
+struct LegsVisitor;
 
-impl<'de> Visitor<'de> for NameOrModels {
+impl<'de> Visitor<'de> for LegsVisitor {
     type Value = Legs;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

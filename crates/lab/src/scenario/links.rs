@@ -6,12 +6,12 @@ use ringside_sorted::SortedSet;
 use ringside_store::{Duration, NodeId};
 
 use super::DirectedLink;
-use super::bounds::{Check, known, known_or_person, positive};
+use super::bounds::{CheckResult, check_node, check_node_or_person, check_positive};
 use crate::scenario::ScenarioError;
 
-pub(super) fn check_partition(side: &[NodeId], nodes: u16) -> Check {
+pub(super) fn check_partition(side: &[NodeId], nodes: u16) -> CheckResult {
     for (index, node) in side.iter().enumerate() {
-        known_or_person(&format!("[{index}]"), *node, nodes)?;
+        check_node_or_person(&format!("[{index}]"), *node, nodes)?;
     }
     let members = side.iter().filter(|node| node.person().is_none());
     if side.is_empty() || members.collect::<SortedSet<_>>().len() >= usize::from(nodes) {
@@ -21,9 +21,9 @@ pub(super) fn check_partition(side: &[NodeId], nodes: u16) -> Check {
     Ok(())
 }
 
-pub(super) fn check_link(link: DirectedLink, nodes: u16) -> Check {
-    known("from", link.from, nodes)?;
-    known("to", link.to, nodes)?;
+pub(super) fn check_link(link: DirectedLink, nodes: u16) -> CheckResult {
+    check_node("from", link.from, nodes)?;
+    check_node("to", link.to, nodes)?;
     if link.from == link.to {
         let reason = text!("node {node} has no link to itself", node = link.to);
         return Err(ScenarioError::new("to", reason));
@@ -31,7 +31,7 @@ pub(super) fn check_link(link: DirectedLink, nodes: u16) -> Check {
     Ok(())
 }
 
-pub(super) fn check_links(links: &[DirectedLink], nodes: u16) -> Check {
+pub(super) fn check_links(links: &[DirectedLink], nodes: u16) -> CheckResult {
     if links.is_empty() {
         let link = r#"{"from": "A", "to": "B"}"#;
         return Err(ScenarioError::new("", text!("name at least one link, such as {link}")));
@@ -47,14 +47,14 @@ pub(super) fn check_links(links: &[DirectedLink], nodes: u16) -> Check {
     })
 }
 
-pub(super) fn check_swizzle(isolated: &[NodeId], every: Duration, nodes: u16) -> Check {
-    positive("every", every)?;
+pub(super) fn check_swizzle(isolated: &[NodeId], every: Duration, nodes: u16) -> CheckResult {
+    check_positive("every", every)?;
     if isolated.is_empty() {
         return Err(ScenarioError::new("nodes", text!("name at least one node")));
     }
     for (index, node) in isolated.iter().enumerate() {
         let path = format!("nodes[{index}]");
-        known(&path, *node, nodes)?;
+        check_node(&path, *node, nodes)?;
         if isolated[..index].contains(node) {
             return Err(ScenarioError::new(path, text!("node {node} is named twice")));
         }

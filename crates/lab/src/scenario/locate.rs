@@ -5,7 +5,7 @@ use std::ops::Range;
 use ringside_language::text;
 use serde_json::Value;
 
-use super::json::{plain_json, string_length};
+use super::json::{blank_out_extensions, string_length};
 use crate::scenario::{ErrorLocation, ScenarioError};
 
 /// A step of a path, from a value to a value inside it.
@@ -16,7 +16,7 @@ enum PathStep<'a> {
 }
 
 /// Parses a path such as `events[2].do.crash`.
-fn steps(path: &str) -> Vec<PathStep<'_>> {
+fn parse_path(path: &str) -> Vec<PathStep<'_>> {
     let mut steps = Vec::new();
     for part in path.split('.').filter(|part| !part.is_empty()) {
         let (name, items) = part.split_once('[').map_or((part, ""), |(name, rest)| (name, rest));
@@ -30,101 +30,101 @@ fn steps(path: &str) -> Vec<PathStep<'_>> {
 }
 
 /// A cursor over JSON text. If the text is not valid JSON, the cursor's positions are meaningless but stay in bounds.
-struct Walk<'a> {
+struct JsonCursor<'a> {
     text: &'a [u8],
-    at: usize,
+    offset: usize,
 }
 
-impl Walk<'_> {
+impl JsonCursor<'_> {
     fn peek(&self) -> Option<u8> {
-        self.text.get(self.at).copied()
+        self.text.get(self.offset).copied()
     }
 
     fn skip_space(&mut self) {
-        if self.at == 0 && self.text.starts_with("\u{feff}".as_bytes()) {
-            self.at = "\u{feff}".len();
+        if self.offset == 0 && self.text.starts_with("\u{feff}".as_bytes()) {
+            self.offset = "\u{feff}".len();
         }
         while self.peek().is_some_and(|byte| byte.is_ascii_whitespace()) {
-            self.at += 1;
+            self.offset += 1;
         }
     }
 
     /// Skips `byte` and the white space around it. Returns `false` if the next byte is a different one.
-    fn pass(&mut self, byte: u8) -> bool {
+    fn skip_byte(&mut self, byte: u8) -> bool {
         self.skip_space();
-        let is_there = self.peek() == Some(byte);
-        if is_there {
-            self.at += 1;
+        let is_present = self.peek() == Some(byte);
+        if is_present {
+            self.offset += 1;
             self.skip_space();
         }
-        is_there
+        is_present
     }
 
     /// Skips a string, and returns its position without the quotation marks.
-    fn string(&mut self) -> Range<usize> {
-        let start = self.at;
-        self.at += string_length(self.text.get(start..).unwrap_or_default());
-        let inside = (start + 1).min(self.at);
-        inside..self.at.saturating_sub(1).max(inside)
+    fn skip_string(&mut self) -> Range<usize> {
+        let start = self.offset;
+        self.offset += string_length(self.text.get(start..).unwrap_or_default());
+        let inside = (start + 1).min(self.offset);
+        inside..self.offset.saturating_sub(1).max(inside)
     }
 
     /// Skips a value with everything inside it, and returns its position.
-    fn value(&mut self) -> Range<usize> {
-        let start = self.at;
+    fn skip_value(&mut self) -> Range<usize> {
+        let start = self.offset;
         let mut depth = 0_usize;
         while let Some(byte) = self.peek() {
             match byte {
                 b'"' => {
-                    self.string();
+                    self.skip_string();
                     if depth == 0 {
-                        return start..self.at;
+                        return start..self.offset;
                     }
                 }
                 b'{' | b'[' => {
                     depth += 1;
-                    self.at += 1;
+                    self.offset += 1;
                 }
                 b'}' | b']' | b',' if depth == 0 => break,
                 b'}' | b']' => {
                     depth -= 1;
-                    self.at += 1;
+                    self.offset += 1;
                     if depth == 0 {
-                        return start..self.at;
+                        return start..self.offset;
                     }
                 }
                 _ if depth == 0 && byte.is_ascii_whitespace() => break,
-                _ => self.at += 1,
+                _ => self.offset += 1,
             }
         }
-        start..self.at
+        start..self.offset
     }
 
     /// Descends one step of a path, and stops at the start of the value there. Returns the offset at which the item or
     /// the field's name begins, or `None` if there is no such value.
     fn enter(&mut self, step: &PathStep<'_>) -> Option<usize> {
-        let opens = if matches!(step, PathStep::Field(_)) { b'{' } else { b'[' };
-        if !self.pass(opens) {
+        let opening_bracket = if matches!(step, PathStep::Field(_)) { b'{' } else { b'[' };
+        if !self.skip_byte(opening_bracket) {
             return None;
         }
         let mut index = 0;
         while !matches!(self.peek()?, b'}' | b']') {
-            let begins = self.at;
-            let found = match step {
-                PathStep::Item(wanted) => index == *wanted,
-                PathStep::Field(wanted) => {
-                    let name = self.string();
-                    if !self.pass(b':') {
+            let start = self.offset;
+            let is_match = match step {
+                PathStep::Item(target_index) => index == *target_index,
+                PathStep::Field(target_name) => {
+                    let name = self.skip_string();
+                    if !self.skip_byte(b':') {
                         return None;
                     }
-                    &self.text[name] == wanted.as_bytes()
+                    &self.text[name] == target_name.as_bytes()
                 }
             };
-            if found {
-                return Some(begins);
+            if is_match {
+                return Some(start);
             }
-            self.value();
+            self.skip_value();
             index += 1;
-            if !self.pass(b',') {
+            if !self.skip_byte(b',') {
                 return None;
             }
         }
@@ -134,26 +134,26 @@ impl Walk<'_> {
 
 /// Finds the position of the value at a path in the text of a file, or returns `None` if there is no such
 /// value.
-fn find(text: &str, path: &str) -> Option<Range<usize>> {
-    let text = plain_json(text);
-    let mut walk = Walk { text: text.as_bytes(), at: 0 };
-    walk.skip_space();
-    for step in steps(path) {
-        walk.enter(&step)?;
+fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
+    let text = blank_out_extensions(text);
+    let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
+    cursor.skip_space();
+    for step in parse_path(path) {
+        cursor.enter(&step)?;
     }
-    Some(walk.value())
+    Some(cursor.skip_value())
 }
 
 /// Returns the path of the field or item that ends or begins at `position`, such as `events[2].do.crash`. The JSON must
 /// contain no white space. At the end of an object or a list, returns the path of that object or list.
 pub(super) fn path_at(text: &str, position: usize) -> String {
-    let read = text.get(..position).unwrap_or(text);
+    let prefix = text.get(..position).unwrap_or(text);
     // When the parser reports an error in an item, it has already consumed the comma after the item.
-    let read = read.strip_suffix(',').unwrap_or(read);
-    let mut walk = Walk { text: read.as_bytes(), at: 0 };
+    let prefix = prefix.strip_suffix(',').unwrap_or(prefix);
+    let mut cursor = JsonCursor { text: prefix.as_bytes(), offset: 0 };
     let mut path: Vec<String> = Vec::new();
-    while let Some(byte) = walk.peek() {
-        let is_name = matches!(read.as_bytes()[..walk.at].last(), Some(b'{' | b','));
+    while let Some(byte) = cursor.peek() {
+        let is_name = matches!(prefix.as_bytes()[..cursor.offset].last(), Some(b'{' | b','));
         match byte {
             b'[' => path.push("[0]".to_owned()),
             // The name of the first field replaces this placeholder.
@@ -169,18 +169,18 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
                 path.push(next);
             }
             b'"' => {
-                let name = walk.string();
+                let name = cursor.skip_string();
                 if let Some(last) = path.last_mut().filter(|last| is_name && !last.starts_with('['))
                 {
-                    *last = format!(".{}", read.get(name).unwrap_or_default());
+                    *last = format!(".{}", prefix.get(name).unwrap_or_default());
                 }
                 continue;
             }
             _ => {}
         }
-        walk.at += 1;
+        cursor.offset += 1;
     }
-    if read.ends_with(['[', '{']) {
+    if prefix.ends_with(['[', '{']) {
         // The error is in the object or list that begins here, not in its contents.
         path.pop();
     }
@@ -189,11 +189,11 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
 
 /// Returns the scalar at a path in the text of a file: a string without quotation marks, or any other scalar as JSON.
 /// Returns `None` if there is no such value, or if it is an object or an array.
-pub fn field(text: &str, path: &str) -> Option<String> {
-    match serde_json::from_str(text.get(find(text, path)?)?).ok()? {
+pub fn field_value(text: &str, path: &str) -> Option<String> {
+    match serde_json::from_str(text.get(find_value(text, path)?)?).ok()? {
         Value::String(text) => Some(text),
         Value::Array(_) | Value::Object(_) => None,
-        plain => Some(plain.to_string()),
+        scalar => Some(scalar.to_string()),
     }
 }
 
@@ -201,15 +201,15 @@ pub fn field(text: &str, path: &str) -> Option<String> {
 ///
 /// A number, a Boolean or `null` is inserted as it is, unless `as_text` is set. Anything else is inserted as
 /// a JSON string. Returns the new text, or `None` if there is no value at that path.
-pub fn replace(text: &str, path: &str, value: &str, as_text: bool) -> Option<String> {
-    let range = find(text, path)?;
-    let is_plain = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
-    let plain =
-        serde_json::from_str::<Value>(value).ok().filter(|parsed| is_plain(parsed) && !as_text);
-    let written = plain
+pub fn replace_value(text: &str, path: &str, value: &str, as_text: bool) -> Option<String> {
+    let range = find_value(text, path)?;
+    let is_scalar = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
+    let scalar =
+        serde_json::from_str::<Value>(value).ok().filter(|parsed| is_scalar(parsed) && !as_text);
+    let json = scalar
         .map_or_else(|| Value::String(value.to_owned()).to_string(), |scalar| scalar.to_string());
     let (before, after) = (text.get(..range.start)?, text.get(range.end..)?);
-    Some(format!("{before}{written}{after}"))
+    Some(format!("{before}{json}{after}"))
 }
 
 impl ScenarioError {
@@ -222,15 +222,15 @@ impl ScenarioError {
             ErrorLocation::Field(path) => path,
             ErrorLocation::Position { line, .. } => return Some(*line),
         };
-        let text = plain_json(text);
-        let mut walk = Walk { text: text.as_bytes(), at: 0 };
-        walk.skip_space();
-        let mut found = None;
-        for step in steps(path) {
-            let Some(begins) = walk.enter(&step) else { break };
-            found = Some(begins);
+        let text = blank_out_extensions(text);
+        let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
+        cursor.skip_space();
+        let mut innermost_start = None;
+        for step in parse_path(path) {
+            let Some(start) = cursor.enter(&step) else { break };
+            innermost_start = Some(start);
         }
-        let before = text.get(..found?)?;
+        let before = text.get(..innermost_start?)?;
         Some(before.matches('\n').count() + 1)
     }
 
@@ -282,7 +282,8 @@ mod tests {
             paths("", &whole, &mut all);
             assert!(all.len() > 40);
             for (path, name, value) in all {
-                let range = find(&text, &path).unwrap_or_else(|| panic!("{path} is not found"));
+                let range =
+                    find_value(&text, &path).unwrap_or_else(|| panic!("{path} is not found"));
                 let found: Value = serde_json::from_str(&text[range]).expect("a whole value");
                 assert_eq!(found, value, "{path}");
                 let line = ScenarioError::new(&path, "").line(&text).expect("a line");
@@ -294,7 +295,7 @@ mod tests {
     #[test]
     fn an_error_names_the_line_of_its_field() {
         let text = BUILT_IN[0].scenario().expect("built in").to_json();
-        let bad = replace(&text, "cluster.w", "9", false).expect("there");
+        let bad = replace_value(&text, "cluster.w", "9", false).expect("there");
         let error = Scenario::parse(&bad).expect_err("too many");
         let line = error.line(&bad).expect("a field");
         assert!(bad.lines().nth(line - 1).expect("there").contains("\"w\": 9"), "{error}");
@@ -314,32 +315,32 @@ mod tests {
     #[test]
     fn a_value_is_read_and_replaced_in_place() {
         let text = "{\n  \"title\": \"a \\\"b\\\"\", \"cluster\": {\"r\": 2, \"on\": [1, {\"x\": null}]}\n}";
-        assert_eq!(field(text, "title").as_deref(), Some("a \"b\""));
-        assert_eq!(field(text, "cluster.r").as_deref(), Some("2"));
-        assert_eq!(field(text, "cluster.on[1].x").as_deref(), Some("null"));
-        assert_eq!(field(text, "cluster.on"), None);
-        assert_eq!(field(text, "cluster.s"), None);
-        let set = |path, value| replace(text, path, value, path == "title");
+        assert_eq!(field_value(text, "title").as_deref(), Some("a \"b\""));
+        assert_eq!(field_value(text, "cluster.r").as_deref(), Some("2"));
+        assert_eq!(field_value(text, "cluster.on[1].x").as_deref(), Some("null"));
+        assert_eq!(field_value(text, "cluster.on"), None);
+        assert_eq!(field_value(text, "cluster.s"), None);
+        let set = |path, value| replace_value(text, path, value, path == "title");
         assert_eq!(set("cluster.r", "3"), Some(text.replace("\"r\": 2", "\"r\": 3")));
         assert_eq!(set("cluster.r", "many"), Some(text.replace("\"r\": 2", "\"r\": \"many\"")));
         let number = text.replace("\"a \\\"b\\\"\"", "\"7\"");
         assert_eq!(set("title", "7"), Some(number), "a title stays text");
         assert_eq!(set("cluster.s", "3"), None);
         let corrected =
-            set("cluster.r", "many").and_then(|text| replace(&text, "cluster.r", "2", false));
+            set("cluster.r", "many").and_then(|text| replace_value(&text, "cluster.r", "2", false));
         assert_eq!(corrected.as_deref(), Some(text), "a mistyped value can be corrected");
     }
 
     proptest! {
         #[test]
         fn any_text_is_walked_along_any_path_without_a_panic(text: String, path: String) {
-            let _ = (find(&text, &path), field(&text, &path), replace(&text, &path, "1", false));
+            let _ = (find_value(&text, &path), field_value(&text, &path), replace_value(&text, &path, "1", false));
             let _ = ScenarioError::new(path, "").line(&text);
         }
 
         #[test]
         fn almost_json_is_walked_without_a_panic(text in "[\\[\\]{}\":,\\\\ a0]{0,40}", path in "[a0.\\[\\]]{0,8}") {
-            let _ = (field(&text, &path), replace(&text, &path, "1", false));
+            let _ = (field_value(&text, &path), replace_value(&text, &path, "1", false));
             let _ = ScenarioError::new(path, "").line(&text);
         }
     }

@@ -5,7 +5,7 @@ use ringside_sim::MAX_NODES;
 use ringside_store::{Names, NodeId};
 
 use super::ScenarioError;
-use super::bounds::Check;
+use super::bounds::CheckResult;
 
 /// The most characters of a node's name. A longer one would not fit beside the ring.
 pub const LONGEST_NODE_NAME: usize = 8;
@@ -17,7 +17,7 @@ pub const LONGEST_PERSON_NAME: usize = 16;
 /// # Errors
 ///
 /// Says what a name must be.
-pub fn check_name(name: &str, longest: usize) -> Check {
+pub fn check_name(name: &str, longest: usize) -> CheckResult {
     let is_allowed = |letter: char| {
         !letter.is_whitespace() && !letter.is_control() && letter != '"' && letter != '\\'
     };
@@ -27,7 +27,7 @@ pub fn check_name(name: &str, longest: usize) -> Check {
     Err(ScenarioError::new("", text!("a name is one word of up to {longest} characters")))
 }
 
-pub(super) fn check(names: &Names) -> Check {
+pub(super) fn check(names: &Names) -> CheckResult {
     let lists = [
         ("nodes", &names.nodes, usize::from(MAX_NODES), LONGEST_NODE_NAME),
         ("people", &names.people, NodeId::MAX_PEOPLE, LONGEST_PERSON_NAME),

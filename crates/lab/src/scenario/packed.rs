@@ -12,13 +12,15 @@ use serde::{Serialize, Serializer, de};
 
 use super::{Cluster, Scenario};
 
-fn next<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(binary: &mut A) -> Result<T, A::Error> {
-    binary.next_element()?.ok_or_else(|| de::Error::invalid_length(0, &"a further field"))
+fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
+    sequence: &mut A,
+) -> Result<T, A::Error> {
+    sequence.next_element()?.ok_or_else(|| de::Error::invalid_length(0, &"a further field"))
 }
 
 /// This marker takes the position of the format number if the names, the declared keys and the example come first. The
 /// original fields follow them.
-const NAMED: u32 = 0;
+const HAS_NAMES_MARKER: u32 = 0;
 
 impl Serialize for Scenario {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -27,7 +29,7 @@ impl Serialize for Scenario {
         }
         let Self { format, title, description, seed, duration, cluster, .. } = self;
         let Self { store, network, workload, slo, events, names, keys, example, .. } = self;
-        let first = (
+        let original_fields = (
             format,
             title,
             description,
@@ -41,9 +43,9 @@ impl Serialize for Scenario {
             events,
         );
         if names.is_empty() && keys.is_empty() && example.is_none() {
-            return first.serialize(serializer);
+            return original_fields.serialize(serializer);
         }
-        (NAMED, names, keys, example, first).serialize(serializer)
+        (HAS_NAMES_MARKER, names, keys, example, original_fields).serialize(serializer)
     }
 }
 
@@ -71,31 +73,31 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
         Scenario::deserialize(MapAccessDeserializer::new(fields))
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut binary: A) -> Result<Scenario, A::Error> {
-        let binary = &mut binary;
-        let mut format = next(binary)?;
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Scenario, A::Error> {
+        let sequence = &mut sequence;
+        let mut format = next_field(sequence)?;
         let mut names = Names::default();
         let mut keys = Vec::new();
         let mut example = None;
-        if format == NAMED {
-            names = next(binary)?;
-            keys = next(binary)?;
-            example = next(binary)?;
-            format = next(binary)?;
+        if format == HAS_NAMES_MARKER {
+            names = next_field(sequence)?;
+            keys = next_field(sequence)?;
+            example = next_field(sequence)?;
+            format = next_field(sequence)?;
         }
         // The fields are read in this order.
         Ok(Scenario {
             format,
-            title: next(binary)?,
-            description: next(binary)?,
-            seed: next(binary)?,
-            duration: next(binary)?,
-            cluster: next(binary)?,
-            store: next(binary)?,
-            network: next(binary)?,
-            workload: next(binary)?,
-            slo: next(binary)?,
-            events: next(binary)?,
+            title: next_field(sequence)?,
+            description: next_field(sequence)?,
+            seed: next_field(sequence)?,
+            duration: next_field(sequence)?,
+            cluster: next_field(sequence)?,
+            store: next_field(sequence)?,
+            network: next_field(sequence)?,
+            workload: next_field(sequence)?,
+            slo: next_field(sequence)?,
+            events: next_field(sequence)?,
             names,
             keys,
             example,
@@ -106,7 +108,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
 
 /// This marker takes the position of the number of nodes if the placement and the levels come first. The original
 /// fields follow them. No cluster has zero nodes, so links from before data centres existed keep their meaning.
-const PLACED: u16 = 0;
+const HAS_PLACEMENT_MARKER: u16 = 0;
 
 impl Serialize for Cluster {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -115,13 +117,14 @@ impl Serialize for Cluster {
         }
         let Self { nodes, tokens, partitions, n, r, w, .. } = self;
         let Self { request_timeout, coordinator, service, clocks, .. } = self;
-        let first =
+        let original_fields =
             (nodes, tokens, partitions, n, r, w, request_timeout, coordinator, service, clocks);
         if self.placement.is_none() && self.levels() == Levels::default() {
-            return first.serialize(serializer);
+            return original_fields.serialize(serializer);
         }
         let Self { placement, read_level, write_level, .. } = self;
-        (PLACED, placement, read_level, write_level, first).serialize(serializer)
+        (HAS_PLACEMENT_MARKER, placement, read_level, write_level, original_fields)
+            .serialize(serializer)
     }
 }
 
@@ -149,28 +152,28 @@ impl<'de> Visitor<'de> for ClusterVisitor {
         Cluster::deserialize(MapAccessDeserializer::new(fields))
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut binary: A) -> Result<Cluster, A::Error> {
-        let binary = &mut binary;
-        let mut nodes = next(binary)?;
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Cluster, A::Error> {
+        let sequence = &mut sequence;
+        let mut nodes = next_field(sequence)?;
         let (mut placement, mut read_level, mut write_level) = (None, None, None);
-        if nodes == PLACED {
-            placement = next(binary)?;
-            read_level = next(binary)?;
-            write_level = next(binary)?;
-            nodes = next(binary)?;
+        if nodes == HAS_PLACEMENT_MARKER {
+            placement = next_field(sequence)?;
+            read_level = next_field(sequence)?;
+            write_level = next_field(sequence)?;
+            nodes = next_field(sequence)?;
         }
         // The fields are read in this order.
         Ok(Cluster {
             nodes,
-            tokens: next(binary)?,
-            partitions: next(binary)?,
-            n: next(binary)?,
-            r: next(binary)?,
-            w: next(binary)?,
-            request_timeout: next(binary)?,
-            coordinator: next(binary)?,
-            service: next(binary)?,
-            clocks: next(binary)?,
+            tokens: next_field(sequence)?,
+            partitions: next_field(sequence)?,
+            n: next_field(sequence)?,
+            r: next_field(sequence)?,
+            w: next_field(sequence)?,
+            request_timeout: next_field(sequence)?,
+            coordinator: next_field(sequence)?,
+            service: next_field(sequence)?,
+            clocks: next_field(sequence)?,
             placement,
             read_level,
             write_level,

@@ -5,7 +5,7 @@ use ringside_sim::{ClusterError, MAX_NODES, Regions};
 use ringside_store::{Level, Levels, NodeId, Placement, Quorum};
 
 use super::Cluster;
-use super::bounds::{Check, between};
+use super::bounds::{CheckResult, check_range};
 use crate::format::Reason;
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
@@ -26,7 +26,7 @@ impl Cluster {
     }
 
     /// Checks the data centres, the racks and the levels, with the regions of the network.
-    pub(super) fn check_placement(&self, regions: Option<Regions>) -> Check {
+    pub(super) fn check_placement(&self, regions: Option<Regions>) -> CheckResult {
         self.check_level("read_level", self.read_level)?;
         self.check_level("write_level", self.write_level)?;
         let Some(placement) = &self.placement else { return Ok(()) };
@@ -38,7 +38,7 @@ impl Cluster {
         for (centre, &replicas) in (0..).zip(&placement.replicas) {
             let nodes = (0..self.nodes).filter(|node| placement.centre(NodeId(*node)) == centre);
             let path = format!("placement.replicas[{centre}]");
-            between(&path, replicas, 1..=nodes.count() as u16)?;
+            check_range(&path, replicas, 1..=nodes.count() as u16)?;
         }
         self.check_replicas(self.n)?;
         if placement.racks.len() > usize::from(MAX_NODES) {
@@ -55,7 +55,7 @@ impl Cluster {
     }
 
     /// Checks a command against the data centres, which never change in a run.
-    pub(super) fn check_command(&self, command: &Command) -> Check {
+    pub(super) fn check_command(&self, command: &Command) -> CheckResult {
         match command {
             Command::Quorum { n, .. } => self.check_replicas(*n),
             Command::Levels { read, write } => {
@@ -66,7 +66,7 @@ impl Cluster {
         }
     }
 
-    fn check_replicas(&self, n: u16) -> Check {
+    fn check_replicas(&self, n: u16) -> CheckResult {
         match self.placement.as_ref().map(Placement::n) {
             Some(placed) if placed != n => {
                 Err(ScenarioError::new("n", ClusterError::PlacedReplicas { n, placed }.reason()))
@@ -75,7 +75,7 @@ impl Cluster {
         }
     }
 
-    fn check_level(&self, field: &str, level: Option<Level>) -> Check {
+    fn check_level(&self, field: &str, level: Option<Level>) -> CheckResult {
         match level {
             Some(level) if level.needs_centres() && self.placement.is_none() => {
                 Err(ScenarioError::new(field, ClusterError::NoDataCentres(level).reason()))

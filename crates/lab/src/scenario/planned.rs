@@ -4,7 +4,7 @@ use ringside_language::text;
 use ringside_store::Duration;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
-use super::bounds::{Check, not_too_long};
+use super::bounds::{CheckResult, check_max_duration};
 use super::command::Command;
 use crate::scenario::ScenarioError;
 
@@ -22,8 +22,8 @@ pub struct Planned {
 
 impl Planned {
     /// Checks the values against a cluster of `nodes` nodes.
-    pub(super) fn check(&self, nodes: u16) -> Check {
-        not_too_long("at", self.at)?;
+    pub(super) fn check(&self, nodes: u16) -> CheckResult {
+        check_max_duration("at", self.at)?;
         if matches!(*self.command, Command::Plan(_) | Command::Cancel(_)) {
             let reason = text!("a plan cannot schedule or cancel another plan");
             return Err(ScenarioError::new("do", reason));

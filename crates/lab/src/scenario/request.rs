@@ -5,7 +5,7 @@ use ringside_store::{Duration, NodeId, Operation};
 use serde::{Deserialize, Serialize};
 
 use super::Command;
-use super::bounds::{Check, between, known};
+use super::bounds::{CheckResult, check_node, check_range};
 use crate::format::Person;
 
 /// A person's request with a quorum and faults of its own:
@@ -57,13 +57,13 @@ impl DetailedRequest {
     }
 
     /// Checks the quorum and the faults against a cluster of `nodes` nodes.
-    pub(super) fn check(&self, nodes: u16) -> Check {
-        between("quorum", self.quorum.unwrap_or(1), 1..=MAX_NODES)?;
+    pub(super) fn check(&self, nodes: u16) -> CheckResult {
+        check_range("quorum", self.quorum.unwrap_or(1), 1..=MAX_NODES)?;
         for (field, named) in
             [("from", &self.from), ("lost_to", &self.lost_to), ("late_to", &self.late_to)]
         {
-            between(field, named.len(), 0..=usize::from(MAX_NODES))?;
-            named.iter().try_for_each(|node| known(field, *node, nodes))?;
+            check_range(field, named.len(), 0..=usize::from(MAX_NODES))?;
+            named.iter().try_for_each(|node| check_node(field, *node, nodes))?;
         }
         Ok(())
     }

@@ -9,7 +9,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Unexpected, Visitor};
 use serde::{Serialize, Serializer, de};
 
-use super::bounds::{Check, between};
+use super::bounds::{CheckResult, check_range};
 use crate::scenario::ScenarioError;
 
 /// The maximum number of random tokens per node.
@@ -40,9 +40,9 @@ pub struct PlacedTokens {
 
 impl Tokens {
     /// Checks the number or the positions of tokens in a cluster that begins with `nodes` nodes.
-    pub(super) fn check(&self, nodes: u16) -> Check {
+    pub(super) fn check(&self, nodes: u16) -> CheckResult {
         match self {
-            Self::Random(tokens) => between("tokens", *tokens, 1..=MAX_RANDOM_TOKENS),
+            Self::Random(tokens) => check_range("tokens", *tokens, 1..=MAX_RANDOM_TOKENS),
             Self::Placed(placed) => placed.check(nodes).map_err(|error| error.within("tokens")),
         }
     }
@@ -60,8 +60,8 @@ impl Tokens {
 }
 
 impl PlacedTokens {
-    fn check(&self, nodes: u16) -> Check {
-        between("ring", self.ring, 1..=MAX_RING_POSITIONS)?;
+    fn check(&self, nodes: u16) -> CheckResult {
+        check_range("ring", self.ring, 1..=MAX_RING_POSITIONS)?;
         let given = self.at.len();
         if given < usize::from(nodes) || given > usize::from(MAX_NODES) {
             let reason = text!("{given} positions, but it needs {nodes} to {MAX_NODES}");
@@ -69,7 +69,7 @@ impl PlacedTokens {
         }
         for (index, at) in self.at.iter().enumerate() {
             let path = format!("at[{index}]");
-            between(&path, *at, 0..=self.ring - 1)?;
+            check_range(&path, *at, 0..=self.ring - 1)?;
             if self.at[..index].contains(at) {
                 return Err(ScenarioError::new(path, text!("{at} appears twice")));
             }
@@ -86,14 +86,14 @@ impl PlacedTokens {
 
 /// In a link, this marker takes the position of the token count if placed tokens follow. No node can have zero random
 /// tokens, so links from before placed tokens existed keep their meaning.
-const PLACED: u16 = 0;
+const PLACED_TOKENS_MARKER: u16 = 0;
 
 impl Serialize for Tokens {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Random(tokens) => tokens.serialize(serializer),
             Self::Placed(placed) if serializer.is_human_readable() => placed.serialize(serializer),
-            Self::Placed(placed) => (PLACED, placed).serialize(serializer),
+            Self::Placed(placed) => (PLACED_TOKENS_MARKER, placed).serialize(serializer),
         }
     }
 }
@@ -101,7 +101,7 @@ impl Serialize for Tokens {
 impl<'de> Deserialize<'de> for Tokens {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
-            deserializer.deserialize_any(NumberOrPlaced)
+            deserializer.deserialize_any(JsonTokensVisitor)
         } else {
             deserializer.deserialize_tuple(2, BinaryTokensVisitor)
         }
@@ -109,9 +109,9 @@ impl<'de> Deserialize<'de> for Tokens {
 }
 
 /// A visitor that accepts the number of random tokens or an object with positions.
-struct NumberOrPlaced;
+struct JsonTokensVisitor;
 
-impl<'de> Visitor<'de> for NumberOrPlaced {
+impl<'de> Visitor<'de> for JsonTokensVisitor {
     type Value = Tokens;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -119,8 +119,8 @@ impl<'de> Visitor<'de> for NumberOrPlaced {
     }
 
     fn visit_u64<E: de::Error>(self, tokens: u64) -> Result<Tokens, E> {
-        let refused = |_| E::invalid_value(Unexpected::Unsigned(tokens), &self);
-        u16::try_from(tokens).map(Tokens::Random).map_err(refused)
+        let out_of_range = |_| E::invalid_value(Unexpected::Unsigned(tokens), &self);
+        u16::try_from(tokens).map(Tokens::Random).map_err(out_of_range)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Tokens, A::Error> {
@@ -138,10 +138,12 @@ impl<'de> Visitor<'de> for BinaryTokensVisitor {
         f.write_str("the binary form of tokens")
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut binary: A) -> Result<Tokens, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Tokens, A::Error> {
         let missing = || de::Error::invalid_length(0, &Self);
-        match binary.next_element()?.ok_or_else(missing)? {
-            PLACED => binary.next_element()?.map(Tokens::Placed).ok_or_else(missing),
+        match sequence.next_element()?.ok_or_else(missing)? {
+            PLACED_TOKENS_MARKER => {
+                sequence.next_element()?.map(Tokens::Placed).ok_or_else(missing)
+            }
             tokens => Ok(Tokens::Random(tokens)),
         }
     }

@@ -9,7 +9,7 @@ use ringside_store::Duration;
 use serde::de::{self, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::bounds::{Check, between, positive};
+use super::bounds::{CheckResult, check_positive, check_range};
 use crate::format::Reason;
 use crate::scenario::ScenarioError;
 
@@ -105,7 +105,7 @@ impl Workload {
     /// # Errors
     ///
     /// Returns an error that names the invalid field.
-    pub fn check(&self) -> Check {
+    pub fn check(&self) -> CheckResult {
         if !(self.rate > 0.0 && self.rate <= MAX_RATE) {
             let reason = text!(
                 "{rate} is out of bounds: use a rate above 0 and up to {MOST_RATE}",
@@ -114,21 +114,21 @@ impl Workload {
             );
             return Err(ScenarioError::new("rate", reason));
         }
-        between("read_share", self.read_share, 0.0..=1.0)?;
-        between("clients", self.clients, 1..=MAX_CLIENTS)?;
-        between("delete_share", self.delete_share, 0.0..=1.0)?;
-        between("blind", self.blind, 0.0..=1.0)?;
-        self.ttl.map_or(Ok(()), |ttl| positive("ttl", ttl))?;
-        between("modify_share", self.modify_share, 0.0..=1.0)?;
-        between("insert_share", self.insert_share, 0.0..=1.0)?;
+        check_range("read_share", self.read_share, 0.0..=1.0)?;
+        check_range("clients", self.clients, 1..=MAX_CLIENTS)?;
+        check_range("delete_share", self.delete_share, 0.0..=1.0)?;
+        check_range("blind", self.blind, 0.0..=1.0)?;
+        self.ttl.map_or(Ok(()), |ttl| check_positive("ttl", ttl))?;
+        check_range("modify_share", self.modify_share, 0.0..=1.0)?;
+        check_range("insert_share", self.insert_share, 0.0..=1.0)?;
         let total = self.modify_share + self.insert_share;
         if total > 1.0 {
             let reason = text!("together with modify_share it makes {total}, but the maximum is 1");
             return Err(ScenarioError::new("insert_share", reason));
         }
-        between("keys", self.keys, 1..=Popularity::MAX_KEYS)?;
+        check_range("keys", self.keys, 1..=Popularity::MAX_KEYS)?;
         // The number of keys is checked first, so that only the distribution can be at fault below.
-        let (table, field) = match self.distribution {
+        let (popularity, field) = match self.distribution {
             Distribution::Uniform => return Ok(()),
             Distribution::Zipf { exponent } => (Popularity::zipf(1, exponent), "zipf.exponent"),
             Distribution::Latest { exponent } => {
@@ -138,10 +138,10 @@ impl Workload {
                 (Popularity::hotspot(1, keys, operations), "hotspot")
             }
         };
-        let error = |error: PopularityError| {
+        let to_scenario_error = |error: PopularityError| {
             ScenarioError::new(field, error.reason()).within("distribution")
         };
-        table.map(|_| ()).map_err(error)
+        popularity.map(|_| ()).map_err(to_scenario_error)
     }
 
     /// Returns the simulator's form of the workload, or `None` if the workload is off.
@@ -184,15 +184,15 @@ fn is_zero(share: &f64) -> bool {
 }
 
 /// The number of keys in a link, together with two shares that were added to the format later.
-struct Keys {
-    number: u32,
+struct PackedKeys {
+    key_count: u32,
     modify_share: f64,
     insert_share: f64,
 }
 
 /// In a link, this marker precedes the number of keys if the workload has read-modify-writes or inserts. No workload
 /// has zero keys, so older links without the marker keep their meaning.
-const MIXED: u32 = 0;
+const HAS_SHARES_MARKER: u32 = 0;
 
 impl Serialize for Workload {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -201,7 +201,7 @@ impl Serialize for Workload {
         }
         let Self { on, rate, read_share, distribution, clients, .. } = self;
         let Self { keys, modify_share, insert_share, delete_share, .. } = *self;
-        let keys = Keys { number: keys, modify_share, insert_share };
+        let keys = PackedKeys { key_count: keys, modify_share, insert_share };
         let Self { blind, shared_keys, ttl, .. } = self;
         let fields = (on, rate, read_share, keys, distribution, clients, delete_share, blind);
         (fields, shared_keys, ttl).serialize(serializer)
@@ -215,7 +215,7 @@ impl<'de> Deserialize<'de> for Workload {
         }
         let (fields, shared_keys, ttl) = Deserialize::deserialize(deserializer)?;
         let (on, rate, read_share, keys, distribution, clients, delete_share, blind) = fields;
-        let Keys { number: keys, modify_share, insert_share } = keys;
+        let PackedKeys { key_count: keys, modify_share, insert_share } = keys;
         Ok(Self {
             on,
             rate,
@@ -233,43 +233,43 @@ impl<'de> Deserialize<'de> for Workload {
     }
 }
 
-impl Serialize for Keys {
+impl Serialize for PackedKeys {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { number, modify_share, insert_share } = *self;
+        let Self { key_count, modify_share, insert_share } = *self;
         if modify_share == 0.0 && insert_share == 0.0 {
-            number.serialize(serializer)
+            key_count.serialize(serializer)
         } else {
-            (MIXED, number, modify_share, insert_share).serialize(serializer)
+            (HAS_SHARES_MARKER, key_count, modify_share, insert_share).serialize(serializer)
         }
     }
 }
 
-impl<'de> Deserialize<'de> for Keys {
+impl<'de> Deserialize<'de> for PackedKeys {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_tuple(4, Numbers)
+        deserializer.deserialize_tuple(4, PackedKeysVisitor)
     }
 }
 
-/// The visitor of the binary form of [`Keys`].
-struct Numbers;
+/// The visitor of the binary form of [`PackedKeys`].
+struct PackedKeysVisitor;
 
-impl<'de> Visitor<'de> for Numbers {
-    type Value = Keys;
+impl<'de> Visitor<'de> for PackedKeysVisitor {
+    type Value = PackedKeys;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("the number of keys")
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut numbers: A) -> Result<Keys, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<PackedKeys, A::Error> {
         let missing = || de::Error::invalid_length(0, &Self);
-        let number = numbers.next_element()?.ok_or_else(missing)?;
-        if number != MIXED {
-            return Ok(Keys { number, modify_share: 0.0, insert_share: 0.0 });
+        let key_count = sequence.next_element()?.ok_or_else(missing)?;
+        if key_count != HAS_SHARES_MARKER {
+            return Ok(PackedKeys { key_count, modify_share: 0.0, insert_share: 0.0 });
         }
-        Ok(Keys {
-            number: numbers.next_element()?.ok_or_else(missing)?,
-            modify_share: numbers.next_element()?.ok_or_else(missing)?,
-            insert_share: numbers.next_element()?.ok_or_else(missing)?,
+        Ok(PackedKeys {
+            key_count: sequence.next_element()?.ok_or_else(missing)?,
+            modify_share: sequence.next_element()?.ok_or_else(missing)?,
+            insert_share: sequence.next_element()?.ok_or_else(missing)?,
         })
     }
 }

@@ -4,7 +4,7 @@ use ringside_language::text;
 
 use super::{Step, Story};
 use crate::scenario::ScenarioError;
-use crate::scenario::bounds::{known, short};
+use crate::scenario::bounds::{check_length, check_node};
 
 /// The most steps that a story may have.
 const MAX_STEPS: usize = 40;
@@ -30,9 +30,9 @@ impl Story {
             step.check(nodes).map_err(|error| error.within(format!("steps[{index}]")))?;
         }
         for (index, rule) in self.rules.iter().enumerate() {
-            short(&format!("rules[{index}]"), rule, LONGEST_CAPTION)?;
+            check_length(&format!("rules[{index}]"), rule, LONGEST_CAPTION)?;
         }
-        short("try", &self.suggestion, LONGEST_CAPTION)
+        check_length("try", &self.suggestion, LONGEST_CAPTION)
     }
 }
 
@@ -41,9 +41,9 @@ impl Step {
         if self.caption.trim().is_empty() {
             return Err(ScenarioError::new("caption", text!("must not be empty")));
         }
-        short("caption", &self.caption, LONGEST_CAPTION)?;
+        check_length("caption", &self.caption, LONGEST_CAPTION)?;
         for (index, node) in self.look.nodes.iter().enumerate() {
-            known(&format!("look.nodes[{index}]"), *node, nodes)?;
+            check_node(&format!("look.nodes[{index}]"), *node, nodes)?;
         }
         Ok(())
     }

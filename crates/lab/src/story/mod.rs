@@ -15,10 +15,10 @@ mod text;
 mod timing;
 mod watched;
 
-pub use moment::{Any, ClusterChange, Moment, OfNode, OfOperation};
+pub use moment::{ClusterChange, EmptyFilter, Moment, NodeFilter, OperationFilter};
 pub use narrator::{Cue, Narrator, Rehearsal};
 pub use timing::{StepSearch, TimedStep, TimedStory, UnreachedStep};
-pub use watched::{Watched, WatchedOperation};
+pub use watched::{WatchedOperation, WatchedOperations};
 
 use ringside_store::{Duration, NodeId};
 use serde::{Deserialize, Serialize};

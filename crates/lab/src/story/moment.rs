@@ -20,77 +20,77 @@ pub enum Moment {
     /// A virtual time.
     At(Duration),
     /// A client sends a request.
-    Begins(OfOperation),
+    Begins(OperationFilter),
     /// An operation reaches its quorum, and its client has the answer.
-    Succeeds(OfOperation),
+    Succeeds(OperationFilter),
     /// An operation fails: its quorum is out of reach, or no answer comes in time.
-    Fails(OfOperation),
+    Fails(OperationFilter),
     /// A read misses the newest write that was acknowledged before it began.
-    StaleRead(OfOperation),
+    StaleRead(OperationFilter),
     /// A read misses a version that its client had read before.
-    BackwardRead(OfOperation),
+    BackwardRead(OperationFilter),
     /// A read misses a version that its client had written before.
-    MissedWrite(OfOperation),
+    MissedWrite(OperationFilter),
     /// A read returns siblings.
-    Conflict(OfOperation),
+    Conflict(OperationFilter),
     /// An acknowledged write is dropped.
     #[serde(alias = "lost_write")]
-    LostUpdate(OfOperation),
+    LostUpdate(OperationFilter),
     /// A lost update: a read-modify-write is overwritten by another that replaces the same version.
-    Overwritten(OfOperation),
+    Overwritten(OperationFilter),
     /// A read finds no value.
-    NotFound(OfOperation),
+    NotFound(OperationFilter),
     /// An SLO alert begins or ends.
-    Alert(Any),
+    Alert(EmptyFilter),
     /// A command or a random fault changes the cluster.
     Changed(ClusterChange),
     /// A node keeps a hint for its peer.
-    HintKept(OfNode),
+    HintKept(NodeFilter),
     /// A node refuses to keep a hint for its peer, because it holds too many hints or the peer has been away too long.
-    HintRefused(OfNode),
+    HintRefused(NodeFilter),
     /// A node has delivered a hint to its peer.
-    HintDelivered(OfNode),
+    HintDelivered(NodeFilter),
     /// A node drops hints for its peer because they are older than the hint window.
-    HintsExpired(OfNode),
+    HintsExpired(NodeFilter),
     /// Read repair gives a node versions that it lacked.
-    ReadRepair(OfNode),
+    ReadRepair(NodeFilter),
     /// A coordinator finds that a digest does not match.
-    DigestMismatch(OfNode),
+    DigestMismatch(NodeFilter),
     /// A coordinator sends a speculative read to one more replica. That replica is the filter's peer.
-    Speculation(OfNode),
+    Speculation(NodeFilter),
     /// A node finds in a Merkle exchange that it and its peer hold different versions.
-    Difference(OfNode),
+    Difference(NodeFilter),
     /// A Merkle exchange gives a node versions that it lacked.
-    Exchanged(OfNode),
+    Exchanged(NodeFilter),
     /// A node begins to suspect its peer.
-    Suspects(OfNode),
+    Suspects(NodeFilter),
     /// A node no longer suspects its peer.
-    Recovers(OfNode),
+    Recovers(NodeFilter),
     /// A node has fetched a range of the ring that it is about to own.
-    Streamed(OfNode),
+    Streamed(NodeFilter),
     /// A node learns that its peer, or the node itself, is a full member of the ring.
-    Joined(OfNode),
+    Joined(NodeFilter),
     /// A node learns that its peer, or the node itself, has left the ring.
-    Left(OfNode),
+    Left(NodeFilter),
     /// A value expires at a node.
-    Expired(OfNode),
+    Expired(NodeFilter),
     /// A node drops the tombstones of a key.
-    TombstoneDropped(OfNode),
+    TombstoneDropped(NodeFilter),
     /// A coordinator drops the oldest entries of a clock.
-    Truncated(OfNode),
+    Truncated(NodeFilter),
     /// A node's mailbox refuses a message.
-    MailboxFull(OfNode),
+    MailboxFull(NodeFilter),
 }
 
 /// A filter that matches everything: `{}`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Any {}
+pub struct EmptyFilter {}
 
 /// A filter of operations. Every field that is given must match.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct OfOperation {
+pub struct OperationFilter {
     /// The kind of the operation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation: Option<Operation>,
@@ -108,7 +108,7 @@ pub struct OfOperation {
 /// A filter of events at nodes. Every field that is given must match.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct OfNode {
+pub struct NodeFilter {
     /// The node that acts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node: Option<NodeId>,
@@ -159,37 +159,42 @@ pub enum ClusterChange {
     Coordinator,
 }
 
-impl OfOperation {
+impl OperationFilter {
     /// Whether an operation matches, apart from the value.
-    fn is_kind_of(&self, request: RequestId, seen: &WatchedOperation) -> bool {
-        self.operation.is_none_or(|expected| expected == seen.operation)
-            && self.key.as_ref().is_none_or(|expected| *expected == seen.key)
+    fn matches_ignoring_value(&self, request: RequestId, operation: &WatchedOperation) -> bool {
+        self.operation.is_none_or(|expected| expected == operation.operation)
+            && self.key.as_ref().is_none_or(|expected| *expected == operation.key)
             && self.through.is_none_or(|expected| ClientId::of(request).node() == Some(expected))
     }
 
-    fn matches_written(&self, request: RequestId, seen: &WatchedOperation) -> bool {
-        let value = seen.value.as_deref();
-        self.is_kind_of(request, seen)
+    fn matches_request(&self, request: RequestId, operation: &WatchedOperation) -> bool {
+        let value = operation.value.as_deref();
+        self.matches_ignoring_value(request, operation)
             && self.value.as_deref().is_none_or(|expected| Some(expected) == value)
     }
 
     /// Whether an ended operation matches. For a read, the filter's value is compared with the returned values.
-    fn matches(&self, request: RequestId, seen: &WatchedOperation, outcome: &Outcome) -> bool {
+    fn matches_outcome(
+        &self,
+        request: RequestId,
+        operation: &WatchedOperation,
+        outcome: &Outcome,
+    ) -> bool {
         match (&self.value, outcome) {
             (Some(value), Outcome::Answered(Response::Found { siblings, .. })) => {
-                self.is_kind_of(request, seen) && holds(siblings, value)
+                self.matches_ignoring_value(request, operation) && contains_value(siblings, value)
             }
-            _ => self.matches_written(request, seen),
+            _ => self.matches_request(request, operation),
         }
     }
 }
 
-fn holds(siblings: &Siblings, value: &str) -> bool {
+fn contains_value(siblings: &Siblings, value: &str) -> bool {
     let mut values = siblings.iter().filter_map(|version| version.value.as_ref());
     values.any(|stored| stored.as_str() == value)
 }
 
-impl OfNode {
+impl NodeFilter {
     fn matches(&self, node: NodeId, peer: Option<NodeId>, key: Option<&str>) -> bool {
         self.node.is_none_or(|expected| expected == node)
             && self.peer.is_none_or(|expected| Some(expected) == peer)
@@ -203,39 +208,39 @@ impl Moment {
         self.into()
     }
 
-    /// Whether an anomaly or an alert meets the condition. `seen` is the operation that the mark belongs to.
-    pub fn is_mark(&self, mark: &Mark, seen: Option<&WatchedOperation>) -> bool {
-        let of = match (self, mark.kind) {
-            (Self::StaleRead(of), MarkKind::StaleRead)
-            | (Self::BackwardRead(of), MarkKind::BackwardRead)
-            | (Self::MissedWrite(of), MarkKind::MissedWrite)
-            | (Self::Conflict(of), MarkKind::Conflict)
-            | (Self::LostUpdate(of), MarkKind::LostUpdate)
-            | (Self::Overwritten(of), MarkKind::Overwritten) => of,
+    /// Whether an anomaly or an alert meets the condition. `operation` is the operation that the mark belongs to.
+    pub fn matches_mark(&self, mark: &Mark, operation: Option<&WatchedOperation>) -> bool {
+        let filter = match (self, mark.kind) {
+            (Self::StaleRead(filter), MarkKind::StaleRead)
+            | (Self::BackwardRead(filter), MarkKind::BackwardRead)
+            | (Self::MissedWrite(filter), MarkKind::MissedWrite)
+            | (Self::Conflict(filter), MarkKind::Conflict)
+            | (Self::LostUpdate(filter), MarkKind::LostUpdate)
+            | (Self::Overwritten(filter), MarkKind::Overwritten) => filter,
             (Self::Alert(_), MarkKind::Alert) => return true,
             _ => return false,
         };
-        let (Some(request), Some(seen)) = (mark.request, seen) else { return false };
-        of.is_kind_of(request, seen)
+        let (Some(request), Some(operation)) = (mark.request, operation) else { return false };
+        filter.matches_ignoring_value(request, operation)
     }
 
-    /// Whether an entry meets the condition. `seen` is the operation that the entry belongs to.
-    pub fn is(&self, entry: &Entry, seen: Option<&WatchedOperation>) -> bool {
-        let asked = seen.map(|seen| seen.key.as_str());
-        match (&entry.kind, seen) {
-            (EntryKind::Invoked { request, .. }, Some(seen)) => {
-                matches!(self, Self::Begins(of) if of.matches_written(*request, seen))
+    /// Whether an entry meets the condition. `operation` is the operation that the entry belongs to.
+    pub fn matches_entry(&self, entry: &Entry, operation: Option<&WatchedOperation>) -> bool {
+        let request_key = operation.map(|operation| operation.key.as_str());
+        match (&entry.kind, operation) {
+            (EntryKind::Invoked { request, .. }, Some(operation)) => {
+                matches!(self, Self::Begins(filter) if filter.matches_request(*request, operation))
             }
-            (EntryKind::Returned { request, outcome }, Some(seen)) => {
-                self.is_end(outcome).is_some_and(|of| of.matches(*request, seen, outcome))
-            }
+            (EntryKind::Returned { request, outcome }, Some(operation)) => self
+                .filter_for_outcome(outcome)
+                .is_some_and(|filter| filter.matches_outcome(*request, operation, outcome)),
             (EntryKind::Intervention(intervention), _) => {
                 matches!(self, Self::Changed(change) if Some(*change) == change_of(intervention))
             }
-            (EntryKind::Node { node, event }, _) => self.is_event(*node, event, asked),
+            (EntryKind::Node { node, event }, _) => self.matches_event(*node, event, request_key),
             (EntryKind::Lost { message, why: Loss::Full }, _) => match (self, message.to) {
-                (Self::MailboxFull(of), ringside_sim::Endpoint::Node(node)) => {
-                    of.matches(node, None, asked)
+                (Self::MailboxFull(filter), ringside_sim::Endpoint::Node(node)) => {
+                    filter.matches(node, None, request_key)
                 }
                 _ => false,
             },
@@ -244,63 +249,64 @@ impl Moment {
     }
 
     /// Returns the condition's filter if the condition is about operations that end with this outcome.
-    fn is_end(&self, outcome: &Outcome) -> Option<&OfOperation> {
-        let found = match outcome {
+    fn filter_for_outcome(&self, outcome: &Outcome) -> Option<&OperationFilter> {
+        let live_versions = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
                 Some(siblings.iter().filter(|version| !version.is_tombstone()).count())
             }
             _ => None,
         };
         match self {
-            Self::Succeeds(of) => outcome.is_ok().then_some(of),
-            Self::Fails(of) => (!outcome.is_ok()).then_some(of),
-            Self::NotFound(of) => (found == Some(0)).then_some(of),
+            Self::Succeeds(filter) => outcome.is_ok().then_some(filter),
+            Self::Fails(filter) => (!outcome.is_ok()).then_some(filter),
+            Self::NotFound(filter) => (live_versions == Some(0)).then_some(filter),
             _ => None,
         }
     }
 
-    /// Whether a node's event meets the condition. `asked` is the key of the operation that the event belongs to.
-    fn is_event(&self, node: NodeId, event: &Event, asked: Option<&str>) -> bool {
-        let of = |of: &OfNode, peer: Option<NodeId>, key: Option<&ringside_store::Key>| {
-            of.matches(node, peer, key.map(ringside_store::Key::name))
-        };
+    /// Whether a node's event meets the condition. `request_key` is the key of the operation that the event belongs to.
+    fn matches_event(&self, node: NodeId, event: &Event, request_key: Option<&str>) -> bool {
+        let passes =
+            |filter: &NodeFilter, peer: Option<NodeId>, key: Option<&ringside_store::Key>| {
+                filter.matches(node, peer, key.map(ringside_store::Key::name))
+            };
         match (self, event) {
             (Self::HintKept(filter), Event::HintKept { key, target, .. })
             | (Self::HintRefused(filter), Event::HintRefused { key, target, .. })
             | (Self::HintDelivered(filter), Event::HandedOff { key, target, hint: true, .. }) => {
-                of(filter, Some(*target), Some(key))
+                passes(filter, Some(*target), Some(key))
             }
             (Self::HintsExpired(filter), Event::HintsExpired { target, .. }) => {
-                of(filter, Some(*target), None)
+                passes(filter, Some(*target), None)
             }
             (Self::ReadRepair(filter), Event::Repaired { key, changed: true, .. }) => {
-                of(filter, None, Some(key))
+                passes(filter, None, Some(key))
             }
             (Self::DigestMismatch(filter), Event::DigestMismatch { .. }) => {
-                filter.matches(node, None, asked)
+                filter.matches(node, None, request_key)
             }
             (Self::Speculation(filter), Event::Speculating { replica, .. }) => {
-                filter.matches(node, Some(*replica), asked)
+                filter.matches(node, Some(*replica), request_key)
             }
-            (Self::Streamed(filter), Event::StreamEnded { .. }) => of(filter, None, None),
+            (Self::Streamed(filter), Event::StreamEnded { .. }) => passes(filter, None, None),
             (Self::Difference(filter), Event::KeysCompared { peer, differing, .. }) => {
-                differing.iter().any(|key| of(filter, Some(*peer), Some(key)))
+                differing.iter().any(|key| passes(filter, Some(*peer), Some(key)))
             }
             (Self::Exchanged(filter), Event::Exchanged { peer, key, changed: true, .. }) => {
-                of(filter, Some(*peer), Some(key))
+                passes(filter, Some(*peer), Some(key))
             }
             (Self::Suspects(filter), Event::Suspected { peer, .. })
             | (Self::Recovers(filter), Event::Recovered { peer, .. }) => {
-                of(filter, Some(*peer), None)
+                passes(filter, Some(*peer), None)
             }
             (Self::Joined(filter), Event::MemberChanged { member, status: Status::Normal })
             | (Self::Left(filter), Event::MemberChanged { member, status: Status::Left }) => {
-                of(filter, Some(*member), None)
+                passes(filter, Some(*member), None)
             }
             (Self::Expired(filter), Event::Expired { key })
             | (Self::TombstoneDropped(filter), Event::TombstoneCollected { key, .. })
             | (Self::Truncated(filter), Event::Truncated { key, .. }) => {
-                of(filter, None, Some(key))
+                passes(filter, None, Some(key))
             }
             _ => false,
         }

@@ -119,12 +119,12 @@ impl Opening {
     pub fn cue(&mut self, lab: &Lab) -> OpeningCue {
         let now = lab.now();
         if now < self.begins {
-            return OpeningCue::Run(lab.pace(Attention::Figures).until(self.begins));
+            return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.begins));
         }
         let last = lab.observers.user_operations.last();
         if let Some(open) = last.filter(|request| lab.cluster().deadline(*request).is_some()) {
             self.since_ms = 0.0;
-            return OpeningCue::Run(lab.pace(Attention::Aside(open)));
+            return OpeningCue::Run(lab.pace(Attention::Secondary(open)));
         }
         match (self.stage, self.planned) {
             (OpeningStage::FirstRound, 2) => {
@@ -138,7 +138,7 @@ impl Opening {
         }
         let writes = self.planned.is_multiple_of(2);
         if self.since_ms < if writes { BEFORE_WRITE_MS } else { BEFORE_READ_MS } {
-            return OpeningCue::Run(Stretch::still(now));
+            return OpeningCue::Run(Stretch::paused(now));
         }
         if let Some(stretch) = stragglers(lab).filter(|_| writes) {
             return OpeningCue::Run(stretch);

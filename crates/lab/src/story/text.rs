@@ -3,24 +3,24 @@
 use ringside_language::text;
 use ringside_store::Operation;
 
-use super::{ClusterChange, Moment, OfNode, OfOperation};
+use super::{ClusterChange, Moment, NodeFilter, OperationFilter};
 use crate::views::guarantees::Invariant;
 
 impl Moment {
     /// Returns this condition restricted to one key, or `None` if the condition is not about operations.
-    pub fn of_key(&self, key: &str) -> Option<Self> {
+    pub fn restricted_to_key(&self, key: &str) -> Option<Self> {
         let mut moment = self.clone();
         match &mut moment {
-            Self::Begins(of)
-            | Self::Succeeds(of)
-            | Self::Fails(of)
-            | Self::StaleRead(of)
-            | Self::BackwardRead(of)
-            | Self::MissedWrite(of)
-            | Self::Conflict(of)
-            | Self::LostUpdate(of)
-            | Self::Overwritten(of)
-            | Self::NotFound(of) => of.key = Some(key.to_owned()),
+            Self::Begins(filter)
+            | Self::Succeeds(filter)
+            | Self::Fails(filter)
+            | Self::StaleRead(filter)
+            | Self::BackwardRead(filter)
+            | Self::MissedWrite(filter)
+            | Self::Conflict(filter)
+            | Self::LostUpdate(filter)
+            | Self::Overwritten(filter)
+            | Self::NotFound(filter) => filter.key = Some(key.to_owned()),
             _ => return None,
         }
         Some(moment)
@@ -28,69 +28,101 @@ impl Moment {
 
     /// Describes the condition as a clause: `a read of cart goes back in time`.
     pub fn describe(&self) -> String {
-        let any = |of| subject(of, text!("an operation"));
-        let read = |of| subject(of, text!("a read"));
-        let write = |of| subject(of, text!("a write"));
+        let describe_any = |filter| describe_operation_filter(filter, text!("an operation"));
+        let describe_read = |filter| describe_operation_filter(filter, text!("a read"));
+        let describe_write = |filter| describe_operation_filter(filter, text!("a write"));
         match self {
             Self::At(at) => text!("the time is {at}"),
-            Self::Begins(of) => text!("{operation} begins", operation = any(of)),
-            Self::Succeeds(of) => text!("{operation} succeeds", operation = any(of)),
-            Self::Fails(of) => text!("{operation} fails", operation = any(of)),
-            Self::StaleRead(of) => text!("{read} is stale", read = read(of)),
-            Self::BackwardRead(of) => text!("{read} goes back in time", read = read(of)),
-            Self::MissedWrite(of) => {
-                text!("{read} misses its client\u{2019}s own write", read = read(of))
+            Self::Begins(filter) => text!("{operation} begins", operation = describe_any(filter)),
+            Self::Succeeds(filter) => {
+                text!("{operation} succeeds", operation = describe_any(filter))
             }
-            Self::Conflict(of) => text!("{read} returns siblings", read = read(of)),
-            Self::NotFound(of) => text!("{read} finds nothing", read = read(of)),
-            Self::LostUpdate(of) => {
-                text!("{write} is acknowledged and then lost", write = write(of))
+            Self::Fails(filter) => text!("{operation} fails", operation = describe_any(filter)),
+            Self::StaleRead(filter) => text!("{read} is stale", read = describe_read(filter)),
+            Self::BackwardRead(filter) => {
+                text!("{read} goes back in time", read = describe_read(filter))
             }
-            Self::Overwritten(of) => {
+            Self::MissedWrite(filter) => {
+                text!("{read} misses its client\u{2019}s own write", read = describe_read(filter))
+            }
+            Self::Conflict(filter) => {
+                text!("{read} returns siblings", read = describe_read(filter))
+            }
+            Self::NotFound(filter) => text!("{read} finds nothing", read = describe_read(filter)),
+            Self::LostUpdate(filter) => {
+                text!("{write} is acknowledged and then lost", write = describe_write(filter))
+            }
+            Self::Overwritten(filter) => {
                 text!(
                     "{write} is overwritten by a client that had read the same version",
-                    write = write(of)
+                    write = describe_write(filter)
                 )
             }
             Self::Alert(_) => text!("an alert begins or ends").to_owned(),
-            Self::Changed(change) => changed(*change).to_owned(),
-            Self::HintKept(of) => event(of, text!("keeps a hint"), text!("for" in "node")),
-            Self::HintRefused(of) => {
-                event(of, text!("refuses to keep a hint"), text!("for" in "node"))
+            Self::Changed(change) => describe_change(*change).to_owned(),
+            Self::HintKept(filter) => {
+                describe_node_event(filter, text!("keeps a hint"), text!("for" in "node"))
             }
-            Self::HintDelivered(of) => event(of, text!("delivers a hint"), text!("to" in "node")),
-            Self::HintsExpired(of) => {
-                event(of, text!("drops expired hints"), text!("for" in "node"))
+            Self::HintRefused(filter) => {
+                describe_node_event(filter, text!("refuses to keep a hint"), text!("for" in "node"))
             }
-            Self::ReadRepair(of) => {
-                event(of, text!("is repaired by a read"), text!("by" in "node"))
+            Self::HintDelivered(filter) => {
+                describe_node_event(filter, text!("delivers a hint"), text!("to" in "node"))
             }
-            Self::DigestMismatch(of) => {
-                event(of, text!("finds that digests differ"), text!("with" in "node"))
+            Self::HintsExpired(filter) => {
+                describe_node_event(filter, text!("drops expired hints"), text!("for" in "node"))
             }
-            Self::Speculation(of) => event(of, text!("asks one more replica"), ":"),
-            Self::Difference(of) => {
-                event(of, text!("finds a difference in a Merkle exchange"), text!("with" in "node"))
+            Self::ReadRepair(filter) => {
+                describe_node_event(filter, text!("is repaired by a read"), text!("by" in "node"))
             }
-            Self::Exchanged(of) => {
-                event(of, text!("is repaired by a Merkle exchange"), text!("with" in "node"))
+            Self::DigestMismatch(filter) => describe_node_event(
+                filter,
+                text!("finds that digests differ"),
+                text!("with" in "node"),
+            ),
+            Self::Speculation(filter) => {
+                describe_node_event(filter, text!("asks one more replica"), ":")
             }
-            Self::Suspects(of) => event(of, text!("suspects another node"), ":"),
-            Self::Recovers(of) => event(of, text!("trusts another node again"), ":"),
-            Self::Streamed(of) => {
-                event(of, text!("has fetched a range of the ring"), text!("from" in "node"))
+            Self::Difference(filter) => describe_node_event(
+                filter,
+                text!("finds a difference in a Merkle exchange"),
+                text!("with" in "node"),
+            ),
+            Self::Exchanged(filter) => describe_node_event(
+                filter,
+                text!("is repaired by a Merkle exchange"),
+                text!("with" in "node"),
+            ),
+            Self::Suspects(filter) => {
+                describe_node_event(filter, text!("suspects another node"), ":")
             }
-            Self::Joined(of) => event(of, text!("learns that a node has joined"), ":"),
-            Self::Left(of) => event(of, text!("learns that a node has left"), ":"),
-            Self::Expired(of) => {
-                event(of, text!("has a value that expires"), text!("from" in "node"))
+            Self::Recovers(filter) => {
+                describe_node_event(filter, text!("trusts another node again"), ":")
             }
-            Self::TombstoneDropped(of) => {
-                event(of, text!("drops a tombstone"), text!("of" in "node"))
+            Self::Streamed(filter) => describe_node_event(
+                filter,
+                text!("has fetched a range of the ring"),
+                text!("from" in "node"),
+            ),
+            Self::Joined(filter) => {
+                describe_node_event(filter, text!("learns that a node has joined"), ":")
             }
-            Self::Truncated(of) => event(of, text!("truncates a clock"), text!("of" in "node")),
-            Self::MailboxFull(of) => event(
-                of,
+            Self::Left(filter) => {
+                describe_node_event(filter, text!("learns that a node has left"), ":")
+            }
+            Self::Expired(filter) => describe_node_event(
+                filter,
+                text!("has a value that expires"),
+                text!("from" in "node"),
+            ),
+            Self::TombstoneDropped(filter) => {
+                describe_node_event(filter, text!("drops a tombstone"), text!("of" in "node"))
+            }
+            Self::Truncated(filter) => {
+                describe_node_event(filter, text!("truncates a clock"), text!("of" in "node"))
+            }
+            Self::MailboxFull(filter) => describe_node_event(
+                filter,
                 text!("refuses a message because its mailbox is full"),
                 text!("from" in "node"),
             ),
@@ -98,44 +130,44 @@ impl Moment {
     }
 }
 
-/// Describes the operations that a filter matches: `a read of cart through A`. `usual` is used if the filter names no
+/// Describes the operations that a filter matches: `a read of cart through A`. `default_noun` is used if the filter names no
 /// kind of operation.
-fn subject(of: &OfOperation, usual: &str) -> String {
-    let mut phrase = match of.operation {
+fn describe_operation_filter(filter: &OperationFilter, default_noun: &str) -> String {
+    let mut phrase = match filter.operation {
         Some(Operation::Get) => text!("a read"),
         Some(Operation::Put) => text!("a write"),
         Some(Operation::Delete) => text!("a delete"),
         Some(Operation::Add) => text!("an add"),
         Some(Operation::Subtract) => text!("a subtraction"),
         Some(Operation::Remove) => text!("a remove"),
-        None => usual,
+        None => default_noun,
     }
     .to_owned();
-    if let Some(key) = &of.key {
+    if let Some(key) = &filter.key {
         phrase = text!("{words} of {key}", words = phrase);
     }
-    if let Some(value) = &of.value {
+    if let Some(value) = &filter.value {
         phrase = text!("{words} with the value {value}", words = phrase);
     }
-    if let Some(node) = of.through {
+    if let Some(node) = filter.through {
         phrase = text!("{words} through {node}", words = phrase);
     }
     phrase
 }
 
-/// Describes an event at a node. If the filter names a peer, the peer follows `towards`.
-fn event(of: &OfNode, does: &str, towards: &str) -> String {
-    let node = of.node.map_or_else(|| text!("a node").to_owned(), |node| node.to_string());
-    let space = if towards == ":" { "" } else { " " };
-    let peer = of.peer.map(|peer| format!("{space}{towards} {peer}")).unwrap_or_default();
-    let event = format!("{node} {does}{peer}");
-    match &of.key {
+/// Describes an event at a node. If the filter names a peer, the peer follows `preposition`.
+fn describe_node_event(filter: &NodeFilter, action: &str, preposition: &str) -> String {
+    let node = filter.node.map_or_else(|| text!("a node").to_owned(), |node| node.to_string());
+    let space = if preposition == ":" { "" } else { " " };
+    let peer = filter.peer.map(|peer| format!("{space}{preposition} {peer}")).unwrap_or_default();
+    let event = format!("{node} {action}{peer}");
+    match &filter.key {
         Some(key) => text!("{event} (key {key})"),
         None => event,
     }
 }
 
-fn changed(change: ClusterChange) -> &'static str {
+fn describe_change(change: ClusterChange) -> &'static str {
     match change {
         ClusterChange::Crash => text!("a node crashes"),
         ClusterChange::Restart => text!("a node restarts"),
@@ -159,8 +191,8 @@ fn changed(change: ClusterChange) -> &'static str {
 impl Invariant {
     /// Returns the condition that detects a violation of this invariant, or `None` if no single event shows a
     /// violation.
-    pub fn breach(self) -> Option<Moment> {
-        let any = OfOperation::default();
+    pub fn violation_trigger(self) -> Option<Moment> {
+        let any = OperationFilter::default();
         match self {
             Self::Durable => Some(Moment::LostUpdate(any)),
             Self::Overlap => Some(Moment::StaleRead(any)),

@@ -8,7 +8,7 @@ use ringside_sim::Entry;
 use ringside_store::{Instant, Operation, RequestId};
 
 use super::moment::Moment;
-use super::watched::Watched;
+use super::watched::WatchedOperations;
 use super::{Step, Story, View};
 use crate::lab::Lab;
 use crate::observers::Mark;
@@ -16,7 +16,7 @@ use crate::scenario::Scenario;
 use crate::scenario::ScenarioError;
 
 /// The number of journal entries that are examined at once.
-const SLICE: u64 = 2_000;
+const ENTRIES_PER_SLICE: u64 = 2_000;
 
 /// A story with the times at which its steps happen in one run.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,10 +36,10 @@ pub struct TimedStep {
     pub at: Instant,
     /// The virtual time from which the step's operation is followed. This is the start of the operation, but not before
     /// the previous step.
-    pub from: Instant,
+    pub follow_from: Instant,
     /// The virtual time at which the caption appears while the story plays. This is usually `at`, but a caption that
     /// introduces a write appears when the write begins.
-    pub shown: Instant,
+    pub caption_at: Instant,
     /// The operation or background task that triggered the step, if any.
     pub request: Option<RequestId>,
     /// The key to select. It comes from the step, or else from the step's operation, or else from an earlier step.
@@ -70,7 +70,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn tell(&self) -> Result<Option<TimedStory>, ScenarioError> {
+    pub fn time_story(&self) -> Result<Option<TimedStory>, ScenarioError> {
         let Some(mut search) = StepSearch::begin(self)? else { return Ok(None) };
         while !search.advance(u64::MAX) {}
         Ok(Some(search.into_timed_story()))
@@ -84,7 +84,7 @@ pub struct StepSearch {
     lab: Lab,
     end: Instant,
     steps: Vec<TimedStep>,
-    watched: Watched,
+    operations: WatchedOperations,
 }
 
 impl StepSearch {
@@ -97,25 +97,32 @@ impl StepSearch {
         let Some(story) = scenario.story.clone() else { return Ok(None) };
         let lab = Lab::open(scenario.clone())?;
         let end = Instant::ZERO + scenario.duration;
-        Ok(Some(Self { story, lab, end, steps: Vec::new(), watched: Watched::default() }))
+        Ok(Some(Self {
+            story,
+            lab,
+            end,
+            steps: Vec::new(),
+            operations: WatchedOperations::default(),
+        }))
     }
 
     /// Continues the search for about `max_entries` journal entries. Returns whether the search is over.
     pub fn advance(&mut self, max_entries: u64) -> bool {
-        let (end, stop) = (self.end, self.lab.written().saturating_add(max_entries));
+        let (end, entry_limit) = (self.end, self.lab.entries_written().saturating_add(max_entries));
         while self.steps.len() < self.story.steps.len() {
             let mut entries = Vec::new();
-            let arrived =
-                self.lab.advance_with(end, SLICE, &mut |entry| entries.push(entry.clone()));
+            let arrived = self
+                .lab
+                .advance_with(end, ENTRIES_PER_SLICE, &mut |entry| entries.push(entry.clone()));
             let marks = self.lab.take_marks();
             for entry in &entries {
-                self.examine(entry, &marks);
+                self.examine_entry(entry, &marks);
             }
             if arrived {
-                self.pass(end);
+                self.add_steps_due_by(end);
                 return true;
             }
-            if self.lab.written() >= stop {
+            if self.lab.entries_written() >= entry_limit {
                 return false;
             }
         }
@@ -139,23 +146,23 @@ impl StepSearch {
     }
 
     /// Checks whether a journal entry, or a mark between it and the next entry, triggers the next steps.
-    fn examine(&mut self, entry: &Entry, marks: &[Mark]) {
-        self.pass(entry.at);
-        let request = self.watched.note(entry);
+    fn examine_entry(&mut self, entry: &Entry, marks: &[Mark]) {
+        self.add_steps_due_by(entry.at);
+        let request = self.operations.observe(entry);
         let Some(next) = self.story.steps.get(self.steps.len()) else { return };
-        let own = self.watched.of(request);
-        let mut has_triggered = next.when.is(entry, own);
+        let operation = self.operations.get(request);
+        let mut has_triggered = next.when.matches_entry(entry, operation);
         if has_triggered {
-            let key = own.map(|seen| seen.key.clone());
-            self.tell(entry.at, request, key);
+            let key = operation.map(|operation| operation.key.clone());
+            self.add_step(entry.at, request, key);
         }
         let mut now = entry.at;
-        let first = marks.partition_point(|mark| mark.number < entry.number);
-        for mark in marks[first..].iter().take_while(|mark| mark.number == entry.number) {
+        let first_mark = marks.partition_point(|mark| mark.number < entry.number);
+        for mark in marks[first_mark..].iter().take_while(|mark| mark.number == entry.number) {
             // An entry and its marks trigger at most one step. Only a mark with a later time can trigger another step.
             if mark.at > now {
                 now = mark.at;
-                self.pass(now);
+                self.add_steps_due_by(now);
                 has_triggered = false;
             }
             has_triggered = has_triggered || self.examine_mark(mark);
@@ -165,49 +172,55 @@ impl StepSearch {
     /// Compares a mark with the condition of the next step. Returns whether it is met.
     fn examine_mark(&mut self, mark: &Mark) -> bool {
         let Some(next) = self.story.steps.get(self.steps.len()) else { return false };
-        let seen = self.watched.of(mark.request);
-        let is_met = next.when.is_mark(mark, seen);
+        let operation = self.operations.get(mark.request);
+        let is_met = next.when.matches_mark(mark, operation);
         if is_met {
-            let key = seen.map(|seen| seen.key.clone());
-            self.tell(mark.at, mark.request, key);
+            let key = operation.map(|operation| operation.key.clone());
+            self.add_step(mark.at, mark.request, key);
         }
         is_met
     }
 
     /// Adds the next steps whose trigger is a fixed time that is not after `now`.
-    fn pass(&mut self, now: Instant) {
+    fn add_steps_due_by(&mut self, now: Instant) {
         while let Some(Step { when: Moment::At(at), .. }) = self.story.steps.get(self.steps.len()) {
             let at = Instant::ZERO + *at;
             if at > now {
                 break;
             }
-            self.tell(at.max(self.last()), None, None);
+            self.add_step(at.max(self.last_step_time()), None, None);
         }
     }
 
     /// Returns the time of the last step that was found.
-    fn last(&self) -> Instant {
+    fn last_step_time(&self) -> Instant {
         self.steps.last().map_or(Instant::ZERO, |step| step.at)
     }
 
-    fn tell(&mut self, at: Instant, request: Option<RequestId>, key: Option<String>) {
+    fn add_step(&mut self, at: Instant, request: Option<RequestId>, key: Option<String>) {
         let step = self.story.steps[self.steps.len()].clone();
-        let begun = request.and_then(|request| self.watched.begun(request));
-        let from = begun.unwrap_or(at).max(self.last());
-        let before = self.steps.last().and_then(|step| step.key.clone());
-        let key = step.look.key.clone().or(key).or(before);
+        let operation_start = request.and_then(|request| self.operations.start_time(request));
+        let follow_from = operation_start.unwrap_or(at).max(self.last_step_time());
+        let previous_key = self.steps.last().and_then(|step| step.key.clone());
+        let key = step.look.key.clone().or(key).or(previous_key);
         let view = step.look.view.or(self.steps.last().and_then(|step| step.view));
-        let shown = if self.introduces_write(&step, request) { from } else { at };
-        self.steps.push(TimedStep { step, at, from, shown, request, key, view });
+        let caption_at = if self.introduces_write(&step, request) { follow_from } else { at };
+        self.steps.push(TimedStep { step, at, follow_from, caption_at, request, key, view });
     }
 
     /// Whether a step is the first to mention a successful write. Its caption can then appear early without revealing
     /// an outcome. This does not apply if the story stops for a question at this step or the previous step.
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
-        let is_write =
-            self.watched.of(request).is_some_and(|operation| operation.operation != Operation::Get);
-        let is_asked = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
-        let is_known = self.steps.iter().any(|timed_step| timed_step.request == request);
-        matches!(step.when, Moment::Succeeds(_)) && is_write && !is_asked && !is_known
+        let is_write = self
+            .operations
+            .get(request)
+            .is_some_and(|operation| operation.operation != Operation::Get);
+        let is_near_question = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
+        let is_already_mentioned =
+            self.steps.iter().any(|timed_step| timed_step.request == request);
+        matches!(step.when, Moment::Succeeds(_))
+            && is_write
+            && !is_near_question
+            && !is_already_mentioned
     }
 }

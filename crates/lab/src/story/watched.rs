@@ -31,26 +31,26 @@ impl WatchedOperation {
 
 /// The operations of a run, noted from its journal.
 #[derive(Debug, Default)]
-pub struct Watched {
+pub struct WatchedOperations {
     /// The clients' operations.
     seen: SortedMap<RequestId, WatchedOperation>,
     /// The time at which each operation and background task was first seen.
     begun: SortedMap<RequestId, Instant>,
 }
 
-impl Watched {
+impl WatchedOperations {
     /// Returns an operation, or `None` if there is none or it belongs to no client.
-    pub fn of(&self, request: Option<RequestId>) -> Option<&WatchedOperation> {
+    pub fn get(&self, request: Option<RequestId>) -> Option<&WatchedOperation> {
         self.seen.get(&request?)
     }
 
     /// Returns the time at which an operation or background task was first seen.
-    pub fn begun(&self, request: RequestId) -> Option<Instant> {
+    pub fn start_time(&self, request: RequestId) -> Option<Instant> {
         self.begun.get(&request).copied()
     }
 
     /// Notes the beginning of an operation, and returns the operation or background task of an entry.
-    pub fn note(&mut self, entry: &Entry) -> Option<RequestId> {
+    pub fn observe(&mut self, entry: &Entry) -> Option<RequestId> {
         if let EntryKind::Invoked { request, operation, key, value, .. } = &entry.kind {
             let value = value.as_ref().map(|value| value.as_str().to_owned());
             let seen =

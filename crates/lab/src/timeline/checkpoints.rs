@@ -36,8 +36,8 @@ impl Checkpoints {
     ///
     /// Once there are the most checkpoints, each new one replaces one halfway between two others, from the
     /// oldest on. So neither memory nor time is used in bursts.
-    pub(super) fn note(&mut self, lab: &mut Lab) {
-        if lab.written() < self.next() {
+    pub(super) fn save_if_due(&mut self, lab: &mut Lab) {
+        if lab.entries_written() < self.next() {
             return;
         }
         if self.labs.len() == MAX_CHECKPOINTS {
@@ -59,28 +59,28 @@ impl Checkpoints {
     /// Returns the number of entries up to the next checkpoint; at least one.
     pub(super) fn distance(&self, lab: &Lab) -> u64 {
         let next = self.next();
-        if lab.written() < next { next - lab.written() } else { self.distance }
+        if lab.entries_written() < next { next - lab.entries_written() } else { self.distance }
     }
 
     /// Returns the last checkpoint that `fits`, or the start of the run.
     pub(super) fn last(&self, fits: impl Fn(&Lab) -> bool) -> &Lab {
         let far = self.labs.iter().rev().find(|lab| fits(lab)).unwrap_or(&self.labs[0]);
         match &self.near {
-            Some(near) if near.written() > far.written() && fits(near) => near,
+            Some(near) if near.entries_written() > far.entries_written() && fits(near) => near,
             _ => far,
         }
     }
 
     /// Whether a checkpoint that `fits` is after a lab, so that to continue from it is shorter.
     pub(super) fn is_nearer(&self, lab: &Lab, fits: impl Fn(&Lab) -> bool) -> bool {
-        self.last(fits).written() > lab.written()
+        self.last(fits).entries_written() > lab.entries_written()
     }
 
     /// Drops the checkpoints after `written` entries, because the run will take another course.
     pub(super) fn forget_after(&mut self, written: u64) {
-        let kept = self.labs.iter().take_while(|lab| lab.written() < written).count();
+        let kept = self.labs.iter().take_while(|lab| lab.entries_written() < written).count();
         self.truncate(kept);
-        self.near = self.near.take().filter(|near| near.written() < written);
+        self.near = self.near.take().filter(|near| near.entries_written() < written);
     }
 
     /// Keeps the oldest checkpoints up to the first that does not fit, and the start of the run.
@@ -99,7 +99,7 @@ impl Checkpoints {
     }
 
     fn next(&self) -> u64 {
-        self.labs.last().map_or(0, |lab| lab.written()).saturating_add(self.distance)
+        self.labs.last().map_or(0, |lab| lab.entries_written()).saturating_add(self.distance)
     }
 }
 
@@ -117,10 +117,13 @@ mod tests {
         scenario.workload.rate = 5_000.0;
         let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
         let mut most = 0;
-        while timeline.lab().written() < 9 * FIRST_DISTANCE * MAX_CHECKPOINTS as u64 / 8 {
+        while timeline.lab().entries_written() < 9 * FIRST_DISTANCE * MAX_CHECKPOINTS as u64 / 8 {
             timeline.advance_to(timeline.now() + Duration::from_ms(20));
             let Checkpoints { labs, distance, .. } = &timeline.checkpoints;
-            let kept = labs.iter().map(|lab| lab.written()).chain([timeline.lab().written()]);
+            let kept = labs
+                .iter()
+                .map(|lab| lab.entries_written())
+                .chain([timeline.lab().entries_written()]);
             let kept: Vec<u64> = kept.collect();
             // A single step can write a few more entries.
             let gaps = kept.windows(2).map(|pair| pair[1] - pair[0]);

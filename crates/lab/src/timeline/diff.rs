@@ -9,14 +9,14 @@ use crate::observers::metrics::OutcomeCounts;
 use crate::views::frame::{Frame, NodeFrame};
 
 /// The maximum number of links that are listed by name.
-const NAMED_LINKS: usize = 3;
+const MAX_NAMED_LINKS: usize = 3;
 
 /// The differences between two moments of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameDiff {
     /// Whether the diff goes back in time. If so, the parts describe how things were at the earlier time. Otherwise
     /// they describe what has changed.
-    pub back: bool,
+    pub is_backward: bool,
     /// The time between the two frames.
     pub apart: Duration,
     /// A phrase for each difference, the most important first. Empty if the frames do not differ.
@@ -26,71 +26,76 @@ pub struct FrameDiff {
 impl Frame {
     /// Describes how this frame differs from `other`, which is a frame of the same run at an earlier or later time.
     pub fn diff_since(&self, other: &Self) -> FrameDiff {
-        let back = (self.now, self.totals.events) < (other.now, other.totals.events);
-        let apart = if back { other.now.since(self.now) } else { self.now.since(other.now) };
-        let mut diff = FrameDiff { back, apart, parts: Vec::new() };
-        diff.nodes(&other.nodes, &self.nodes);
-        diff.links(other, self);
-        diff.sizes(other, self);
-        diff.channels(other, self);
-        diff.rules(other, self);
-        diff.key(other, self);
-        diff.operations(other, self);
+        let is_backward = (self.now, self.totals.events) < (other.now, other.totals.events);
+        let apart = if is_backward { other.now.since(self.now) } else { self.now.since(other.now) };
+        let mut diff = FrameDiff { is_backward, apart, parts: Vec::new() };
+        diff.compare_nodes(&other.nodes, &self.nodes);
+        diff.compare_links(other, self);
+        diff.compare_quorum_and_workload(other, self);
+        diff.compare_network(other, self);
+        diff.compare_settings(other, self);
+        diff.compare_key(other, self);
+        diff.compare_operations(other, self);
         diff
     }
 }
 
 impl FrameDiff {
-    /// Adds a phrase if `differs` is true. Uses `came` if the diff goes forward in time, and `was` if it goes back.
+    /// Adds a phrase if `differs` is true. Uses `forward_text` if the diff goes forward in time, and `backward_text` if it goes back.
     fn add<T: Into<String>, U: Into<String>>(
         &mut self,
         differs: bool,
-        came: impl FnOnce() -> T,
-        was: impl FnOnce() -> U,
+        forward_text: impl FnOnce() -> T,
+        backward_text: impl FnOnce() -> U,
     ) {
         if differs {
-            self.parts.push(if self.back { was().into() } else { came().into() });
+            self.parts.push(if self.is_backward {
+                backward_text().into()
+            } else {
+                forward_text().into()
+            });
         }
     }
 
-    fn nodes(&mut self, from: &[NodeFrame], to: &[NodeFrame]) {
-        let mut phrases: Vec<(&'static str, Vec<NodeId>)> = Vec::new();
-        let mut say = |node: NodeId, phrase: &'static str| match phrases
+    fn compare_nodes(&mut self, from: &[NodeFrame], to: &[NodeFrame]) {
+        let mut nodes_by_phrase: Vec<(&'static str, Vec<NodeId>)> = Vec::new();
+        let mut add_phrase = |node: NodeId, phrase: &'static str| match nodes_by_phrase
             .iter_mut()
             .find(|group| group.0 == phrase)
         {
             Some((_, nodes)) => nodes.push(node),
-            None => phrases.push((phrase, vec![node])),
+            None => nodes_by_phrase.push((phrase, vec![node])),
         };
         for (from, to) in from.iter().zip(to) {
-            for phrase in differences(from, to, self.back) {
-                say(to.id, phrase);
+            for phrase in node_differences(from, to, self.is_backward) {
+                add_phrase(to.id, phrase);
             }
         }
         for newcomer in to.iter().skip(from.len()) {
-            say(newcomer.id, text!("began to join"));
+            add_phrase(newcomer.id, text!("began to join"));
         }
         for newcomer in from.iter().skip(to.len()) {
-            say(newcomer.id, text!("had not begun to join"));
+            add_phrase(newcomer.id, text!("had not begun to join"));
         }
-        self.parts.extend(phrases.into_iter().map(|(phrase, nodes)| {
+        self.parts.extend(nodes_by_phrase.into_iter().map(|(phrase, nodes)| {
             text!("{nodes} {words}", nodes = joined(&nodes), words = phrase)
         }));
     }
 
-    fn links(&mut self, from: &Frame, to: &Frame) {
-        let [was_cut, is_cut] = [from, to].map(|frame| pairs(&frame.cuts));
+    fn compare_links(&mut self, from: &Frame, to: &Frame) {
+        let [was_cut, is_cut] = [from, to].map(|frame| undirected_pairs(&frame.cuts));
         let cut: Vec<_> = is_cut.iter().filter(|pair| !was_cut.contains(pair)).copied().collect();
-        let whole: Vec<_> = was_cut.iter().filter(|pair| !is_cut.contains(pair)).copied().collect();
+        let healed: Vec<_> =
+            was_cut.iter().filter(|pair| !is_cut.contains(pair)).copied().collect();
         self.add(
             !cut.is_empty(),
-            || text!("{links} cut", links = linked(&cut)),
-            || text!("{links} still cut", links = linked(&cut)),
+            || text!("{links} cut", links = describe_links(&cut)),
+            || text!("{links} still cut", links = describe_links(&cut)),
         );
         self.add(
-            !whole.is_empty(),
-            || text!("{links} healed", links = linked(&whole)),
-            || text!("{links} not cut", links = linked(&whole)),
+            !healed.is_empty(),
+            || text!("{links} healed", links = describe_links(&healed)),
+            || text!("{links} not cut", links = describe_links(&healed)),
         );
         let [clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
         self.add(
@@ -100,7 +105,7 @@ impl FrameDiff {
         );
     }
 
-    fn sizes(&mut self, from: &Frame, to: &Frame) {
+    fn compare_quorum_and_workload(&mut self, from: &Frame, to: &Frame) {
         let quorum = to.quorum;
         let sizes = format!("{}, {}, {}", quorum.n(), quorum.r(), quorum.w());
         self.add(
@@ -118,10 +123,10 @@ impl FrameDiff {
             },
             || text!("the consistency levels were: {levels}", levels = describe_levels(to.levels)),
         );
-        let seen = |workload: &crate::scenario::Workload| {
+        let visible_settings = |workload: &crate::scenario::Workload| {
             (workload.on, workload.on.then_some(workload.rate))
         };
-        let differs = seen(&from.workload) != seen(&to.workload);
+        let differs = visible_settings(&from.workload) != visible_settings(&to.workload);
         if to.workload.on {
             let rate = number(&to.workload.rate.to_string());
             self.add(
@@ -138,7 +143,7 @@ impl FrameDiff {
         }
     }
 
-    fn channels(&mut self, from: &Frame, to: &Frame) {
+    fn compare_network(&mut self, from: &Frame, to: &Frame) {
         let delays = |frame: &Frame| (frame.latency.clone(), frame.legs.clone(), frame.regions);
         self.add(
             delays(from) != delays(to),
@@ -166,7 +171,7 @@ impl FrameDiff {
         );
     }
 
-    fn rules(&mut self, from: &Frame, to: &Frame) {
+    fn compare_settings(&mut self, from: &Frame, to: &Frame) {
         self.add(
             from.settings != to.settings,
             || text!("the mechanisms’ settings changed"),
@@ -195,10 +200,11 @@ impl FrameDiff {
         }
     }
 
-    fn key(&mut self, from: &Frame, to: &Frame) {
-        let Some((before, now)) = from.key.as_ref().zip(to.key.as_ref()) else { return };
-        let (key, differs) = (&now.key, before.key == now.key && before.agreed != now.agreed);
-        if now.agreed {
+    fn compare_key(&mut self, from: &Frame, to: &Frame) {
+        let Some((from_key, to_key)) = from.key.as_ref().zip(to.key.as_ref()) else { return };
+        let (key, differs) =
+            (&to_key.key, from_key.key == to_key.key && from_key.agreed != to_key.agreed);
+        if to_key.agreed {
             self.add(
                 differs,
                 || text!("the replicas of {key} agree again"),
@@ -213,15 +219,17 @@ impl FrameDiff {
         }
     }
 
-    fn operations(&mut self, from: &Frame, to: &Frame) {
-        let (earlier, later) = if self.back { (to, from) } else { (from, to) };
+    fn compare_operations(&mut self, from: &Frame, to: &Frame) {
+        let (earlier, later) = if self.is_backward { (to, from) } else { (from, to) };
         let (earlier, later) = (&earlier.totals, &later.totals);
         let stale = later.stale.saturating_sub(earlier.stale);
         let reads = EndedOperations::between(&earlier.reads, &later.reads);
         let writes = EndedOperations::between(&earlier.writes, &later.writes);
         let parts = [
-            (reads.all > 0).then(|| reads.noted(count!(reads.all, "# read", "# reads"), stale)),
-            (writes.all > 0).then(|| writes.noted(count!(writes.all, "# write", "# writes"), 0)),
+            (reads.total > 0)
+                .then(|| reads.with_details(count!(reads.total, "# read", "# reads"), stale)),
+            (writes.total > 0)
+                .then(|| writes.with_details(count!(writes.total, "# write", "# writes"), 0)),
         ];
         let parts: Vec<String> = parts.into_iter().flatten().collect();
         let operations = list(&parts);
@@ -239,51 +247,51 @@ impl FrameDiff {
     }
 }
 
-fn differences(from: &NodeFrame, to: &NodeFrame, back: bool) -> Vec<&'static str> {
+fn node_differences(from: &NodeFrame, to: &NodeFrame, is_backward: bool) -> Vec<&'static str> {
     let mut phrases = Vec::new();
-    let mut add = |differs: bool, came: &'static str, was: &'static str| {
+    let mut add = |differs: bool, forward_text: &'static str, backward_text: &'static str| {
         if differs {
-            phrases.push(if back { was } else { came });
+            phrases.push(if is_backward { backward_text } else { forward_text });
         }
     };
-    let (came, was) = if to.up {
+    let (forward_text, backward_text) = if to.up {
         (text!("came up"), text!("up" in "node"))
     } else {
         (text!("went down"), text!("down" in "node"))
     };
-    add(from.up != to.up, came, was);
+    add(from.up != to.up, forward_text, backward_text);
     add(from.wipes != to.wipes, text!("lost its disk"), text!("still had its disk"));
-    let (came, was) = if to.paused {
+    let (forward_text, backward_text) = if to.paused {
         (text!("paused" in "node"), text!("paused" in "node"))
     } else {
         (text!("resumed after a pause"), text!("not paused"))
     };
-    add(from.paused != to.paused, came, was);
-    let (came, was) = if to.slow_by > Duration::ZERO {
+    add(from.paused != to.paused, forward_text, backward_text);
+    let (forward_text, backward_text) = if to.slow_by > Duration::ZERO {
         (text!("slow now"), text!("slow" in "node"))
     } else {
         (text!("back at full speed"), text!("not slow"))
     };
-    add(from.slow_by != to.slow_by, came, was);
-    let (came, was) = match to.status {
+    add(from.slow_by != to.slow_by, forward_text, backward_text);
+    let (forward_text, backward_text) = match to.status {
         Status::Joining => (text!("began to join"), text!("joining" in "node")),
         Status::Normal => (text!("holds its ranges"), text!("holding its ranges")),
         Status::Leaving => (text!("began to leave"), text!("leaving" in "node")),
         Status::Left => (text!("left" in "node"), text!("gone" in "node")),
         Status::Removed => (text!("was removed"), text!("removed" in "node")),
     };
-    add(from.status != to.status, came, was);
+    add(from.status != to.status, forward_text, backward_text);
     phrases
 }
 
 /// Returns the pairs of nodes that do not reach each other in at least one direction.
-fn pairs(cuts: &[(NodeId, NodeId)]) -> SortedSet<(NodeId, NodeId)> {
+fn undirected_pairs(cuts: &[(NodeId, NodeId)]) -> SortedSet<(NodeId, NodeId)> {
     SortedSet::of_many(cuts.iter().map(|&(a, b)| (a.min(b), a.max(b))))
 }
 
 /// Lists a few links by name, or gives only their number if there are many.
-fn linked(links: &[(NodeId, NodeId)]) -> String {
-    if links.len() > NAMED_LINKS {
+fn describe_links(links: &[(NodeId, NodeId)]) -> String {
+    if links.len() > MAX_NAMED_LINKS {
         return text!("{number} links", number = links.len());
     }
     let names: Vec<String> = links.iter().map(|(a, b)| format!("{a}–{b}")).collect();
@@ -292,18 +300,18 @@ fn linked(links: &[(NodeId, NodeId)]) -> String {
 
 /// The operations of one kind that ended between two moments.
 struct EndedOperations {
-    all: u64,
+    total: u64,
     failed: u64,
 }
 
 impl EndedOperations {
     fn between(earlier: &OutcomeCounts, later: &OutcomeCounts) -> Self {
         let failed = later.failed.saturating_sub(earlier.failed);
-        Self { all: later.ok.saturating_sub(earlier.ok) + failed, failed }
+        Self { total: later.ok.saturating_sub(earlier.ok) + failed, failed }
     }
 
     /// Appends the numbers of stale and failed operations to a text such as "3 reads".
-    fn noted(&self, count_text: String, stale: u64) -> String {
+    fn with_details(&self, count_text: String, stale: u64) -> String {
         let failed = self.failed;
         match (stale, failed) {
             (0, 0) => count_text,

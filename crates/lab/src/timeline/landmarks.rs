@@ -3,8 +3,8 @@
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::{Event, Instant, NodeId, RequestId};
 
-use super::{Sought, Timeline};
-use crate::lab::{KEPT, Lab};
+use super::{EntrySeek, Timeline};
+use crate::lab::{JOURNAL_CAPACITY, Lab};
 use crate::views::explain::Explanation;
 
 /// A kind of journal entry that the user can step to.
@@ -24,10 +24,10 @@ pub enum Landmark {
 
 impl Landmark {
     /// Whether an entry is of this kind.
-    fn is(self, entry: &Entry) -> bool {
+    fn matches(self, entry: &Entry) -> bool {
         match self {
             Self::Message(request) => {
-                let is_step = matches!(
+                let is_message_event = matches!(
                     entry.kind,
                     EntryKind::Sent { .. }
                         | EntryKind::Delivered { .. }
@@ -35,32 +35,34 @@ impl Landmark {
                         | EntryKind::Lost { .. }
                         | EntryKind::Returned { .. }
                 );
-                is_step && entry.kind.request() == Some(request)
+                is_message_event && entry.kind.request() == Some(request)
             }
-            Self::End(of) => {
-                matches!(&entry.kind, EntryKind::Returned { request, .. } if *request == of)
+            Self::End(target) => {
+                matches!(&entry.kind, EntryKind::Returned { request, .. } if *request == target)
             }
             Self::AnyEnd => matches!(entry.kind, EntryKind::Returned { .. }),
             Self::Exchange => {
                 matches!(entry.kind, EntryKind::Node { event: Event::ExchangeBegan { .. }, .. })
             }
-            Self::ExchangeStep(of) => match &entry.kind {
-                EntryKind::Node { event, .. } => is_step(event) && event.request() == Some(of),
+            Self::ExchangeStep(target) => match &entry.kind {
+                EntryKind::Node { event, .. } => {
+                    is_exchange_step(event) && event.request() == Some(target)
+                }
                 _ => false,
             },
         }
     }
 
     /// Whether this entry starts the operation, exchange or run, so that no matching entry can come before it.
-    fn begins_with(self, entry: &Entry) -> bool {
+    fn is_search_boundary(self, entry: &Entry) -> bool {
         match self {
-            Self::Message(of) | Self::End(of) => {
-                matches!(&entry.kind, EntryKind::Invoked { request, .. } if *request == of)
+            Self::Message(target) | Self::End(target) => {
+                matches!(&entry.kind, EntryKind::Invoked { request, .. } if *request == target)
             }
             Self::AnyEnd | Self::Exchange => entry.number == 0,
-            Self::ExchangeStep(of) => match &entry.kind {
+            Self::ExchangeStep(target) => match &entry.kind {
                 EntryKind::Node { event: Event::ExchangeBegan { exchange, .. }, .. } => {
-                    *exchange == of
+                    *exchange == target
                 }
                 _ => false,
             },
@@ -68,7 +70,7 @@ impl Landmark {
     }
 }
 
-const fn is_step(event: &Event) -> bool {
+const fn is_exchange_step(event: &Event) -> bool {
     matches!(
         event,
         Event::HashesCompared { .. }
@@ -91,7 +93,7 @@ pub enum SearchBack {
         request: Option<RequestId>,
     },
     /// The landmark is not in this slice. Continue the search before the entry with this number.
-    Before(u64),
+    ContinueBefore(u64),
     /// The run has no such landmark in the past.
     Nothing,
 }
@@ -115,58 +117,72 @@ pub enum SearchForward {
 impl Timeline {
     /// Returns the number of the journal entry at which the current moment begins. Directly after a seek to an entry,
     /// this is the first entry of the same step. Otherwise it is the first entry of the current instant.
-    pub fn here(&self) -> u64 {
-        let written = self.lab.written();
-        if let Some(sought) = self.sought_here() {
-            return sought.first;
+    pub fn current_entry(&self) -> u64 {
+        let written = self.lab.entries_written();
+        if let Some(last_seek) = self.current_seek() {
+            return last_seek.first_entry;
         }
         let now = self.now();
-        let of_now = self.lab.journal(0..u64::MAX).rev().take_while(|entry| entry.at == now);
-        of_now.last().map_or(written, |entry| entry.number)
+        let current_entries =
+            self.lab.journal(0..u64::MAX).rev().take_while(|entry| entry.at == now);
+        current_entries.last().map_or(written, |entry| entry.number)
     }
 
     /// Searches for the last landmark before entry `before`. One call searches the kept journal and then replays from
     /// one earlier checkpoint. The run itself does not move.
     pub fn search_back(&self, landmark: Landmark, before: u64) -> SearchBack {
-        let mut reached = before;
+        let mut searched_to = before;
         for entry in self.lab.journal(0..before).rev() {
-            if landmark.is(entry) {
-                return found(entry);
+            if landmark.matches(entry) {
+                return found_at(entry);
             }
-            if landmark.begins_with(entry) {
+            if landmark.is_search_boundary(entry) {
                 return SearchBack::Nothing;
             }
-            reached = entry.number;
+            searched_to = entry.number;
         }
-        if reached == 0 {
+        if searched_to == 0 {
             return SearchBack::Nothing;
         }
-        let start = self.checkpoints.last(|lab| lab.written() < reached);
-        let begins_at = start.written();
-        let (mut last, mut begun) = (None, begins_at == 0);
-        let mut lab = start.clone().with_commands_of(&self.lab);
-        lab.advance_with(self.furthest, reached - begins_at, &mut |entry| {
-            if entry.number < reached && landmark.is(entry) {
-                last = Some(found(entry));
+        let checkpoint = self.checkpoints.last(|lab| lab.entries_written() < searched_to);
+        let checkpoint_entry = checkpoint.entries_written();
+        let (mut last_match, mut reached_boundary) = (None, checkpoint_entry == 0);
+        let mut lab = checkpoint.clone().with_commands_of(&self.lab);
+        lab.advance_with(self.furthest, searched_to - checkpoint_entry, &mut |entry| {
+            if entry.number < searched_to && landmark.matches(entry) {
+                last_match = Some(found_at(entry));
             }
-            begun |= landmark.begins_with(entry);
+            reached_boundary |= landmark.is_search_boundary(entry);
         });
-        let nothing = if begun { SearchBack::Nothing } else { SearchBack::Before(begins_at) };
-        last.unwrap_or(nothing)
+        let not_found = if reached_boundary {
+            SearchBack::Nothing
+        } else {
+            SearchBack::ContinueBefore(checkpoint_entry)
+        };
+        last_match.unwrap_or(not_found)
     }
 
     /// Runs until just after the next landmark, for at most `max_steps` steps.
     pub fn search_forward(&mut self, landmark: Landmark, max_steps: u32) -> SearchForward {
         for _ in 0..max_steps {
-            let written = self.lab.written();
+            let written_before = self.lab.entries_written();
             if !self.step() {
                 return SearchForward::Nothing;
             }
-            let new = self.lab.written();
-            if let Some(entry) = self.lab.journal(written..new).find(|entry| landmark.is(entry)) {
+            let written_after = self.lab.entries_written();
+            if let Some(entry) = self
+                .lab
+                .journal(written_before..written_after)
+                .find(|entry| landmark.matches(entry))
+            {
                 let (number, request) = (entry.number, entry.kind.request());
                 let at = self.now();
-                self.sought = Some(Sought { at, number, first: written, written: new });
+                self.last_seek = Some(EntrySeek {
+                    at,
+                    number,
+                    first_entry: written_before,
+                    written: written_after,
+                });
                 return SearchForward::Found { number, request };
             }
         }
@@ -177,13 +193,14 @@ impl Timeline {
     /// continued from a checkpoint, the earlier part is replayed to get the evidence. A linearizability violation that
     /// a verdict has found for the operation is explained last.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
-        let here = self.lab.written();
-        let first = self.lab.journal(0..u64::MAX).next().map_or(here, |entry| entry.number);
-        let is_full = first == 0 || here - first >= KEPT;
-        let full = (!is_full).then(|| self.with_full_journal());
-        let lab = full.as_ref().unwrap_or(&self.lab);
+        let entries_written = self.lab.entries_written();
+        let oldest_entry =
+            self.lab.journal(0..u64::MAX).next().map_or(entries_written, |entry| entry.number);
+        let is_full = oldest_entry == 0 || entries_written - oldest_entry >= JOURNAL_CAPACITY;
+        let replayed = (!is_full).then(|| self.with_full_journal());
+        let lab = replayed.as_ref().unwrap_or(&self.lab);
         let mut explanation = lab.explain(request)?;
-        self.explain_breach(&mut explanation, lab.checker.anomalies.of(request));
+        self.explain_breach(&mut explanation, lab.checker.anomalies.for_request(request));
         Some(explanation)
     }
 
@@ -192,10 +209,12 @@ impl Timeline {
     pub fn watch_phi(&mut self, pair: Option<(NodeId, NodeId)>) {
         self.lab.watch_phi(pair);
         if pair.is_some() {
-            let here = self.lab.written();
-            let start = self.checkpoints.last(|lab| lab.written() + KEPT <= here);
-            let mut lab = start.clone().with_commands_of(&self.lab);
-            lab.advance(self.now(), here.saturating_sub(lab.written()));
+            let entries_written = self.lab.entries_written();
+            let checkpoint = self
+                .checkpoints
+                .last(|lab| lab.entries_written() + JOURNAL_CAPACITY <= entries_written);
+            let mut lab = checkpoint.clone().with_commands_of(&self.lab);
+            lab.advance(self.now(), entries_written.saturating_sub(lab.entries_written()));
             if lab.digest() == self.lab.digest() {
                 self.lab.adopt_phi_trace(lab);
             }
@@ -204,14 +223,16 @@ impl Timeline {
 
     /// Replays the run up to the current moment from an earlier checkpoint, so that its journal has the full length.
     fn with_full_journal(&self) -> Lab {
-        let here = self.lab.written();
-        let start = self.checkpoints.last(|lab| lab.written() + KEPT <= here);
-        let mut lab = start.clone().with_commands_of(&self.lab);
-        lab.advance(self.now(), here - lab.written());
+        let entries_written = self.lab.entries_written();
+        let checkpoint = self
+            .checkpoints
+            .last(|lab| lab.entries_written() + JOURNAL_CAPACITY <= entries_written);
+        let mut lab = checkpoint.clone().with_commands_of(&self.lab);
+        lab.advance(self.now(), entries_written - lab.entries_written());
         lab
     }
 }
 
-fn found(entry: &Entry) -> SearchBack {
+fn found_at(entry: &Entry) -> SearchBack {
     SearchBack::Found { at: entry.at, number: entry.number, request: entry.kind.request() }
 }

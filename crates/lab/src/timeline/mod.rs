@@ -6,7 +6,7 @@
 mod checkpoints;
 mod diff;
 mod landmarks;
-mod sequences;
+mod messages;
 mod verdicts;
 
 pub use crate::observers::{Column, Mark, MarkKind};
@@ -27,9 +27,9 @@ use checkpoints::Checkpoints;
 
 /// The number of entries that one slice of a seek writes before it returns to its caller: a few milliseconds of
 /// work.
-const SEEK_SLICE: u64 = 4_000;
+const ENTRIES_PER_SEEK_SLICE: u64 = 4_000;
 /// How many entries before its target a step back leaves a checkpoint, so that the next step back is fast.
-const APPROACH: u64 = 400;
+const NEAR_CHECKPOINT_DISTANCE: u64 = 400;
 /// The number of marks that are kept.
 const MAX_MARKS: usize = 50_000;
 
@@ -60,20 +60,20 @@ pub struct Timeline {
     /// The answers that made a key's history non-linearizable, by operation, each with an explanation.
     breaches: SortedMap<RequestId, (Breach, String)>,
     /// The result of the last seek to an entry.
-    sought: Option<Sought>,
+    last_seek: Option<EntrySeek>,
     /// The timeline's columns from before the last rewind, so that the known future stays visible.
-    line_ahead: Vec<Column>,
+    columns_before_rewind: Vec<Column>,
 }
 
 /// The position of the run after a seek to an entry.
 #[derive(Clone, Copy, Debug)]
-struct Sought {
+struct EntrySeek {
     /// The run's time after the seek.
     at: Instant,
     /// The number of the target entry.
     number: u64,
     /// The number of the first entry that was written in the same step as the target.
-    first: u64,
+    first_entry: u64,
     /// The number of entries that the run had written after the seek.
     written: u64,
 }
@@ -84,12 +84,20 @@ impl Timeline {
         let furthest = lab.now();
         let checkpoints = Checkpoints::new(lab.at_start());
         let (marks, breaches) = (VecDeque::new(), SortedMap::new());
-        Self { lab, checkpoints, furthest, marks, breaches, sought: None, line_ahead: Vec::new() }
-            .noted()
+        Self {
+            lab,
+            checkpoints,
+            furthest,
+            marks,
+            breaches,
+            last_seek: None,
+            columns_before_rewind: Vec::new(),
+        }
+        .with_progress_recorded()
     }
 
-    fn noted(mut self) -> Self {
-        self.note();
+    fn with_progress_recorded(mut self) -> Self {
+        self.record_progress();
         self
     }
 
@@ -121,12 +129,13 @@ impl Timeline {
     /// Runs until `until`, but stops once about `max_entries` journal entries are written. Returns `true` if it reached
     /// `until`.
     pub fn advance(&mut self, until: Instant, max_entries: u64) -> bool {
-        let stop = self.lab.written().saturating_add(max_entries);
+        let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
-            let left = stop.saturating_sub(self.lab.written());
-            let arrived = self.lab.advance(until, left.min(self.checkpoints.distance(&self.lab)));
-            self.note();
-            if arrived || self.lab.written() >= stop {
+            let remaining = entry_limit.saturating_sub(self.lab.entries_written());
+            let arrived =
+                self.lab.advance(until, remaining.min(self.checkpoints.distance(&self.lab)));
+            self.record_progress();
+            if arrived || self.lab.entries_written() >= entry_limit {
                 return arrived;
             }
         }
@@ -135,7 +144,7 @@ impl Timeline {
     /// Executes the next event, whenever it is due. Returns `false` if there is no event.
     pub fn step(&mut self) -> bool {
         let stepped = self.lab.step();
-        self.note();
+        self.record_progress();
         stepped
     }
 
@@ -151,23 +160,23 @@ impl Timeline {
         Ok(request)
     }
 
-    /// Undoes all but the first `kept` commands, and seeks to a position before the undone commands, as
+    /// Undoes all but the first `keep_count` commands, and seeks to a position before the undone commands, as
     /// [`Timeline::restore`] does. That position becomes the end of the run.
-    pub fn take_back(&mut self, kept: usize, at: Instant, written: u64) {
-        let commands = self.lab.run.all_commands().iter().take(kept).cloned().collect();
-        self.adopt(commands);
-        self.restore(at, written);
+    pub fn undo_commands(&mut self, keep_count: usize, at: Instant, entries_written: u64) {
+        let commands = self.lab.run.all_commands().iter().take(keep_count).cloned().collect();
+        self.replace_commands(commands);
+        self.restore(at, entries_written);
         self.discard_future();
     }
 
     fn discard_future(&mut self) {
-        let written = self.lab.written();
+        let written = self.lab.entries_written();
         self.checkpoints.forget_after(written);
         let now = self.now();
-        self.keep_marks(|mark| mark.at <= now && mark.number < written);
+        self.retain_marks(|mark| mark.at <= now && mark.number < written);
         self.furthest = self.lab.now();
-        self.line_ahead.clear();
-        self.note();
+        self.columns_before_rewind.clear();
+        self.record_progress();
     }
 
     /// Lists the latest 50,000 marks up to the run's furthest moment, oldest first.
@@ -176,40 +185,43 @@ impl Timeline {
     }
 
     /// Returns the operations and changes up to the run's furthest moment, grouped into a few dozen columns.
-    pub fn line(&self) -> &[Column] {
-        let is_ahead = self.line_ahead.last().is_some_and(|last| last.entry >= self.lab.written());
-        if is_ahead { &self.line_ahead } else { &self.lab.observers.line.0 }
+    pub fn columns(&self) -> &[Column] {
+        let is_ahead = self
+            .columns_before_rewind
+            .last()
+            .is_some_and(|last| last.entry >= self.lab.entries_written());
+        if is_ahead { &self.columns_before_rewind } else { &self.lab.observers.line.0 }
     }
 
     /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
     pub fn next_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
-        let (now, written) = (self.now(), self.lab.written());
-        let mut ahead = self.marks.iter().filter(|mark| mark.is_ahead_of(now, written));
-        ahead.find(|mark| kind.is_none_or(|kind| kind == mark.kind))
+        let (now, written) = (self.now(), self.lab.entries_written());
+        let mut future_marks = self.marks.iter().filter(|mark| mark.is_ahead_of(now, written));
+        future_marks.find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
 
     /// Returns the last mark before the present moment. If `kind` is given, only marks of that kind count. Directly
     /// after a seek to an entry, returns the last mark before that entry.
     pub fn previous_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
-        let before = |mark: &&Mark| match self.sought_here() {
-            Some(sought) => mark.number < sought.number,
+        let is_past = |mark: &&Mark| match self.current_seek() {
+            Some(last_seek) => mark.number < last_seek.number,
             None => mark.at < self.now(),
         };
         self.marks
             .iter()
             .rev()
-            .filter(before)
+            .filter(is_past)
             .find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
 
     /// Returns the operation to show if none is selected: the operation of the latest mark after `since`, or else the
     /// latest client operation. Returns `None` if the kept journal has no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
-        let (now, written) = (self.now(), self.lab.written());
+        let (now, written) = (self.now(), self.lab.entries_written());
         let mut marks = self.marks.iter().rev().skip_while(|mark| mark.is_ahead_of(now, written));
-        let marked =
+        let marked_request =
             marks.by_ref().take_while(|mark| mark.at > since).find_map(|mark| mark.request);
-        marked.or_else(|| {
+        marked_request.or_else(|| {
             self.lab.journal(0..written).rev().find_map(|entry| match &entry.kind {
                 EntryKind::Invoked { request, .. } => Some(*request),
                 _ => None,
@@ -221,15 +233,16 @@ impl Timeline {
     /// has no such operation.
     pub fn latest_answered(&self, key: Option<&str>) -> Option<RequestId> {
         let mut answered = SortedSet::new();
-        let entries = self.lab.journal(0..self.lab.written());
+        let entries = self.lab.journal(0..self.lab.entries_written());
         entries.rev().find_map(|entry| match &entry.kind {
             EntryKind::Returned { request, .. } => {
                 answered.insert(*request);
                 None
             }
-            EntryKind::Invoked { request, key: of, .. } => {
-                let is_it = answered.contains(request) && key.is_none_or(|key| of.name() == key);
-                is_it.then_some(*request)
+            EntryKind::Invoked { request, key: request_key, .. } => {
+                let is_match =
+                    answered.contains(request) && key.is_none_or(|key| request_key.name() == key);
+                is_match.then_some(*request)
             }
             _ => None,
         })
@@ -262,61 +275,61 @@ impl Timeline {
         self.lab.whole_link(self.furthest)
     }
 
-    /// Seeks to the exact position at which [`Timeline::now`] returned `at` and [`Lab::written`] returned `written`. A
+    /// Seeks to the exact position at which [`Timeline::now`] returned `at` and [`Lab::entries_written`] returned `entries_written`. A
     /// seek by time alone is not exact, because it executes all steps that share the instant.
-    pub fn restore(&mut self, at: Instant, written: u64) {
+    pub fn restore(&mut self, at: Instant, entries_written: u64) {
         self.seek(at);
-        if self.lab.written() > written {
-            match written.checked_sub(1) {
+        if self.lab.entries_written() > entries_written {
+            match entries_written.checked_sub(1) {
                 Some(last) => _ = self.seek_entry(last),
-                None => self.go_back(|lab| lab.written() == 0),
+                None => self.restore_checkpoint(|lab| lab.entries_written() == 0),
             }
             // Steps that write no entries may lie between that entry and `at`.
-            while self.now() < at && self.lab.written() == written && self.step() {}
+            while self.now() < at && self.lab.entries_written() == entries_written && self.step() {}
         }
     }
 
     /// Seeks to a time in the past or the future, including the events that are due then. Beyond the furthest moment,
     /// the run simply continues.
     pub fn seek(&mut self, to: Instant) {
-        while !self.seek_some(to) {}
+        while !self.seek_slice(to) {}
     }
 
     /// Does one slice of a seek, so that the app stays responsive. Returns `true` once the run has reached `to`.
-    pub fn seek_some(&mut self, to: Instant) -> bool {
+    pub fn seek_slice(&mut self, to: Instant) -> bool {
         if to < self.now() || self.checkpoints.is_nearer(&self.lab, |lab| lab.now() <= to) {
-            self.go_back(|lab| lab.now() <= to);
+            self.restore_checkpoint(|lab| lab.now() <= to);
         }
-        self.advance(to, SEEK_SLICE)
+        self.advance(to, ENTRIES_PER_SEEK_SLICE)
     }
 
     /// Seeks to just after the journal entry with this number, in the past or the future. Entries of one step, such as
     /// a message's arrival and its effects at the receiver, are not separated. Returns `false` if the run has no such
     /// entry up to its furthest moment.
     pub fn seek_entry(&mut self, number: u64) -> bool {
-        if number < self.lab.written() {
-            self.go_back(|lab| lab.written() <= number);
+        if number < self.lab.entries_written() {
+            self.restore_checkpoint(|lab| lab.entries_written() <= number);
         }
-        let mut first = self.lab.written();
-        while self.lab.written() <= number {
-            first = self.lab.written();
+        let mut first_entry = self.lab.entries_written();
+        while self.lab.entries_written() <= number {
+            first_entry = self.lab.entries_written();
             // Advance in large slices while the entry is far away, and in single steps near it.
-            let far = number.saturating_sub(first) > SEEK_SLICE;
-            if self.lab.now() > self.furthest || !self.step_or_run(far) {
+            let is_far = number.saturating_sub(first_entry) > ENTRIES_PER_SEEK_SLICE;
+            if self.lab.now() > self.furthest || !self.step_or_run(is_far) {
                 return false;
             }
         }
-        let (at, written) = (self.now(), self.lab.written());
-        self.sought = Some(Sought { at, number, first, written });
+        let (at, written) = (self.now(), self.lab.entries_written());
+        self.last_seek = Some(EntrySeek { at, number, first_entry, written });
         true
     }
 
     /// Does one slice of a seek to just after the entry with this number, which was written at `at`. Returns `true`
     /// once the run is there. See [`Timeline::seek_entry`].
-    pub fn seek_entry_some(&mut self, number: u64, at: Instant) -> bool {
-        let before = Instant::from_us(at.as_us().saturating_sub(1));
-        let is_close = self.lab.written() <= number && self.now() >= before;
-        if !is_close && !self.seek_some(before) {
+    pub fn seek_entry_slice(&mut self, number: u64, at: Instant) -> bool {
+        let just_before = Instant::from_us(at.as_us().saturating_sub(1));
+        let is_close = self.lab.entries_written() <= number && self.now() >= just_before;
+        if !is_close && !self.seek_slice(just_before) {
             return false;
         }
         // Only the few entries of that instant are left.
@@ -326,16 +339,16 @@ impl Timeline {
 
     /// Goes back by one step. Returns `false` at the beginning of the run.
     pub fn step_back(&mut self) -> bool {
-        let here = self.lab.written();
-        if here == 0 {
+        let entries_written = self.lab.entries_written();
+        if entries_written == 0 {
             return false;
         }
-        self.go_back(|lab| lab.written() < here);
-        self.approach(here);
+        self.restore_checkpoint(|lab| lab.entries_written() < entries_written);
+        self.checkpoint_shortly_before(entries_written);
         let start = self.lab.clone();
         // One step can write several entries, so count the steps up to the old position, and replay all but the last.
         let mut steps = 0_u32;
-        while self.step() && self.lab.written() < here {
+        while self.step() && self.lab.entries_written() < entries_written {
             steps += 1;
         }
         self.lab = start;
@@ -345,39 +358,46 @@ impl Timeline {
 
     /// Returns a copy of the run at the last checkpoint before the entry with this number.
     pub(crate) fn lab_before(&self, number: u64) -> Lab {
-        let past = self.checkpoints.last(|lab| lab.written() <= number).clone();
-        past.with_commands_of(&self.lab)
+        let checkpoint = self.checkpoints.last(|lab| lab.entries_written() <= number).clone();
+        checkpoint.with_commands_of(&self.lab)
     }
 
     /// Replaces the user's commands. If the run has already passed the first command that differs, it rewinds to a
     /// checkpoint before that command.
-    pub(crate) fn adopt(&mut self, commands: Vec<(Instant, Command)>) {
-        let own = self.lab.run.all_commands();
-        let same = own.iter().zip(&commands).take_while(|(own, new)| own == new).count();
-        let changes = [own.get(same), commands.get(same)];
-        let Some(from) = changes.into_iter().flatten().map(|(at, _)| *at).min() else { return };
-        let fits = |lab: &Lab| lab.commands().len() <= same && lab.now() <= from;
-        self.checkpoints.keep(fits);
-        if !fits(&self.lab) {
-            self.lab = self.checkpoints.last(fits).clone();
+    pub(crate) fn replace_commands(&mut self, commands: Vec<(Instant, Command)>) {
+        let old_commands = self.lab.run.all_commands();
+        let common_prefix =
+            old_commands.iter().zip(&commands).take_while(|(old, new)| old == new).count();
+        let first_differences = [old_commands.get(common_prefix), commands.get(common_prefix)];
+        let Some(diverges_at) = first_differences.into_iter().flatten().map(|(at, _)| *at).min()
+        else {
+            return;
+        };
+        let is_unaffected =
+            |lab: &Lab| lab.commands().len() <= common_prefix && lab.now() <= diverges_at;
+        self.checkpoints.keep(is_unaffected);
+        if !is_unaffected(&self.lab) {
+            self.lab = self.checkpoints.last(is_unaffected).clone();
         }
         self.furthest = self.lab.now();
-        self.line_ahead.clear();
-        let written = self.lab.written();
+        self.columns_before_rewind.clear();
+        let written = self.lab.entries_written();
         let now = self.now();
-        self.keep_marks(|mark| mark.at <= now && mark.number < written);
+        self.retain_marks(|mark| mark.at <= now && mark.number < written);
         self.lab.run.set_commands(commands);
     }
 
     /// If the entry with this number is far ahead, runs to shortly before it and saves a checkpoint there.
-    fn approach(&mut self, number: u64) {
-        let far = number.saturating_sub(APPROACH).saturating_sub(self.lab.written());
-        if far <= APPROACH {
+    fn checkpoint_shortly_before(&mut self, number: u64) {
+        let distance = number
+            .saturating_sub(NEAR_CHECKPOINT_DISTANCE)
+            .saturating_sub(self.lab.entries_written());
+        if distance <= NEAR_CHECKPOINT_DISTANCE {
             return;
         }
         let start = self.lab.clone();
-        self.lab.advance(self.furthest, far);
-        if self.lab.written() < number {
+        self.lab.advance(self.furthest, distance);
+        if self.lab.entries_written() < number {
             self.checkpoints.keep_near(&mut self.lab);
         } else {
             // A single step wrote so many entries that it passed the target.
@@ -386,38 +406,39 @@ impl Timeline {
     }
 
     /// Updates the furthest moment and the marks, and saves a checkpoint if one is due.
-    fn note(&mut self) {
+    fn record_progress(&mut self) {
         self.furthest = self.furthest.max(self.lab.now());
-        let known = self.marks.back().map(|mark| (mark.at, mark.number));
+        let last_mark = self.marks.back().map(|mark| (mark.at, mark.number));
         for mark in self.lab.take_marks() {
-            if known.is_none_or(|known| (mark.at, mark.number) > known) {
+            if last_mark.is_none_or(|last_mark| (mark.at, mark.number) > last_mark) {
                 if self.marks.len() == MAX_MARKS {
                     self.marks.pop_front();
                 }
                 self.marks.push_back(mark);
             }
         }
-        self.checkpoints.note(&mut self.lab);
+        self.checkpoints.save_if_due(&mut self.lab);
     }
 
     /// Returns the result of the last seek to an entry, or `None` if the run has moved since.
-    fn sought_here(&self) -> Option<Sought> {
-        self.sought.filter(|seek| (seek.at, seek.written) == (self.now(), self.lab.written()))
+    fn current_seek(&self) -> Option<EntrySeek> {
+        self.last_seek
+            .filter(|seek| (seek.at, seek.written) == (self.now(), self.lab.entries_written()))
     }
 
     /// Advances by a slice if the target is far, or else by one step. Returns `false` if the run can go no further.
-    fn step_or_run(&mut self, far: bool) -> bool {
-        if far {
-            !self.advance(self.furthest, SEEK_SLICE) || self.is_in_the_past()
+    fn step_or_run(&mut self, is_far: bool) -> bool {
+        if is_far {
+            !self.advance(self.furthest, ENTRIES_PER_SEEK_SLICE) || self.is_in_the_past()
         } else {
             self.step()
         }
     }
 
-    /// Continues from the last checkpoint that `fits` accepts. The user's later commands will be replayed.
-    fn go_back(&mut self, fits: impl Fn(&Lab) -> bool) {
-        self.line_ahead = self.line().to_vec();
-        let past = self.checkpoints.last(fits).clone();
-        self.lab = past.with_commands_of(&self.lab);
+    /// Continues from the last checkpoint that `is_suitable` accepts. The user's later commands will be replayed.
+    fn restore_checkpoint(&mut self, is_suitable: impl Fn(&Lab) -> bool) {
+        self.columns_before_rewind = self.columns().to_vec();
+        let checkpoint = self.checkpoints.last(is_suitable).clone();
+        self.lab = checkpoint.with_commands_of(&self.lab);
     }
 }

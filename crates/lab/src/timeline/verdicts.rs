@@ -39,7 +39,7 @@ impl Timeline {
     /// Returns the last `count` lines of the event log, as [`Lab::log`](crate::Lab::log) does, with what the
     /// verdicts so far say of the operations.
     pub fn log(&self, count: usize) -> Vec<LogLine> {
-        self.lab.log_with(count, |request| {
+        self.lab.log_with_anomalies(count, |request| {
             self.breaches.contains_key(&request).then_some(Anomaly::NotLinearizable)
         })
     }
@@ -53,7 +53,7 @@ impl Timeline {
     }
 
     /// Drops the marks of a discarded future.
-    pub(super) fn keep_marks(&mut self, is_kept: impl Fn(&Mark) -> bool) {
+    pub(super) fn retain_marks(&mut self, is_kept: impl Fn(&Mark) -> bool) {
         self.marks.retain(is_kept);
         let broken = self.marks.iter().filter(|mark| mark.kind == MarkKind::NotLinearizable);
         let broken: SortedSet<RequestId> = broken.filter_map(|mark| mark.request).collect();
@@ -64,7 +64,8 @@ impl Timeline {
     /// those of its operation.
     pub(super) fn explain_breach(&self, explanation: &mut Explanation, anomalies: &[Anomaly]) {
         let breach = self.breaches.get(&explanation.request);
-        let Some((breach, why)) = breach.filter(|(breach, _)| breach.entry < self.lab.written())
+        let Some((breach, why)) =
+            breach.filter(|(breach, _)| breach.entry < self.lab.entries_written())
         else {
             return;
         };

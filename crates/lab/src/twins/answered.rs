@@ -58,7 +58,7 @@ impl AnswerChecker {
 
     /// Processes an entry of the journal. Returns the measurements of the operation that ended with it, or
     /// `None` if none did.
-    pub(super) fn take(&mut self, entry: &Entry) -> Option<Finding> {
+    pub(super) fn check_entry(&mut self, entry: &Entry) -> Option<Finding> {
         if let EntryKind::Intervention(Intervention::Settings(settings)) = &entry.kind {
             self.rules = OracleRules::new(settings);
         }

@@ -40,7 +40,7 @@ pub struct Companion {
     readers: [JournalReader; 2],
     comparison: Comparison,
     /// The time of the latest entry that was compared.
-    until: Instant,
+    compared_until: Instant,
 }
 
 impl Companion {
@@ -54,19 +54,19 @@ impl Companion {
         setting.apply(&mut scenario);
         let mut companion = Self::beside(Timeline::new(Lab::open(scenario)?), shown);
         companion.setting = Some(setting);
-        companion.timeline.adopt(setting.applied_to(&companion.commands));
+        companion.timeline.replace_commands(setting.adapt_commands(&companion.commands));
         Ok(companion)
     }
 
     /// Creates a companion from another run, such as a fork of the shown run.
     pub fn beside(other: Timeline, shown: &Timeline) -> Self {
         Self {
-            comparison: compare(shown, &other),
+            comparison: new_comparison(shown, &other),
             timeline: other,
             setting: None,
             commands: shown.lab().run.all_commands().to_vec(),
             readers: [JournalReader::default(), JournalReader::default()],
-            until: Instant::ZERO,
+            compared_until: Instant::ZERO,
         }
     }
 
@@ -91,40 +91,41 @@ impl Companion {
     /// caught up and nothing is left to compare; call again otherwise.
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
-        let arrived = self.timeline.seek_some(shown.now());
-        let Self { timeline, readers, comparison, until, .. } = self;
-        let mut read = true;
+        let arrived = self.timeline.seek_slice(shown.now());
+        let Self { timeline, readers, comparison, compared_until, .. } = self;
+        let mut has_read_all = true;
         for (side, (reader, run)) in readers.iter_mut().zip([shown, &*timeline]).enumerate() {
-            read &= reader.read(run, &mut |entry: &Entry| {
-                *until = entry.at.max(*until);
-                comparison.take(side, entry);
+            has_read_all &= reader.read(run, &mut |entry: &Entry| {
+                *compared_until = entry.at.max(*compared_until);
+                comparison.observe(side, entry);
             });
         }
-        arrived && read
+        arrived && has_read_all
     }
 
     /// Returns the progress towards the present time of the shown run, from 0 to 1.
-    pub fn part(&self, shown: &Timeline) -> f64 {
-        let part = |done: u64, all: u64| if done < all { done as f64 / all as f64 } else { 1.0 };
-        let advanced = part(self.timeline.now().as_us(), shown.now().as_us());
-        let read = part(self.readers[0].count(), shown.lab().written());
-        advanced.min(read)
+    pub fn progress(&self, shown: &Timeline) -> f64 {
+        let fraction =
+            |done: u64, total: u64| if done < total { done as f64 / total as f64 } else { 1.0 };
+        let time_progress = fraction(self.timeline.now().as_us(), shown.now().as_us());
+        let read_progress = fraction(self.readers[0].count(), shown.lab().entries_written());
+        time_progress.min(read_progress)
     }
 
     /// Returns the earliest requested operation whose answers or latencies differ, or `None` if none is
     /// known.
-    pub const fn first(&self) -> Option<&Difference> {
-        self.comparison.first()
+    pub const fn first_difference(&self) -> Option<&Difference> {
+        self.comparison.first_difference()
     }
 
     /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
-    pub const fn first_answer(&self) -> Option<&Difference> {
-        self.comparison.first_answer()
+    pub const fn first_answer_difference(&self) -> Option<&Difference> {
+        self.comparison.first_answer_difference()
     }
 
     /// Returns the number of operations that have ended in both runs, and how many of them got different answers.
-    pub const fn compared(&self) -> (u64, u64) {
-        self.comparison.compared()
+    pub const fn comparison_counts(&self) -> (u64, u64) {
+        self.comparison.comparison_counts()
     }
 
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
@@ -144,8 +145,8 @@ impl Companion {
     }
 
     /// Returns the time of the latest journal entry that was compared.
-    pub const fn until(&self) -> Instant {
-        self.until
+    pub const fn compared_until(&self) -> Instant {
+        self.compared_until
     }
 
     /// Repeats the commands that the shown run has received since the previous call. If they change the part of the run
@@ -155,22 +156,24 @@ impl Companion {
         if self.commands == commands {
             return;
         }
-        let same =
-            self.commands.iter().zip(commands).take_while(|(known, given)| known == given).count();
-        let is_more = same == self.commands.len();
-        if !is_more || commands.get(same).is_some_and(|(at, _)| *at < self.until) {
+        let common_prefix =
+            self.commands.iter().zip(commands).take_while(|(old, new)| old == new).count();
+        let is_appended = common_prefix == self.commands.len();
+        if !is_appended
+            || commands.get(common_prefix).is_some_and(|(at, _)| *at < self.compared_until)
+        {
             self.readers = [JournalReader::default(), JournalReader::default()];
-            self.comparison = compare(shown, &self.timeline);
-            self.until = Instant::ZERO;
+            self.comparison = new_comparison(shown, &self.timeline);
+            self.compared_until = Instant::ZERO;
         }
         self.commands = commands.to_vec();
         if let Some(setting) = self.setting {
-            self.timeline.adopt(setting.applied_to(&self.commands));
+            self.timeline.replace_commands(setting.adapt_commands(&self.commands));
         }
     }
 }
 
 /// Creates an empty comparison of two runs.
-fn compare(shown: &Timeline, other: &Timeline) -> Comparison {
+fn new_comparison(shown: &Timeline, other: &Timeline) -> Comparison {
     Comparison::new([&shown.lab().scenario().store, &other.lab().scenario().store])
 }

@@ -9,7 +9,7 @@ use ringside_store::{Instant, Key, Operation, RequestId, Response, Settings, Val
 use serde::Serialize;
 
 use super::answered::{AnswerChecker, Answered, Meter};
-use crate::format::{capital, client_name, operation_name, read_result};
+use crate::format::{capitalised, client_name, operation_name, read_result};
 
 /// The maximum number of ended operations of one run that wait for the other run. A limit is needed because an
 /// operation that only one run has, for example after a user's command, waits forever.
@@ -21,28 +21,28 @@ const MAX_UNPAIRED: usize = 10_000;
 #[derive(Clone, Debug)]
 pub(super) struct Comparison {
     /// The requests of the open operations.
-    asked: [SortedMap<RequestId, Asked>; 2],
+    open_requests: [SortedMap<RequestId, ClientRequest>; 2],
     /// The operations that have ended in this run, but not yet in the other run.
-    waiting: [SortedMap<RequestId, End>; 2],
+    unpaired_ends: [SortedMap<RequestId, EndedOperation>; 2],
     checkers: [AnswerChecker; 2],
     /// The measurements of the operations that have ended in both runs.
     meters: [Meter; 2],
-    first: Option<First>,
-    first_answer: Option<First>,
+    first_difference: Option<FirstDifference>,
+    first_answer_difference: Option<FirstDifference>,
     compared: u64,
     different: u64,
 }
 
 /// The earliest requested operation that differs, with its outcomes.
 #[derive(Clone, Debug)]
-struct First {
-    ends: [End; 2],
+struct FirstDifference {
+    ends: [EndedOperation; 2],
     difference: Difference,
 }
 
 /// The content of a request. It is compared too, because two forks may use one request ID for different user requests.
 #[derive(Clone, Debug, PartialEq)]
-struct Asked {
+struct ClientRequest {
     at: Instant,
     operation: Operation,
     key: Key,
@@ -51,8 +51,8 @@ struct Asked {
 
 /// An operation that has ended in one run.
 #[derive(Clone, Debug)]
-struct End {
-    asked: Asked,
+struct EndedOperation {
+    request: ClientRequest,
     answer: ClientAnswer,
     outcome: Outcome,
     took_us: u64,
@@ -113,31 +113,36 @@ impl Comparison {
     /// Creates the comparison of two runs that begin with these settings of the store.
     pub(super) fn new(settings: [&Settings; 2]) -> Self {
         Self {
-            asked: Default::default(),
-            waiting: Default::default(),
+            open_requests: Default::default(),
+            unpaired_ends: Default::default(),
             checkers: settings.map(AnswerChecker::new),
             meters: Default::default(),
-            first: None,
-            first_answer: None,
+            first_difference: None,
+            first_answer_difference: None,
             compared: 0,
             different: 0,
         }
     }
 
     /// Processes a journal entry of one run. `side` is the index of the run, 0 or 1.
-    pub(super) fn take(&mut self, side: usize, entry: &Entry) {
-        let finding = self.checkers[side].take(entry);
+    pub(super) fn observe(&mut self, side: usize, entry: &Entry) {
+        let finding = self.checkers[side].check_entry(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 let (at, operation) = (entry.at, *operation);
-                let asked = Asked { at, operation, key: key.clone(), value: value.clone() };
-                self.asked[side].insert(*request, asked);
+                let client_request =
+                    ClientRequest { at, operation, key: key.clone(), value: value.clone() };
+                self.open_requests[side].insert(*request, client_request);
             }
             EntryKind::Returned { request, outcome } => {
-                let Some(asked) = self.asked[side].remove(request) else { return };
-                let took_us = entry.at.since(asked.at).as_us();
+                let Some(client_request) = self.open_requests[side].remove(request) else { return };
+                let took_us = entry.at.since(client_request.at).as_us();
                 let (answer, outcome) = (answer_of(outcome), outcome.clone());
-                self.pair(side, *request, End { asked, answer, outcome, took_us, finding });
+                self.pair_with_other_run(
+                    side,
+                    *request,
+                    EndedOperation { request: client_request, answer, outcome, took_us, finding },
+                );
             }
             _ => {}
         }
@@ -145,32 +150,32 @@ impl Comparison {
 
     /// Returns the earliest requested operation whose answers or latencies differ, or `None` if none is
     /// known.
-    pub(super) const fn first(&self) -> Option<&Difference> {
-        difference_of(self.first.as_ref())
+    pub(super) const fn first_difference(&self) -> Option<&Difference> {
+        difference_of(self.first_difference.as_ref())
     }
 
     /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
-    pub(super) const fn first_answer(&self) -> Option<&Difference> {
-        difference_of(self.first_answer.as_ref())
+    pub(super) const fn first_answer_difference(&self) -> Option<&Difference> {
+        difference_of(self.first_answer_difference.as_ref())
     }
 
     /// Returns the number of operations that have ended in both runs, and how many of them got different answers.
-    pub(super) const fn compared(&self) -> (u64, u64) {
+    pub(super) const fn comparison_counts(&self) -> (u64, u64) {
         (self.compared, self.different)
     }
 
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
     pub(super) fn in_english(&self) -> ComparedAnswers {
-        let english = |first: &Option<First>| {
+        let translate = |first: &Option<FirstDifference>| {
             first
                 .as_ref()
-                .map(|first| in_english(|| difference(first.difference.request, &first.ends)))
+                .map(|first| in_english(|| build_difference(first.difference.request, &first.ends)))
         };
         ComparedAnswers {
             compared: self.compared,
             different: self.different,
-            first: english(&self.first),
-            first_answer: english(&self.first_answer),
+            first: translate(&self.first_difference),
+            first_answer: translate(&self.first_answer_difference),
         }
     }
 
@@ -182,37 +187,37 @@ impl Comparison {
     /// Counts, for each run, the operations that have ended only in that run.
     pub(super) fn unpaired(&self) -> [Unpaired; 2] {
         [0, 1].map(|side| {
-            let (ended, other) = (self.waiting[side].keys(), &self.asked[1 - side]);
+            let (ended, other) = (self.unpaired_ends[side].keys(), &self.open_requests[1 - side]);
             let open = ended.filter(|request| other.contains_key(request)).count() as u64;
-            Unpaired { open, alone: self.waiting[side].len() as u64 - open }
+            Unpaired { open, alone: self.unpaired_ends[side].len() as u64 - open }
         })
     }
 
-    fn pair(&mut self, side: usize, request: RequestId, end: End) {
-        let Some(other) = self.waiting[1 - side].remove(&request) else {
-            if self.waiting[side].len() < MAX_UNPAIRED {
-                self.waiting[side].insert(request, end);
+    fn pair_with_other_run(&mut self, side: usize, request: RequestId, end: EndedOperation) {
+        let Some(other) = self.unpaired_ends[1 - side].remove(&request) else {
+            if self.unpaired_ends[side].len() < MAX_UNPAIRED {
+                self.unpaired_ends[side].insert(request, end);
             }
             return;
         };
         let ends = if side == 0 { [end, other] } else { [other, end] };
         let [a, b] = &ends;
-        if a.asked != b.asked {
+        if a.request != b.request {
             return;
         }
         self.compared += 1;
         for (meter, end) in self.meters.iter_mut().zip(&ends) {
             end.finding.iter().for_each(|finding| meter.record(finding));
         }
-        let is_other_answer = a.answer != b.answer;
-        self.different += u64::from(is_other_answer);
-        if !is_other_answer && a.took_us == b.took_us {
+        let answers_differ = a.answer != b.answer;
+        self.different += u64::from(answers_differ);
+        if !answers_differ && a.took_us == b.took_us {
             return;
         }
-        if is_other_answer {
-            keep_first(&mut self.first_answer, request, &ends);
+        if answers_differ {
+            keep_if_earlier(&mut self.first_answer_difference, request, &ends);
         }
-        keep_first(&mut self.first, request, &ends);
+        keep_if_earlier(&mut self.first_difference, request, &ends);
     }
 }
 
@@ -243,10 +248,10 @@ fn describe_outcome(outcome: &Outcome) -> String {
     }
 }
 
-fn difference(request: RequestId, ends: &[End; 2]) -> Difference {
+fn build_difference(request: RequestId, ends: &[EndedOperation; 2]) -> Difference {
     let [a, b] = ends;
-    let Asked { at, operation, key, .. } = &a.asked;
-    let who = capital(&client_name(ClientId::of(request)));
+    let ClientRequest { at, operation, key, .. } = &a.request;
+    let who = capitalised(&client_name(ClientId::of(request)));
     Difference {
         request,
         invoked: *at,
@@ -257,16 +262,25 @@ fn difference(request: RequestId, ends: &[End; 2]) -> Difference {
     }
 }
 
-/// Stores a differing operation in `first`, unless `first` already has an operation that was requested earlier.
-fn keep_first(first: &mut Option<First>, request: RequestId, ends: &[End; 2]) {
-    let found = (ends[0].asked.at, request);
-    let is_earlier = |kept: &First| found < (kept.difference.invoked, kept.difference.request);
-    if first.as_ref().is_none_or(is_earlier) {
-        *first = Some(First { ends: ends.clone(), difference: difference(request, ends) });
+/// Stores a differing operation in `first_difference`, unless `first_difference` already has an operation that was requested earlier.
+fn keep_if_earlier(
+    first_difference: &mut Option<FirstDifference>,
+    request: RequestId,
+    ends: &[EndedOperation; 2],
+) {
+    let order_key = (ends[0].request.at, request);
+    let is_earlier = |current: &FirstDifference| {
+        order_key < (current.difference.invoked, current.difference.request)
+    };
+    if first_difference.as_ref().is_none_or(is_earlier) {
+        *first_difference = Some(FirstDifference {
+            ends: ends.clone(),
+            difference: build_difference(request, ends),
+        });
     }
 }
 
-const fn difference_of(first: Option<&First>) -> Option<&Difference> {
+const fn difference_of(first: Option<&FirstDifference>) -> Option<&Difference> {
     match first {
         Some(first) => Some(&first.difference),
         None => None,
@@ -292,7 +306,7 @@ mod tests {
         let settings = Settings::default();
         let mut comparison = Comparison::new([&settings, &settings]);
         for (run, entries) in runs.iter().enumerate() {
-            entries.iter().for_each(|entry| comparison.take(run, entry));
+            entries.iter().for_each(|entry| comparison.observe(run, entry));
         }
         comparison
     }
@@ -300,9 +314,12 @@ mod tests {
     #[test]
     fn different_requests_with_one_id_are_not_compared() {
         let same = compare(&[silent("cart", 5), silent("cart", 7)]);
-        assert_eq!((same.compared(), same.first_answer()), ((1, 0), None));
-        assert_eq!(same.first().map(|difference| difference.took_ms), Some([0.005, 0.007]));
+        assert_eq!((same.comparison_counts(), same.first_answer_difference()), ((1, 0), None));
+        assert_eq!(
+            same.first_difference().map(|difference| difference.took_ms),
+            Some([0.005, 0.007])
+        );
         let apart = compare(&[silent("cart", 5), silent("purse", 7)]);
-        assert_eq!((apart.compared(), apart.first()), ((0, 0), None));
+        assert_eq!((apart.comparison_counts(), apart.first_difference()), ((0, 0), None));
     }
 }

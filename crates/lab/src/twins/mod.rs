@@ -73,7 +73,7 @@ impl Twins {
             // The run that is behind goes on: the comparison keeps a limited number of operations that wait for the other
             // side.
             let side = usize::from(arrived[0] || (!arrived[1] && sides[1].now() < sides[0].now()));
-            let sink = &mut |entry: &Entry| comparison.take(side, entry);
+            let sink = &mut |entry: &Entry| comparison.observe(side, entry);
             arrived[side] = sides[side].advance_with(until, SLICE, sink);
         }
     }
@@ -84,7 +84,7 @@ impl Twins {
         let Self { sides, comparison } = self;
         let mut arrived = true;
         for (side, lab) in sides.iter_mut().enumerate() {
-            arrived &= lab.advance_with(until, most, &mut |entry| comparison.take(side, entry));
+            arrived &= lab.advance_with(until, most, &mut |entry| comparison.observe(side, entry));
         }
         arrived
     }
@@ -92,18 +92,18 @@ impl Twins {
     /// Returns the earliest requested operation whose answers or latencies differ, or `None` if none is
     /// known.
     pub const fn first(&self) -> Option<&Difference> {
-        self.comparison.first()
+        self.comparison.first_difference()
     }
 
     /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
     pub const fn first_answer(&self) -> Option<&Difference> {
-        self.comparison.first_answer()
+        self.comparison.first_answer_difference()
     }
 
     /// Returns the number of operations that have ended in both runs, and the number of those with different
     /// answers.
     pub const fn compared(&self) -> (u64, u64) {
-        self.comparison.compared()
+        self.comparison.comparison_counts()
     }
 
     /// Returns the comparison for a file, whose texts are English in any language.

@@ -22,13 +22,13 @@ impl JournalReader {
     /// entries are read.
     pub(super) fn read(&mut self, run: &Timeline, take: &mut dyn FnMut(&Entry)) -> bool {
         let lab = run.lab();
-        if self.read >= lab.written() {
+        if self.read >= lab.entries_written() {
             return true;
         }
         if lab.journal(self.read..self.read + 1).next().is_some() {
             self.past = None;
-            lab.journal(self.read..lab.written()).for_each(take);
-            self.read = lab.written();
+            lab.journal(self.read..lab.entries_written()).for_each(take);
+            self.read = lab.entries_written();
             return true;
         }
         let past = self.past.get_or_insert_with(|| run.lab_before(self.read));
@@ -38,8 +38,8 @@ impl JournalReader {
                 take(entry);
             }
         });
-        self.read = read.max(past.written());
-        self.read >= lab.written()
+        self.read = read.max(past.entries_written());
+        self.read >= lab.entries_written()
     }
 
     /// Returns the number of entries read so far.

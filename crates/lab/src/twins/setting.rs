@@ -50,43 +50,44 @@ pub enum TwinSetting {
 }
 
 /// The selectable shares of lost messages.
-const LOSSES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
+const LOSS_RATES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
 /// The highest N that can be selected.
 const MAX_REPLICAS: u16 = 7;
 
 impl TwinSetting {
     /// Lists the alternatives for a run: for each setting, all selectable values except the current value. A setting
     /// without alternatives is left out.
-    pub fn others(lab: &Lab) -> Vec<Vec<Self>> {
+    pub fn alternatives(lab: &Lab) -> Vec<Vec<Self>> {
         let quorum = lab.cluster().quorum();
         let max_n = lab.cluster().nodes().count().min(usize::from(MAX_REPLICAS)) as u16;
-        let least = quorum.r().max(quorum.w());
+        let min_n = quorum.r().max(quorum.w());
         // With data centres, N is the sum of their replicas.
         let is_fixed =
             |setting: &Self| matches!(setting, Self::N(_)) && lab.cluster().placement().is_some();
-        let others = choices(least..=max_n, 1..=quorum.n()).into_iter().map(|values| {
-            let is_other =
-                |setting: &Self| setting.in_force(lab) != Some(*setting) && !is_fixed(setting);
-            values.into_iter().filter(is_other).collect()
+        let alternatives = all_values(min_n..=max_n, 1..=quorum.n()).into_iter().map(|values| {
+            let is_alternative =
+                |setting: &Self| setting.current(lab) != Some(*setting) && !is_fixed(setting);
+            values.into_iter().filter(is_alternative).collect()
         });
-        others.filter(|values: &Vec<Self>| !values.is_empty()).collect()
+        alternatives.filter(|values: &Vec<Self>| !values.is_empty()).collect()
     }
 
     /// Lists every setting with its current value in a run. The latency is left out if the run has custom legs.
-    pub fn all_in_force(lab: &Lab) -> Vec<Self> {
-        let any = choices(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
-        any.filter_map(|setting| setting.in_force(lab)).collect()
+    pub fn all_current(lab: &Lab) -> Vec<Self> {
+        let one_of_each =
+            all_values(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
+        one_of_each.filter_map(|setting| setting.current(lab)).collect()
     }
 
     /// Finds a setting by its [name](Self::name) and its [value](Self::value), or returns `None` if there is no such
     /// setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
-        let all = choices(1..=MAX_REPLICAS, 1..=MAX_NODES);
+        let all = all_values(1..=MAX_REPLICAS, 1..=MAX_NODES);
         all.into_iter().flatten().find(|setting| setting.name() == name && setting.value() == value)
     }
 
     /// Returns the same setting with its current value in a run, or `None` if that value can't be selected.
-    pub fn in_force(self, lab: &Lab) -> Option<Self> {
+    pub fn current(self, lab: &Lab) -> Option<Self> {
         let cluster = lab.cluster();
         let (quorum, settings) = (cluster.quorum(), cluster.settings());
         Some(match self {
@@ -150,21 +151,21 @@ impl TwinSetting {
             Self::Latency(Some(preset)) => preset.name().to_owned(),
             // URLs of released versions spell this value differently from its label.
             Self::Coordinator(CoordinatorChoice::Apart) => "no replica".to_owned(),
-            _ => self.choice().map(Label::english).unwrap_or_default().to_owned(),
+            _ => self.value_label().map(Label::english).unwrap_or_default().to_owned(),
         }
     }
 
     /// Returns the setting's value in the reader's language.
     pub fn shown_value(&self) -> String {
-        match (self, self.choice()) {
-            (_, Some(choice)) => choice.text().to_owned(),
+        match (self, self.value_label()) {
+            (_, Some(label)) => label.text().to_owned(),
             (Self::Loss(share), _) => text!("{number}%", number = rounded(share * 1e2, 2)),
             _ => self.value(),
         }
     }
 
     /// Returns the label of the setting's value, or `None` if the value is a number or the name of a preset.
-    const fn choice(self) -> Option<Label> {
+    const fn value_label(self) -> Option<Label> {
         Some(match self {
             Self::N(_) | Self::R(_) | Self::W(_) | Self::Loss(_) | Self::Latency(Some(_)) => {
                 return None;
@@ -209,25 +210,24 @@ impl TwinSetting {
             Self::Latency(preset) => scenario.network.legs = preset.map(Legs::Preset),
             Self::Loss(share) => scenario.network.loss = share,
             Self::Coordinator(choice) => cluster.coordinator = choice,
-            _ => self.set(&mut scenario.store),
+            _ => self.apply_to_store(&mut scenario.store),
         }
         for event in &mut scenario.events {
-            if let Some(command) = self.applied_to_command(&event.command) {
+            if let Some(command) = self.adapt_command(&event.command) {
                 event.command = command;
             }
         }
     }
 
     /// Adapts the commands of the shown run to the twin, and drops the commands that act on a single message.
-    pub(super) fn applied_to(self, commands: &[(Instant, Command)]) -> Vec<(Instant, Command)> {
-        let adapted =
-            |(at, command): &(Instant, Command)| Some((*at, self.applied_to_command(command)?));
-        commands.iter().filter_map(adapted).collect()
+    pub(super) fn adapt_commands(self, commands: &[(Instant, Command)]) -> Vec<(Instant, Command)> {
+        let adapt = |(at, command): &(Instant, Command)| Some((*at, self.adapt_command(command)?));
+        commands.iter().filter_map(adapt).collect()
     }
 
     /// Adapts a command so that it does not override the twin's setting. Returns `None` if the command acts on a single
     /// message, because the same message number means a different message in the twin.
-    fn applied_to_command(self, command: &Command) -> Option<Command> {
+    fn adapt_command(self, command: &Command) -> Option<Command> {
         Some(match (command, self) {
             (
                 Command::Hold(_)
@@ -240,8 +240,8 @@ impl TwinSetting {
             (Command::Plan(planned), _) => {
                 // Planned commands are numbered too, so a plan that does not apply to the twin must still use up its
                 // number.
-                let nothing = Command::Release(MessageId(u64::MAX));
-                let command = self.applied_to_command(&planned.command).unwrap_or(nothing);
+                let no_op = Command::Release(MessageId(u64::MAX));
+                let command = self.adapt_command(&planned.command).unwrap_or(no_op);
                 Command::Plan(Planned { at: planned.at, command: Box::new(command) })
             }
             (&Command::Quorum { n: _, r, w }, Self::N(n)) => {
@@ -256,7 +256,7 @@ impl TwinSetting {
             (Command::Coordinator(_), Self::Coordinator(choice)) => Command::Coordinator(choice),
             (Command::Settings(settings), _) => {
                 let mut settings = settings.clone();
-                self.set(&mut settings);
+                self.apply_to_store(&mut settings);
                 Command::Settings(settings)
             }
             _ => command.clone(),
@@ -264,7 +264,7 @@ impl TwinSetting {
     }
 
     /// Applies this setting to the store's settings. Has no effect if it is a setting of the cluster or the network.
-    const fn set(self, settings: &mut Settings) {
+    const fn apply_to_store(self, settings: &mut Settings) {
         match self {
             Self::Sloppy(sloppy) => settings.quorum.sloppy = sloppy,
             Self::Ask(ask) => settings.quorum.ask = ask,
@@ -285,12 +285,15 @@ impl TwinSetting {
     }
 }
 
-/// Lists all settings, each with its selectable values. N comes from `replicas`, and R and W come from `needed`.
-fn choices(replicas: RangeInclusive<u16>, needed: RangeInclusive<u16>) -> [Vec<TwinSetting>; 15] {
-    let both = [false, true];
-    let orders = [Order::Dotted, Order::Plain, Order::LastWriteWins];
+/// Lists all settings, each with its selectable values. N comes from `n_range`, and R and W come from `quorum_range`.
+fn all_values(
+    n_range: RangeInclusive<u16>,
+    quorum_range: RangeInclusive<u16>,
+) -> [Vec<TwinSetting>; 15] {
+    let off_and_on = [false, true];
+    let version_orders = [Order::Dotted, Order::Plain, Order::LastWriteWins];
     let repairs = [ReadRepair::Off, ReadRepair::Asynchronous, ReadRepair::Blocking];
-    let choices = [
+    let coordinators = [
         CoordinatorChoice::Replica,
         CoordinatorChoice::Any,
         CoordinatorChoice::Fixed,
@@ -299,20 +302,20 @@ fn choices(replicas: RangeInclusive<u16>, needed: RangeInclusive<u16>) -> [Vec<T
     ];
     let presets = Preset::ALL.into_iter().map(Some).chain([None]);
     [
-        replicas.map(TwinSetting::N).collect(),
-        needed.clone().map(TwinSetting::R).collect(),
-        needed.map(TwinSetting::W).collect(),
+        n_range.map(TwinSetting::N).collect(),
+        quorum_range.clone().map(TwinSetting::R).collect(),
+        quorum_range.map(TwinSetting::W).collect(),
         repairs.map(TwinSetting::ReadRepair).to_vec(),
-        both.map(TwinSetting::Hints).to_vec(),
-        both.map(TwinSetting::AntiEntropy).to_vec(),
-        both.map(TwinSetting::Sloppy).to_vec(),
-        orders.map(TwinSetting::Versions).to_vec(),
+        off_and_on.map(TwinSetting::Hints).to_vec(),
+        off_and_on.map(TwinSetting::AntiEntropy).to_vec(),
+        off_and_on.map(TwinSetting::Sloppy).to_vec(),
+        version_orders.map(TwinSetting::Versions).to_vec(),
         presets.map(TwinSetting::Latency).collect(),
-        LOSSES.map(TwinSetting::Loss).to_vec(),
-        both.map(TwinSetting::Gossip).to_vec(),
-        both.map(TwinSetting::Streaming).to_vec(),
+        LOSS_RATES.map(TwinSetting::Loss).to_vec(),
+        off_and_on.map(TwinSetting::Gossip).to_vec(),
+        off_and_on.map(TwinSetting::Streaming).to_vec(),
         [Ask::All, Ask::Quorum].map(TwinSetting::Ask).to_vec(),
-        both.map(TwinSetting::Register).to_vec(),
-        choices.map(TwinSetting::Coordinator).to_vec(),
+        off_and_on.map(TwinSetting::Register).to_vec(),
+        coordinators.map(TwinSetting::Coordinator).to_vec(),
     ]
 }

@@ -187,7 +187,7 @@ fn the_runs_of_the_two_deletes_differ_in_one_act() {
     stays.advance_to(end);
     returns.advance_to(end);
     while !twins.follow(&stays) {}
-    let first = twins.first_answer().expect("the last read");
+    let first = twins.first_answer_difference().expect("the last read");
     assert_eq!(first.invoked, Instant::from_us(12_000_000), "{first:?}");
 }
 
@@ -226,7 +226,7 @@ fn a_twin_with_streaming_finds_what_the_run_does_not() {
     let mut twin = Companion::twin(&shown, on).expect("it can be switched on");
     shown.advance_to(Instant::from_us(14_000_000));
     while !twin.follow(&shown) {}
-    let first = twin.first_answer().expect("the read of the savings");
+    let first = twin.first_answer_difference().expect("the read of the savings");
     assert!(first.answers[1].contains("100") && !first.answers[0].contains("100"), "{first:?}");
 }
 

@@ -136,7 +136,10 @@ fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
     assert!(found.len() >= 3, "{found:?}");
     for bytes in found {
         assert!(bytes.keys > 300 && bytes.moved * 10 < bytes.full, "{bytes:?}");
-        assert!(bytes.moved < bytes.listed, "{bytes:?}: the digests of all keys would be cheaper");
+        assert!(
+            bytes.moved < bytes.digest_list,
+            "{bytes:?}: the digests of all keys would be cheaper"
+        );
     }
 }
 
@@ -186,7 +189,7 @@ fn equal_partitions_are_balanced_better_than_random_tokens() {
 fn mailboxes_drain_once_the_workload_is_light_again() {
     let run = run("mailbox");
     let frame = run.lab.frame(&ringside_lab::Focus::default());
-    assert!(frame.nodes.iter().all(|node| node.waiting < 4), "{:?}", frame.nodes);
+    assert!(frame.nodes.iter().all(|node| node.queued_messages < 4), "{:?}", frame.nodes);
     assert_eq!(run.counter("/mailbox/longest"), 12, "the capacity of a mailbox");
 }
 

@@ -80,7 +80,7 @@ fn check(name: &str) {
 fn check_story(built_in: BuiltIn, scenario: Scenario) {
     let story = built_in.story().expect("it can be read");
     let scenario = Scenario { story: Some(Arc::new(story)), ..scenario };
-    let timed_story = scenario.tell().expect("it can be opened").expect("it has a story");
+    let timed_story = scenario.time_story().expect("it can be opened").expect("it has a story");
     assert_eq!(timed_story.unreached, None);
     assert!(timed_story.steps.is_sorted_by_key(|step| step.at));
     let rehearsal = timed_story.rehearse(Lab::open(scenario).expect("it can be opened"));
@@ -92,13 +92,13 @@ fn a_caption_comes_before_the_write_that_it_introduces_and_with_the_answer_that_
     let built_in = BuiltIn::find("first-look").expect("it is built in");
     let story = Some(Arc::new(built_in.story().expect("it can be read")));
     let scenario = Scenario { story, ..built_in.scenario().expect("it can be read") };
-    let timed_story = scenario.tell().expect("it can be opened").expect("it has a story");
+    let timed_story = scenario.time_story().expect("it can be opened").expect("it has a story");
     let [_, blue, red, _, stale] = timed_story.steps.as_slice() else { panic!("five steps") };
     for (write, event) in [blue, red].into_iter().zip(&scenario.events) {
-        assert_eq!(write.shown.as_us(), event.at.as_us());
-        assert!(write.shown < write.at);
+        assert_eq!(write.caption_at.as_us(), event.at.as_us());
+        assert!(write.caption_at < write.at);
     }
-    assert_eq!(stale.shown, stale.at);
+    assert_eq!(stale.caption_at, stale.at);
 }
 
 /// Compares a digest with the expected one, or writes it into the folder of the scenario if `RINGSIDE_BLESS` is set.

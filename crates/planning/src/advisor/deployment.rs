@@ -11,8 +11,8 @@ use super::{AdviceRow, latency_model};
 use crate::latencies::{Model, Models};
 use ringside_lab::ScenarioError;
 use ringside_lab::format::duration;
-use ringside_lab::scenario::bounds::between;
-use ringside_lab::scenario::{LONGEST, LatencyModel, PlacedTokens, Tokens};
+use ringside_lab::scenario::bounds::check_range;
+use ringside_lab::scenario::{LatencyModel, MAX_DURATION, PlacedTokens, Tokens};
 use ringside_lab::{BuiltIn, Scenario};
 
 /// The shortest mean time between two writes of a key.
@@ -60,8 +60,8 @@ impl Deployment {
         if self.models.is_empty() {
             return Err(ScenarioError::new("legs", "there are no latencies"));
         }
-        between("write_every", self.write_every, SHORTEST_BETWEEN_WRITES..=LONGEST)?;
-        self.nodes.map_or(Ok(()), |nodes| between("nodes", nodes, 1..=u16::MAX))
+        check_range("write_every", self.write_every, SHORTEST_BETWEEN_WRITES..=MAX_DURATION)?;
+        self.nodes.map_or(Ok(()), |nodes| check_range("nodes", nodes, 1..=u16::MAX))
     }
 
     /// Returns the WARS model for these legs and N replicas. Its R and W are placeholders.

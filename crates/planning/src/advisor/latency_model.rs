@@ -5,7 +5,7 @@ use ringside_staleness::pbs::{Delay, Preset};
 use ringside_store::Duration;
 
 use ringside_lab::format::duration;
-use ringside_lab::scenario::{LONGEST, LatencyModel, LegModels, Legs, Part, PartModel};
+use ringside_lab::scenario::{LatencyModel, LegModels, Legs, MAX_DURATION, Part, PartModel};
 
 /// The quantiles between which a distribution is interpolated linearly. They give 16 intervals, the maximum for a
 /// mixture, and are denser in the tail. The last quantile is below 1, because some tails are unbounded.
@@ -81,7 +81,7 @@ fn cut(delay: &Delay) -> Vec<Part> {
 fn quantile(delay: &Delay, share: f64) -> Duration {
     // The small margins allow for rounding errors in the chance.
     let max_chance_above = if share > 0.0 { 1.0 - share + 1e-12 } else { 1.0 - 1e-9 };
-    let (mut low, mut high) = (0, LONGEST.as_us());
+    let (mut low, mut high) = (0, MAX_DURATION.as_us());
     while low < high {
         let middle = low + (high - low) / 2;
         if delay.chance_above(middle as f64 / 1e3) <= max_chance_above {

@@ -48,7 +48,7 @@ use ranking::rank;
 use ringside_lab::ScenarioError;
 use ringside_lab::format::Reason;
 use ringside_lab::guarantees::QuorumFacts;
-use ringside_lab::scenario::bounds::between;
+use ringside_lab::scenario::bounds::check_range;
 
 pub use deployment::Deployment;
 pub use row::{AdviceRow, Band, Failure, Figures, FreshAfter, PerOperation, PercentileBands};
@@ -114,8 +114,8 @@ impl Advisor {
         seed: u64,
     ) -> Result<Self, ScenarioError> {
         deployment.check()?;
-        between("n", *n.start(), 1..=MAX_REPLICAS)?;
-        between("n", *n.end(), *n.start()..=MAX_REPLICAS)?;
+        check_range("n", *n.start(), 1..=MAX_REPLICAS)?;
+        check_range("n", *n.end(), *n.start()..=MAX_REPLICAS)?;
         let nodes = deployment.max_replicas();
         if *n.end() > nodes {
             let reason = text!("n is {n}, but there are only {nodes} nodes", n = n.end());

@@ -3,7 +3,7 @@
 use ringside_language::{count, text};
 
 use super::{Advice, AdviceRow, Band, Failure, PercentileBands, Requirement};
-use ringside_lab::format::{duration, length, percent, span};
+use ringside_lab::format::{configured_duration, duration, measured_duration, percent};
 
 impl Advice {
     /// Returns a sentence that lists what the predictions do not model.
@@ -44,7 +44,7 @@ impl AdviceRow {
         let stale = text!(
             "Reads can be stale: {stale} miss the last write if a key is written every {every}.",
             stale = share(self.whole.p_stale),
-            every = span(advice.write_every)
+            every = configured_duration(advice.write_every)
         );
         let Some((visible_ms, fresh)) = known else { return stale };
         let fresh = text!(
@@ -137,9 +137,9 @@ fn share(band: Band) -> String {
 /// Formats a range of times in milliseconds: `4.1 ms`, `4.1 ms to 12.0 ms`, `at least 4.1 ms`.
 fn time(band: Band) -> String {
     if band.high.is_infinite() {
-        return text!("at least {time}", time = length(duration(band.low)));
+        return text!("at least {time}", time = measured_duration(duration(band.low)));
     }
-    range(&length(duration(band.low)), &length(duration(band.high)))
+    range(&measured_duration(duration(band.low)), &measured_duration(duration(band.high)))
 }
 
 fn range(low: &str, high: &str) -> String {

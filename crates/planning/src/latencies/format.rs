@@ -2,7 +2,7 @@
 
 use ringside_lab::ScenarioError;
 use ringside_lab::format::list;
-use ringside_lab::scenario::{read_json, repeated_fields};
+use ringside_lab::scenario::{duplicate_field_warnings, read_json};
 use ringside_language::text;
 
 use super::delays::read_delays;
@@ -200,6 +200,6 @@ fn read_value(name: &str, text: &str, options: &Options) -> Result<Latencies, Un
     let legs = read_delays(json).map_err(with_line)?;
     let unit =
         options.unit.map(|_| text!("its times are read in the units that they give").to_owned());
-    let notes = unit.into_iter().chain(repeated_fields(text)).map(Into::into);
+    let notes = unit.into_iter().chain(duplicate_field_warnings(text)).map(Into::into);
     Ok(Latencies::of_legs(found.to_owned(), legs, notes.collect()))
 }

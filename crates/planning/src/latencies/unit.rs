@@ -1,6 +1,6 @@
 //! Units of measured times.
 
-use ringside_lab::format::{duration, length, rounded};
+use ringside_lab::format::{duration, measured_duration, rounded};
 use ringside_language::text;
 
 use super::{Distribution, LatencyData, Note, Options, Setting, Unread, What, series};
@@ -143,7 +143,7 @@ pub(super) fn doubt(content: &LatencyData) -> Option<Note> {
     let time = if usual_ms < 1.0 {
         format!("{} ms", rounded(usual_ms, 6))
     } else {
-        length(duration(usual_ms))
+        measured_duration(duration(usual_ms))
     };
     let message = text!("a typical time in it is {time}: is the unit right?");
     Some(Note { is_doubt: true, ..Note::on(Setting::Unit, message) })

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use ringside_lab::plot::{Line, Plot, Points, Stroke};
+use ringside_lab::plot::{Line, Plot, PointSeries, Stroke};
 
 use super::escape::markup;
 
@@ -95,7 +95,7 @@ fn draw(chart: &Chart, number: usize, attributes: &str, style: &str) -> String {
 /// Converts a pair of axis values into SVG coordinates.
 fn position(plot: &Plot, at: f64, value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = AREA;
-    let (across, up) = (plot.across.position(at), plot.up.position(value));
+    let (across, up) = (plot.x_axis.position(at), plot.y_axis.position(value));
     (left + across * (right - left), bottom - up * (bottom - top))
 }
 
@@ -107,19 +107,19 @@ fn text(svg: &mut String, x: f64, y: f64, anchor: &str, text: &str) {
 fn axes(svg: &mut String, plot: &Plot) {
     let [left, _, right, bottom] = AREA;
     let mut rules = String::new();
-    for tick in &plot.up.ticks {
+    for tick in &plot.y_axis.ticks {
         let (_, y) = position(plot, 0.0, tick.value);
         _ = write!(rules, "M{left} {y:.1}H{right}");
         text(svg, left - 7.0, y + 4.0, "end", &tick.text);
     }
-    for tick in &plot.across.ticks {
+    for tick in &plot.x_axis.ticks {
         let (x, _) = position(plot, tick.value, 0.0);
         _ = write!(rules, "M{x:.1} {bottom}v5");
         text(svg, x, bottom + 19.0, "middle", &tick.text);
     }
     _ = write!(svg, "<path d=\"{rules}\" {}/>", RULE.stroke());
-    text(svg, left, 16.0, "start", &plot.up.name);
-    text(svg, f64::midpoint(left, right), bottom + 38.0, "middle", &plot.across.name);
+    text(svg, left, 16.0, "start", &plot.y_axis.name);
+    text(svg, f64::midpoint(left, right), bottom + 38.0, "middle", &plot.x_axis.name);
 }
 
 /// Returns the colour and the dash attribute of the run that is drawn with `stroke`.
@@ -146,7 +146,7 @@ fn line(svg: &mut String, plot: &Plot, line: &Line) {
     _ = write!(svg, "<path d=\"{path}\" {}{dashes} {ends}/>", ink.stroke());
 }
 
-fn points_of(svg: &mut String, plot: &Plot, Points { stroke, points, .. }: &Points) {
+fn points_of(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }: &PointSeries) {
     let (ink, _) = style(*stroke);
     let mut intervals = String::new();
     for point in points {

@@ -5,7 +5,7 @@ use ringside_staleness::pbs::Share;
 use super::document::Block;
 use super::side::{NOTHING, Side, columns, share, time};
 use ringside_lab::format::{rounded, thousands};
-use ringside_lab::staleness::Operations;
+use ringside_lab::staleness::OperationReport;
 
 /// A row of the table: its name, and its value for a run.
 type MeasurementRow = (&'static str, fn(&Side<'_>) -> String);
@@ -48,7 +48,7 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     vec![Block::Heading("Measurements"), Block::Table(columns(sides, ROWS.map(row)))]
 }
 
-fn operations(operations: &Operations) -> String {
+fn operations(operations: &OperationReport) -> String {
     let [ok, failed] = [operations.ok, operations.failed].map(thousands);
     format!("{ok}, and {failed} failed")
 }

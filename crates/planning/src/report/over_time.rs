@@ -8,8 +8,8 @@ use ringside_staleness::Window;
 use super::chart::{Chart, STROKES};
 use super::document::{Block, ReportTable};
 use super::side::{NOTHING, Side, time};
-use ringside_lab::axis::{Axis, step};
-use ringside_lab::format::{duration, percent, span, thousands};
+use ringside_lab::axis::{Axis, round_step};
+use ringside_lab::format::{configured_duration, duration, percent, thousands};
 use ringside_lab::plot::{Line, Plot};
 
 /// The maximum number of points on a line.
@@ -119,7 +119,7 @@ fn chart(
     runs: &[Vec<Window>],
     end_ms: f64,
 ) -> Option<Chart> {
-    let length_ms = step(end_ms / PARTS).max(WINDOW_MS);
+    let length_ms = round_step(end_ms / PARTS).max(WINDOW_MS);
     let (mut lines, mut description, mut max) = (Vec::new(), Vec::new(), 0.0);
     for ((side, windows), stroke) in sides.iter().zip(runs).zip(STROKES) {
         let values = parts(windows, length_ms, quantity.value);
@@ -129,7 +129,7 @@ fn chart(
             "{}: at most {}, at about {}.",
             side.name,
             (quantity.write)(peak.1),
-            span(duration(peak.0))
+            configured_duration(duration(peak.0))
         ));
         max = peak.1.max(max);
         lines.push(Line::new(side.name, stroke, values));
@@ -146,7 +146,7 @@ fn chart(
 }
 
 fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> ReportTable {
-    let length_ms = step(end_ms / ROWS).max(WINDOW_MS);
+    let length_ms = round_step(end_ms / ROWS).max(WINDOW_MS);
     let of_side = |side: &Side<'_>| {
         QUANTITIES.map(|quantity| match sides {
             [_] => quantity.name.to_owned(),
@@ -167,7 +167,9 @@ fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> ReportTable {
             let value = parts.get(index).and_then(|(_, value)| *value);
             value.map_or(NOTHING.to_owned(), write)
         };
-        std::iter::once(span(duration(end))).chain(columns.iter().map(cell)).collect()
+        std::iter::once(configured_duration(duration(end)))
+            .chain(columns.iter().map(cell))
+            .collect()
     };
     ReportTable { heads: heads.collect(), rows: (0..number).map(row).collect() }
 }

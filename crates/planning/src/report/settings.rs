@@ -9,7 +9,8 @@ use super::side::{NOTHING, Side, columns, listed};
 use ringside_lab::Lab;
 use ringside_lab::format::describe_intervention;
 use ringside_lab::format::{
-    capital, count, describe_levels, duration, length, moment, percent, rounded, span, thousands,
+    capitalised, configured_duration, count, describe_levels, duration, measured_duration, moment,
+    percent, rounded, thousands,
 };
 use ringside_lab::scenario::Legs;
 use ringside_lab::twins::TwinSetting;
@@ -60,7 +61,7 @@ fn in_force(sides: &[Side<'_>]) -> ReportTable {
         (name, sides.iter().map(|side| value(side.lab)).collect::<Vec<String>>())
     };
     let settings: Vec<Vec<TwinSetting>> =
-        sides.iter().map(|side| TwinSetting::all_in_force(side.lab)).collect();
+        sides.iter().map(|side| TwinSetting::all_current(side.lab)).collect();
     let mut names: Vec<&'static str> = Vec::new();
     for setting in settings.iter().flatten() {
         // The delays have their own rows, because they may not match a preset.
@@ -94,7 +95,7 @@ fn levels(lab: &Lab) -> String {
 
 fn mean(ms: Option<f64>) -> String {
     match ms.filter(|ms| ms.is_finite()) {
-        Some(ms) => format!("{} on average", length(duration(ms))),
+        Some(ms) => format!("{} on average", measured_duration(duration(ms))),
         None => "without a mean".to_owned(),
     }
 }
@@ -108,8 +109,9 @@ fn legs(legs: &Legs) -> String {
 
 fn regions(lab: &Lab) -> String {
     let regions = lab.cluster().channels().regions.filter(|regions| regions.count > 1);
-    regions
-        .map_or_else(nothing, |regions| format!("{}, {} apart", regions.count, span(regions.apart)))
+    regions.map_or_else(nothing, |regions| {
+        format!("{}, {} apart", regions.count, configured_duration(regions.apart))
+    })
 }
 
 fn describe_workload(lab: &Lab) -> String {
@@ -185,7 +187,7 @@ fn shown(value: &Value) -> String {
 fn events(side: &Side<'_>) -> Vec<Vec<String>> {
     let event = |entry: &ringside_sim::Entry| match &entry.kind {
         EntryKind::Intervention(act) => {
-            Some(vec![moment(entry.at), capital(&describe_intervention(act))])
+            Some(vec![moment(entry.at), capitalised(&describe_intervention(act))])
         }
         _ => None,
     };

@@ -6,8 +6,8 @@ use ringside_staleness::pbs::{Quantile, Share};
 use super::document::ReportTable;
 use super::forecast::Forecast;
 use ringside_lab::Lab;
-use ringside_lab::format::{duration, length, percent, thousands};
-use ringside_lab::staleness::{CurvePoint, Report as Counts};
+use ringside_lab::format::{duration, measured_duration, percent, thousands};
+use ringside_lab::staleness::{CurvePoint, SummaryReport as Counts};
 use ringside_lab::verdict::Verdict;
 
 /// The text of a cell without a value.
@@ -85,7 +85,7 @@ pub(super) fn listed(
 
 /// Writes a measured duration in milliseconds, or a dash if nothing was measured.
 pub(super) fn time(ms: Option<f64>) -> String {
-    ms.map_or(NOTHING.to_owned(), |ms| length(duration(ms)))
+    ms.map_or(NOTHING.to_owned(), |ms| measured_duration(duration(ms)))
 }
 
 /// Writes a share with its interval: `12.5% (12.1% to 12.9%)`.
@@ -96,9 +96,10 @@ pub(super) fn share(share: Share) -> String {
 
 /// Writes a predicted quantile with its interval: `12.3 ms (12.0 ms to 12.6 ms)`.
 pub(super) fn quantile(quantile: &Quantile) -> String {
-    let [value, low] = [quantile.value_ms, quantile.low_ms].map(|ms| length(duration(ms)));
+    let [value, low] =
+        [quantile.value_ms, quantile.low_ms].map(|ms| measured_duration(duration(ms)));
     match quantile.high_ms {
-        Some(high) => format!("{value} ({low} to {})", length(duration(high))),
+        Some(high) => format!("{value} ({low} to {})", measured_duration(duration(high))),
         None => format!("{value} ({low} or more)"),
     }
 }

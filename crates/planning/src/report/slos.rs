@@ -7,8 +7,8 @@ use super::document::Block;
 use super::side::{NOTHING, Side, listed};
 use ringside_lab::Lab;
 use ringside_lab::format::{
-    duration, indicator_name, indicator_value, moment, percent, rounded, severity_name, span,
-    standing_name,
+    configured_duration, duration, indicator_name, indicator_value, moment, percent, rounded,
+    severity_name, standing_name,
 };
 
 /// The maximum number of alerts that are listed for a run.
@@ -43,8 +43,11 @@ fn slo_status(lab: &Lab) -> SloStatus {
 
 fn window(side: &Side<'_>) -> String {
     let slo_status = slo_status(side.lab);
-    let window =
-        format!("{}: evaluated over the last {}.", side.name, span(duration(slo_status.window_ms)));
+    let window = format!(
+        "{}: evaluated over the last {}.",
+        side.name,
+        configured_duration(duration(slo_status.window_ms))
+    );
     if slo_status.compression <= 1.0 {
         return window;
     }

@@ -7,9 +7,9 @@ use super::document::{Block, ReportTable};
 use super::forecast::Forecast;
 use super::side::{NOTHING, Side, quantile, share, time};
 use ringside_lab::axis::Axis;
-use ringside_lab::format::{duration, length, percent, span, thousands};
-use ringside_lab::plot::{Line, Plot, Point, Points};
-use ringside_lab::staleness::{CurvePoint, Operations};
+use ringside_lab::format::{configured_duration, duration, measured_duration, percent, thousands};
+use ringside_lab::plot::{Line, Plot, Point, PointSeries};
+use ringside_lab::staleness::{CurvePoint, OperationReport};
 
 /// The bounds of the table's rows, as milliseconds after a write.
 const EDGES_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
@@ -56,9 +56,13 @@ fn table(sides: &[Side<'_>]) -> ReportTable {
         let is_between = |point: &&CurvePoint| point.from_ms >= from && point.from_ms < to;
         if sides.iter().any(|side| side.curve.iter().any(|point| is_between(&point))) {
             let label = if to.is_finite() {
-                format!("fresh from {} to {} after it", span(duration(from)), span(duration(to)))
+                format!(
+                    "fresh from {} to {} after it",
+                    configured_duration(duration(from)),
+                    configured_duration(duration(to))
+                )
             } else {
-                format!("fresh {} after it and later", span(duration(from)))
+                format!("fresh {} after it and later", configured_duration(duration(from)))
             };
             rows.push(row(&label, sides, |side| {
                 fresh(side, &side.curve.iter().filter(is_between).copied().collect::<Vec<_>>())
@@ -109,7 +113,7 @@ fn latencies(
     name: &str,
     sides: &[Side<'_>],
     of_forecast: fn(&PredictionReport) -> &Vec<Quantile>,
-    of_run: for<'a> fn(&'a Side<'_>) -> &'a Operations,
+    of_run: for<'a> fn(&'a Side<'_>) -> &'a OperationReport,
 ) -> Vec<Vec<String>> {
     let quantiles = [("half", 0), ("99%", 1), ("99.9%", 2)];
     let row_of = |(part, index): (&str, usize)| {
@@ -136,7 +140,7 @@ fn notes(side: &Side<'_>, names_runs: bool) -> Vec<String> {
         notes.push(format!(
             "A client also waits for the trip to its coordinator and back, {} each way. The \
              predicted latencies do not include it.",
-            length(duration(way))
+            measured_duration(duration(way))
         ));
     }
     if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
@@ -177,7 +181,7 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
         let points: Vec<Point> = many.map(point).collect();
         least = points.iter().map(|point| point.value).fold(least, f64::min);
         if !points.is_empty() {
-            measured.push(Points { name: name("measured"), stroke, points });
+            measured.push(PointSeries { name: name("measured"), stroke, points });
         }
         description.push(describe_curve(side));
     }
@@ -201,7 +205,7 @@ fn describe_curve(side: &Side<'_>) -> String {
         format!(
             "{} of the reads are predicted to be fresh right after a write, and 99% after {}",
             percent(at_once.value),
-            length(duration(settled.value_ms))
+            measured_duration(duration(settled.value_ms))
         )
     });
     let measured = measured_share(&side.curve).map(|(fresh, reads)| {

@@ -13,7 +13,7 @@ const MAX_KEYS: usize = 20;
 
 /// Returns the section with the verdicts.
 pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
-    let lists = sides.iter().map(|side| side.lab.invariants_by(&side.verdicts));
+    let lists = sides.iter().map(|side| side.lab.invariants_from_verdicts(&side.verdicts));
     let lists: Vec<Vec<InvariantStatus>> = lists.collect();
     // A run without requests has no verdicts, so its list is shorter.
     let longest = lists.iter().max_by_key(|list| list.len()).map(Vec::as_slice).unwrap_or_default();

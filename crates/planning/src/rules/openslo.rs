@@ -7,7 +7,7 @@ use super::plan::{Condition, Goal, RulesPlan, distinct};
 use super::prometheus::severity;
 use super::sli::{Count, Sli};
 use super::yaml::{Yaml, comment};
-use ringside_lab::format::capital;
+use ringside_lab::format::capitalised;
 
 /// The only notification target. It is a placeholder that users replace with their own.
 const TARGET: &str = "on-call";
@@ -93,7 +93,7 @@ fn indicator(plan: &RulesPlan, sli: &Sli) -> Yaml {
     if let Some(misses) = sli.misses {
         spec.insert(0, ("description", Yaml::text(misses)));
     }
-    object("SLI", &joined(&plan.name, &sli.name), &capital(&sli.bad_events()), spec)
+    object("SLI", &joined(&plan.name, &sli.name), &capitalised(&sli.bad_events()), spec)
 }
 
 /// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.

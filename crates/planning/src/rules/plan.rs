@@ -6,7 +6,7 @@ use super::names::{decimal, duration, name};
 use super::sli::{Sli, allowed};
 use super::store::Store;
 use ringside_lab::Scenario;
-use ringside_lab::format::{capital, describe_runbook_entry, indicator_name, indicator_value};
+use ringside_lab::format::{capitalised, describe_runbook_entry, indicator_name, indicator_value};
 use ringside_lab::staleness::COMPRESSION;
 use ringside_staleness::slo::Timescale;
 
@@ -167,7 +167,7 @@ impl Goal {
             .collect::<Vec<_>>();
         Self {
             name,
-            title: capital(&format!(
+            title: capitalised(&format!(
                 "{}: at most {}",
                 indicator_name(indicator),
                 indicator_value(indicator, slo_target.target)

@@ -12,7 +12,7 @@ use super::yaml::{Yaml, comment};
 use ringside_lab::Interest;
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
-use ringside_lab::staleness::{COMPRESSION, Metrics, SECOND_US};
+use ringside_lab::staleness::{AlertMetrics, COMPRESSION, SECOND_US};
 use ringside_staleness::slo::Timescale;
 
 /// The minimum number of equal steps that are abbreviated as `start+stepxcount`.
@@ -60,10 +60,10 @@ impl RulesTest {
         let limits_ms = limits_ms(scenario);
         let slo = in_seconds(&scenario.slo, plan.parts);
         // The SLO does not affect the run, and the rescaled SLO is as valid as the original.
-        let start = lab.begin_in(Scenario { slo, ..scenario.clone() });
+        let start = lab.restart_with_scenario(Scenario { slo, ..scenario.clone() });
         let mut start = start.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
         let [ages, convergence] = limits_ms.clone();
-        start.export_metrics(Metrics::new(ages, convergence));
+        start.export_metrics(AlertMetrics::new(ages, convergence));
         let seconds = until.as_us() / SECOND_US;
         let mut test =
             Self { lab: start, plan, limits_ms, seconds, samples: Vec::new(), active: Vec::new() };

@@ -1,6 +1,6 @@
 //! Turns the lines after the setup into commands, and waits for each line to finish.
 
-use ringside_lab::format::{first_few, list, span};
+use ringside_lab::format::{configured_duration, first_few, list};
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
 use ringside_lab::{Command, Duration, Lab, NodeId, Person};
 use ringside_language::text;
@@ -84,7 +84,9 @@ impl<'script> Actions<'script> {
                     text!("A write waits for {w} of {n} replicas, and a read for {r}."),
                 )
             }
-            Statement::Wait(time) => return Ok(text!("Time passes: {time}.", time = span(*time))),
+            Statement::Wait(time) => {
+                return Ok(text!("Time passes: {time}.", time = configured_duration(*time)));
+            }
             _ => return self.intervene(scheduler, parsed),
         };
         scheduler.command(command)?;
@@ -380,7 +382,7 @@ fn start_fault(
 }
 
 fn clock_sentence(node: NodeId, skew: Skew) -> String {
-    let time = span(Duration::from_us(skew.0.unsigned_abs()));
+    let time = configured_duration(Duration::from_us(skew.0.unsigned_abs()));
     match skew.0.signum() {
         0 => text!("The clock of {node} is correct."),
         1 => text!("The clock of {node} is {time} ahead."),

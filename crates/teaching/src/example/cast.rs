@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ringside_lab::format::first_few;
 use ringside_lab::scenario::{
-    LONGEST_KEY, LONGEST_NODE_NAME, LONGEST_PERSON_NAME, LONGEST_VALUE, check_name,
+    LONGEST_NODE_NAME, LONGEST_PERSON_NAME, MAX_KEY_BYTES, MAX_VALUE_BYTES, check_name,
 };
 use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
@@ -146,13 +146,20 @@ impl Cast {
         key: &Token,
         value: Option<&Token>,
     ) -> Result<(), ExampleError> {
-        if !(1..=LONGEST_KEY).contains(&key.text.len()) {
-            return Err(line.correct(key, text!("A key has 1 to {LONGEST_KEY} bytes."), "x"));
+        if !(1..=MAX_KEY_BYTES).contains(&key.text.len()) {
+            return Err(line.correct(
+                key,
+                text!("A key has 1 to {LONGEST_KEY} bytes.", LONGEST_KEY = MAX_KEY_BYTES),
+                "x",
+            ));
         }
-        if let Some(value) = value.filter(|value| value.text.len() > LONGEST_VALUE) {
+        if let Some(value) = value.filter(|value| value.text.len() > MAX_VALUE_BYTES) {
             return Err(line.correct(
                 value,
-                text!("A value can have up to {LONGEST_VALUE} bytes."),
+                text!(
+                    "A value can have up to {LONGEST_VALUE} bytes.",
+                    LONGEST_VALUE = MAX_VALUE_BYTES
+                ),
                 "v1",
             ));
         }

@@ -1,6 +1,6 @@
 //! Splits lines into tokens, and strips the formatting that slides, emails and word processors add.
 
-use ringside_lab::scenario::LONGEST_EXAMPLE;
+use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion};
@@ -91,8 +91,11 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
             text!("An example can have up to {MOST_LINES} lines.", MOST_LINES = MAX_LINES)
         } else if line.len() > LONGEST_LINE {
             text!("A line can have up to {LONGEST_LINE} bytes.")
-        } else if bytes > LONGEST_EXAMPLE {
-            text!("An example can have up to {LONGEST_EXAMPLE} bytes.")
+        } else if bytes > MAX_EXAMPLE_BYTES {
+            text!(
+                "An example can have up to {LONGEST_EXAMPLE} bytes.",
+                LONGEST_EXAMPLE = MAX_EXAMPLE_BYTES
+            )
         } else if line.contains(|letter: char| letter.is_control() && letter != '\t') {
             text!("This line has a control character. Type it again.").to_owned()
         } else {

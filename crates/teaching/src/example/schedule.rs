@@ -1,7 +1,7 @@
 //! Assigns times to an example's lines. Each line starts after the previous line has ended, so the lines are run to
 //! find their times.
 
-use ringside_lab::format::capital;
+use ringside_lab::format::capitalised;
 use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
 use ringside_lab::settings::Order;
 use ringside_lab::{
@@ -116,7 +116,7 @@ pub(super) fn schedule(
 
 /// Builds the error for a line that the cluster cannot run. `reason` is a clause, which is turned into a sentence.
 fn failure(parsed: Option<&Parsed>, reason: &str) -> ExampleError {
-    let reason = format!("{}.", capital(reason));
+    let reason = format!("{}.", capitalised(reason));
     match parsed {
         Some(parsed) => {
             ExampleError { suggestion: Suggestion::Nothing, ..parsed.error(reason, "") }
@@ -154,7 +154,7 @@ impl Scheduler<'_> {
     }
 
     fn run_to(&mut self, until: Instant) -> Result<(), ExampleError> {
-        if self.lab.advance(until, MAX_ENTRIES.saturating_sub(self.lab.written())) {
+        if self.lab.advance(until, MAX_ENTRIES.saturating_sub(self.lab.entries_written())) {
             return Ok(());
         }
         Err(failure(

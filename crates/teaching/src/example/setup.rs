@@ -1,7 +1,7 @@
 //! The cluster that an example begins with: its nodes, its ring, its quorum and its mechanisms.
 
 use ringside_lab::crdt::{DataType, TypeError, Update};
-use ringside_lab::format::{Reason, capital, shortened};
+use ringside_lab::format::{Reason, capitalised, shortened};
 use ringside_lab::scenario::{DeclaredKey, LatencyModel, PlacedTokens, Tokens};
 use ringside_lab::settings::{Holder, Order, ReadRepair};
 use ringside_lab::{Duration, NodeId, Operation, Scenario};
@@ -186,7 +186,7 @@ fn declare_types(
                 None => format!("{name} is a set"),
             };
             let word = if error == TypeError::Amount { &values[0] } else { key };
-            return Err(line.error(word, format!("{}.", capital(&error.reason())), sample));
+            return Err(line.error(word, format!("{}.", capitalised(&error.reason())), sample));
         }
     }
     Ok(())

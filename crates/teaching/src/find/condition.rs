@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use strum::VariantNames;
 use thiserror::Error;
 
-use ringside_lab::story::{Any, Moment, OfNode, OfOperation};
+use ringside_lab::story::{EmptyFilter, Moment, NodeFilter, OperationFilter};
 
 /// An error in the text of a condition.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -70,7 +70,7 @@ pub fn written(condition: &Moment) -> String {
 
 /// Lists the conditions that the app offers, most instructive first. Conditions that a run meets at once are left out.
 pub fn choices() -> Vec<Moment> {
-    let (of, node) = (OfOperation::default, OfNode::default);
+    let (of, node) = (OperationFilter::default, NodeFilter::default);
     vec![
         Moment::BackwardRead(of()),
         Moment::MissedWrite(of()),
@@ -78,9 +78,9 @@ pub fn choices() -> Vec<Moment> {
         Moment::LostUpdate(of()),
         Moment::Conflict(of()),
         Moment::NotFound(of()),
-        Moment::Fails(OfOperation { operation: Some(Operation::Get), ..of() }),
-        Moment::Fails(OfOperation { operation: Some(Operation::Put), ..of() }),
-        Moment::Alert(Any::default()),
+        Moment::Fails(OperationFilter { operation: Some(Operation::Get), ..of() }),
+        Moment::Fails(OperationFilter { operation: Some(Operation::Put), ..of() }),
+        Moment::Alert(EmptyFilter::default()),
         Moment::ReadRepair(node()),
         Moment::HintKept(node()),
         Moment::HintsExpired(node()),

@@ -15,7 +15,7 @@ pub use condition::{ConditionError, choices, conditions, parse, written};
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
-use ringside_lab::format::capital;
+use ringside_lab::format::capitalised;
 use ringside_lab::frame::LogLine;
 use ringside_lab::story::{Look, Moment, Step, StepSearch, Story, TimedStep};
 
@@ -149,7 +149,7 @@ impl Query {
             None => line.at == at,
         };
         let said = lines.iter().rev().find(is_it).map(|line| line.text.clone());
-        let caption = said.unwrap_or_else(|| capital(&self.condition.describe()));
+        let caption = said.unwrap_or_else(|| capitalised(&self.condition.describe()));
         let link = lab.link();
         Ok(Found { seed, at, request, key, caption, link })
     }

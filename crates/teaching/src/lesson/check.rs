@@ -12,7 +12,7 @@ use ringside_lab::BuiltIn;
 use ringside_lab::Command;
 use ringside_lab::Lab;
 use ringside_lab::ScenarioError;
-use ringside_lab::scenario::bounds::{between, short};
+use ringside_lab::scenario::bounds::{check_length, check_range};
 use ringside_lab::scenario::read_json;
 
 /// The maximum number of runs in a lesson, and of questions in a run.
@@ -63,7 +63,7 @@ impl Lesson {
             );
             return error("format", reason);
         }
-        short("name", &self.name, LONGEST_NAME)?;
+        check_length("name", &self.name, LONGEST_NAME)?;
         let is_plain =
             |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
         if self.name.is_empty() || !self.name.chars().all(is_plain) {
@@ -72,7 +72,7 @@ impl Lesson {
                 text!("may contain only lowercase letters, digits and hyphens").to_owned(),
             );
         }
-        between("minutes", self.minutes, 1..=60)?;
+        check_range("minutes", self.minutes, 1..=60)?;
         if self.runs.is_empty() || self.runs.len() > MAX_LIST_LENGTH {
             let number = self.runs.len();
             return error(
@@ -105,7 +105,7 @@ impl Lesson {
         for (index, run) in self.runs.iter().enumerate() {
             let path = format!("runs[{index}]");
             let scenario = run.scenario(&self.text).map_err(|error| error.within(&path))?;
-            let Some(timed_story) = scenario.tell()? else { continue };
+            let Some(timed_story) = scenario.time_story()? else { continue };
             if let Some(unreached) = &timed_story.unreached {
                 report.flaws.push(Flaw::new(&path, unreached));
             }

@@ -12,7 +12,7 @@ use super::trial::Trial;
 use ringside_lab::Lab;
 use ringside_lab::LinkError;
 use ringside_lab::clean_link;
-use ringside_lab::format::{capital, rounded};
+use ringside_lab::format::{capitalised, rounded};
 
 /// The URL parameter that names the lesson.
 const PARAMETER: &str = "lesson";
@@ -154,7 +154,9 @@ impl Grader {
             let found = lab.scenario().title.clone();
             return Err(Refused::OtherScenario { found, wanted: wanted.title });
         }
-        let lab = lab.begin_in(wanted).map_err(|error| Refused::Challenge(error.to_string()))?;
+        let lab = lab
+            .restart_with_scenario(wanted)
+            .map_err(|error| Refused::Challenge(error.to_string()))?;
         let end = Instant::ZERO + challenge.lasts;
         let conditions = challenge.goals.iter().map(|goal| goal.when.clone()).collect();
         let trial = Trial::of(lab, Instant::ZERO, moment.min(end), conditions);
@@ -191,7 +193,7 @@ impl Grader {
         verdicts.extend(goals.map(|(goal, finding)| CriterionVerdict {
             description: match lesson.text.find(&goal.id) {
                 Some(description) => translated(description).to_owned(),
-                None => capital(&goal.when.describe()),
+                None => capitalised(&goal.when.describe()),
             },
             met: finding.holds,
             at: finding.at,
@@ -202,7 +204,7 @@ impl Grader {
                 || text!("unknown").to_owned(),
                 |value| rounded(value, 3) + figure.unit(),
             );
-            format!("{}: {value}", capital(figure.describe()))
+            format!("{}: {value}", capitalised(figure.describe()))
         });
         Grading { verdicts, score }
     }

@@ -14,7 +14,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::story::{Moment, Watched, WatchedOperation};
+use ringside_lab::story::{Moment, WatchedOperation, WatchedOperations};
 
 /// The number of journal entries that are examined at once.
 const SLICE: u64 = 2_000;
@@ -28,7 +28,7 @@ pub struct Trial {
     conditions: Vec<Condition>,
     /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
-    watched: Watched,
+    watched: WatchedOperations,
     from: Instant,
     until: Instant,
     /// The next time at which to sample the metrics, or `None` if no condition uses a metric.
@@ -74,7 +74,7 @@ impl Trial {
         };
         let leaves = found.iter().map(leaf).collect();
         let look = has_figures.then_some(from + LOOK_EVERY);
-        let watched = Watched::default();
+        let watched = WatchedOperations::default();
         Self { lab, conditions, leaves, watched, from, until, look, before: None }
     }
 
@@ -85,7 +85,7 @@ impl Trial {
 
     /// Continues the run for about `max_entries` journal entries. Returns whether the trial is over.
     pub fn advance(&mut self, max_entries: u64) -> bool {
-        let stop = self.lab.written().saturating_add(max_entries);
+        let stop = self.lab.entries_written().saturating_add(max_entries);
         loop {
             let target = match (&self.before, self.look) {
                 (None, _) => self.from,
@@ -107,7 +107,7 @@ impl Trial {
                     self.look = Some(target + LOOK_EVERY);
                 }
             }
-            if self.lab.written() >= stop {
+            if self.lab.entries_written() >= stop {
                 return false;
             }
         }
@@ -136,19 +136,19 @@ impl Trial {
     fn examine(&mut self, entries: &[Entry]) {
         let marks = self.lab.take_marks();
         for entry in entries {
-            let request = self.watched.note(entry);
+            let request = self.watched.observe(entry);
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
-            let seen = self.watched.of(request);
+            let seen = self.watched.get(request);
             for leaf in &mut self.leaves {
                 leaf.examine(entry, request, seen);
             }
         }
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
-            let seen = self.watched.of(mark.request);
+            let seen = self.watched.get(mark.request);
             for leaf in self.leaves.iter_mut().filter(|leaf| leaf.decided.is_none()) {
-                if leaf.moment().is_some_and(|moment| moment.is_mark(mark, seen)) {
+                if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, seen)) {
                     leaf.decided = Some(mark.at);
                 }
             }
@@ -232,7 +232,9 @@ impl Leaf {
         request: Option<RequestId>,
         seen: Option<&WatchedOperation>,
     ) {
-        if self.decided.is_none() && self.moment().is_some_and(|moment| moment.is(entry, seen)) {
+        if self.decided.is_none()
+            && self.moment().is_some_and(|moment| moment.matches_entry(entry, seen))
+        {
             self.decided = Some(entry.at);
         }
         if let (Condition::Returns(filter), EntryKind::Returned { outcome, .. }) =

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::scenario::repeated_fields;
+use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_planning::file::{FileKind, decode};
@@ -76,7 +76,7 @@ fn open_scenario(session: &mut Session, name: &str, text: &str) {
             let was_playing = session.is_playing();
             session.open_lab(lab, Origin::Own);
             session.set_playing(was_playing);
-            let warnings = repeated_fields(text).join("; ");
+            let warnings = duplicate_field_warnings(text).join("; ");
             session.notify(Notice::undoable(if warnings.is_empty() {
                 text!("{name} is open.")
             } else {

@@ -69,7 +69,7 @@ impl FindState {
     /// Returns the condition to search for, and whether it can be limited to a key.
     pub fn condition(&self, key: &str) -> (Moment, bool) {
         let chosen = &self.conditions[self.chosen];
-        match chosen.of_key(key) {
+        match chosen.restricted_to_key(key) {
             Some(_) if key.is_empty() => (chosen.clone(), false),
             Some(of_key) if self.only_key => (of_key, true),
             of_key => (chosen.clone(), of_key.is_some()),
@@ -154,7 +154,8 @@ impl Feature for Find {
         self.stop(session);
         match message {
             FindMessage::Open(invariant) => {
-                self.state = FindState::new(invariant.and_then(Invariant::breach).as_ref());
+                self.state =
+                    FindState::new(invariant.and_then(Invariant::violation_trigger).as_ref());
                 session.layout.dialog = Some(Dialog::Find);
             }
             FindMessage::Choose(index) => {
@@ -203,9 +204,12 @@ mod tests {
 
     #[test]
     fn the_condition_of_each_invariant_can_be_chosen() {
-        for breach in Invariant::ALL.into_iter().filter_map(Invariant::breach) {
+        for breach in Invariant::ALL.into_iter().filter_map(Invariant::violation_trigger) {
             let state = FindState { only_key: true, ..FindState::new(Some(&breach)) };
-            assert_eq!(state.condition("cart"), (breach.of_key("cart").expect("of a key"), true));
+            assert_eq!(
+                state.condition("cart"),
+                (breach.restricted_to_key("cart").expect("of a key"), true)
+            );
         }
     }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::model_checking::{ModelCheckResult, Question, Setting};
+use ringside_lab::model_checking::{ModelCheckResult, ModelSetup, Question};
 
 use crate::state::compare;
 use crate::state::layout::{Presentation, SidePanel};
@@ -44,14 +44,14 @@ pub struct Proofs {
 #[derive(Debug)]
 struct Asked {
     number: u32,
-    setting: Setting,
+    setting: ModelSetup,
     question: Question,
     answer: Option<Rc<ModelCheckResult>>,
 }
 
 impl Proofs {
     /// Returns the record of a question, and creates it if the question is new.
-    fn record(&mut self, setting: Setting, question: Question) -> &Asked {
+    fn record(&mut self, setting: ModelSetup, question: Question) -> &Asked {
         let known = self
             .asked
             .iter()
@@ -83,7 +83,7 @@ impl Feature for Proofs {
         let mut answers = Vec::new();
         let mut open = Vec::new();
         for (quorum, question) in shown_questions(session, snapshot.frame.quorum) {
-            let Ok(setting) = Setting::of_frame(&snapshot.frame, quorum) else { continue };
+            let Ok(setting) = ModelSetup::of_frame(&snapshot.frame, quorum) else { continue };
             let asked = self.record(setting, question);
             match &asked.answer {
                 Some(answer) => answers.push((quorum, question, answer.clone())),

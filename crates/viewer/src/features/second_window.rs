@@ -145,10 +145,10 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     if let Some(slide) = &session.slide {
         return slide.clone();
     }
-    let sentence = snapshot.leading_sentence.as_ref().unwrap_or(&snapshot.ring.sentence);
+    let sentence = snapshot.leading_sentence.as_ref().unwrap_or(&snapshot.ring.caption);
     Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
         Some(step) => step.step.caption.clone(),
-        None => format!("{} {}", sentence.point, sentence.detail),
+        None => format!("{} {}", sentence.headline, sentence.detail),
     })
 }
 
@@ -161,7 +161,7 @@ fn go_to(session: &mut Session, position: Position) {
     let timeline = &mut session.run.timeline;
     timeline.advance_to(position.at);
     // Several steps can share one instant.
-    if timeline.lab().written() != position.written {
+    if timeline.lab().entries_written() != position.written {
         timeline.restore(position.at, position.written);
     }
 }

@@ -194,10 +194,10 @@ impl Twins {
             number: self.frame.number + 1,
             versus: Some(comparison.versus),
             here: match comparison.versus {
-                CompareWith::Setting(setting) => setting.in_force(timeline.lab()),
+                CompareWith::Setting(setting) => setting.current(timeline.lab()),
                 _ => None,
             },
-            settings: TwinSetting::others(timeline.lab()),
+            settings: TwinSetting::alternatives(timeline.lab()),
             ..TwinsFrame::default()
         };
         let companion = match &comparison.other {
@@ -223,13 +223,13 @@ impl Twins {
             self.frame.sides.clone()
         };
         TwinsFrame {
-            part: (!comparison.is_in_step).then(|| companion.part(timeline)),
+            part: (!comparison.is_in_step).then(|| companion.progress(timeline)),
             sides,
-            first: companion.first().cloned(),
-            first_answer: companion.first_answer().cloned(),
-            compared: companion.compared(),
+            first: companion.first_difference().cloned(),
+            first_answer: companion.first_answer_difference().cloned(),
+            compared: companion.comparison_counts(),
             unpaired: companion.unpaired(),
-            until: companion.until(),
+            until: companion.compared_until(),
             ..frame
         }
     }
@@ -240,14 +240,17 @@ impl Twins {
         while !companion.follow(&session.run.timeline) {}
         let mut pair = Pair::of(session.run.timeline.snapshot(), companion.snapshot());
         let until = session.lab().now() + SEARCHED;
-        let stop = session.lab().written() + MAX_SEARCHED_ENTRIES;
+        let stop = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
         let mut moment = session.lab().now();
-        while pair.first_answer().is_none() && moment < until && pair.sides()[0].written() < stop {
+        while pair.first_answer().is_none()
+            && moment < until
+            && pair.sides()[0].entries_written() < stop
+        {
             moment = moment + Duration::from_ms(50);
             pair.advance_to(moment);
         }
-        match pair.first_answer().or(companion.first_answer()) {
+        match pair.first_answer().or(companion.first_answer_difference()) {
             Some(difference) => {
                 session.post(TimeMessage::ToOperation(
                     difference.both_answered_at,
@@ -371,6 +374,6 @@ fn caption(frame: &TwinsFrame) -> Caption {
 
 /// Returns the default setting to compare with: another R if there is one, and otherwise 5% message loss.
 fn proposal(timeline: &Timeline) -> TwinSetting {
-    let mut settings = TwinSetting::others(timeline.lab()).into_iter().flatten();
+    let mut settings = TwinSetting::alternatives(timeline.lab()).into_iter().flatten();
     settings.find(|setting| matches!(setting, TwinSetting::R(_))).unwrap_or(TwinSetting::Loss(0.05))
 }

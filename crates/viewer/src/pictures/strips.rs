@@ -1,7 +1,7 @@
 //! A live chart: strips of values on one time axis that scrolls.
 
 use ringside_lab::axis::{Axis, Scale, Tick, Unit};
-use ringside_lab::format::span_ms;
+use ringside_lab::format::configured_duration_ms;
 use ringside_lab::slo::Standing;
 use ringside_lab::{Duration, Instant};
 
@@ -86,7 +86,11 @@ pub(crate) fn time_axis(now: Instant) -> Axis {
 
 /// Returns a vertical axis from zero, with one tick at its top.
 pub(crate) fn value_axis(name: impl Into<String>, unit: Unit, scale: Scale, to: f64) -> Axis {
-    let text = if unit == Unit::Ms { span_ms(to) } else { ringside_lab::axis::written(unit, to) };
+    let text = if unit == Unit::Ms {
+        configured_duration_ms(to)
+    } else {
+        ringside_lab::axis::format_value(unit, to)
+    };
     Axis { name: name.into(), scale, unit, from: 0.0, to, ticks: vec![Tick { value: to, text }] }
 }
 
@@ -96,9 +100,9 @@ impl Strip {
         let last = values.last().and_then(|(_, value)| *value);
         let write = |value: f64| match axis.unit {
             // Below one percent, rounding would hide that anything is wrong.
-            Unit::Share if value < 0.01 => axis.written((value * 1e3).ceil() / 1e3),
-            Unit::Share => axis.written((value * 100.0).round() / 100.0),
-            _ => axis.written(value),
+            Unit::Share if value < 0.01 => axis.format_value((value * 1e3).ceil() / 1e3),
+            Unit::Share => axis.format_value((value * 100.0).round() / 100.0),
+            _ => axis.format_value(value),
         };
         Self {
             present: last.map(write),

@@ -142,11 +142,11 @@ fn draw_answer(
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
             scene.values(marks, &values, centre.moved(0.0, -12.0), 25.0);
             scene.text(Text::note(centre.moved(0.0, 13.0), word(&names(&values))).strong());
-            scene.describe(&format!("{}: {}.", format::capital(verb), names(&values)));
+            scene.describe(&format!("{}: {}.", format::capitalised(verb), names(&values)));
         }
         Some(AnswerFrame { verb: Some(verb), .. }) => {
             scene.text(Text::note(centre, word(verb)).strong().bad_if(is_warning));
-            scene.describe(&format!("{}.", format::capital(verb)));
+            scene.describe(&format!("{}.", format::capitalised(verb)));
         }
         Some(AnswerFrame { votes: Some(votes), .. }) => {
             let count =

@@ -3,7 +3,7 @@
 
 use ringside_lab::format::list;
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{Cell, Lineage};
+use ringside_lab::versions::{ClockCell, Lineage};
 use ringside_language::text;
 
 use super::Point;
@@ -324,7 +324,8 @@ impl<'frame> Cards<'frame> {
 fn entries(frame: &VersionsFrame) -> Vec<usize> {
     let lineage = &frame.lineage;
     let drawn = || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
-    let is_used = |entry: &usize| drawn().any(|version| version.cells[*entry] != Cell::default());
+    let is_used =
+        |entry: &usize| drawn().any(|version| version.cells[*entry] != ClockCell::default());
     let mut entries: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
     let rank = |entry: &usize| {
         let mut living = frame.living().iter().map(|version| &lineage.versions[*version]);
@@ -341,8 +342,8 @@ fn entries(frame: &VersionsFrame) -> Vec<usize> {
 }
 
 /// Returns the comparison sign for two clock entries, according to the writes that each entry covers.
-fn sign(one: &Cell, other: &Cell) -> &'static str {
-    let covers = |high: &Cell, low: &Cell| {
+fn sign(one: &ClockCell, other: &ClockCell) -> &'static str {
+    let covers = |high: &ClockCell, low: &ClockCell| {
         let has = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
         low.upto <= high.upto && low.beyond.iter().all(has)
     };

@@ -164,7 +164,7 @@ impl Session {
                     | ViewKind::HashRing
                     | ViewKind::Twins
             )
-            && !self.lab().acts_by_itself()
+            && !self.lab().has_own_activity()
             && !self.run.timeline.is_in_the_past()
     }
 

@@ -1,6 +1,6 @@
 //! The automatic pace: the real time of its frames, and the idle time that it skips.
 
-use ringside_lab::pace::{Stretch, Stride};
+use ringside_lab::pace::{Stretch, TimeConverter};
 use ringside_lab::{Duration, Instant};
 
 use crate::state::pace::Passed;
@@ -17,7 +17,7 @@ const REPORTED_MS: f64 = 3_000.0;
 /// The progress of a run at the automatic pace.
 #[derive(Debug, Default)]
 pub(crate) struct AutomaticPace {
-    stride: Stride,
+    stride: TimeConverter,
     /// The real time of the last frame, in milliseconds.
     frame_ms: Option<f64>,
     /// The beginning of the time that is being skipped.
@@ -66,6 +66,6 @@ impl AutomaticPace {
         {
             self.skipped = Some((Passed { from, to: Some(now) }, 0.0));
         }
-        self.stride.take(now, stretch, left_ms)
+        self.stride.advance(now, stretch, left_ms)
     }
 }

@@ -49,7 +49,7 @@ impl Session {
         }
         match ring.topic {
             // The selection would move to another key before the user could click.
-            _ if self.follows() && self.lab().acts_by_itself() => Vec::new(),
+            _ if self.follows() && self.lab().has_own_activity() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
             _ => Vec::new(),

@@ -107,7 +107,7 @@ impl Session {
             self.selection.message = None;
             self.time.jump = None;
             if let Some(story) = &mut self.story {
-                story.narrator.go_on();
+                story.narrator.resume();
             }
         }
     }

@@ -58,7 +58,7 @@ impl Run {
     }
 
     pub(crate) fn position(&self) -> Position {
-        Position { at: self.timeline.now(), written: self.timeline.lab().written() }
+        Position { at: self.timeline.now(), written: self.timeline.lab().entries_written() }
     }
 
     /// Returns an operation, or `None` if its steps are no longer kept or lie in the future.

@@ -85,15 +85,17 @@ impl Seek {
     /// Does one step of work. Returns whether the seek has ended.
     fn step(&mut self, timeline: &mut Timeline) -> bool {
         let has_ended = match self.goal {
-            Goal::Moment(to) => timeline.seek_some(to),
-            Goal::Entry(number, at) => timeline.seek_entry_some(number, at),
+            Goal::Moment(to) => timeline.seek_slice(to),
+            Goal::Entry(number, at) => timeline.seek_entry_slice(number, at),
             Goal::Behind(landmark, before) => {
                 match timeline.search_back(landmark, before) {
                     SearchBack::Found { at, number, request } => {
                         self.goal = Goal::Entry(number, at);
                         self.request = request;
                     }
-                    SearchBack::Before(number) => self.goal = Goal::Behind(landmark, number),
+                    SearchBack::ContinueBefore(number) => {
+                        self.goal = Goal::Behind(landmark, number)
+                    }
                     SearchBack::Nothing => self.missed = Some(landmark),
                 }
                 self.missed.is_some()
@@ -217,12 +219,12 @@ impl Session {
         if mark.is_none() && from.now == to.now {
             return None;
         }
-        let FrameDiff { back, apart, parts } = to.diff_since(&from);
+        let FrameDiff { is_backward: back, apart, parts } = to.diff_since(&from);
         let destination = mark.map(|mark| {
-            let what = format::capital(mark.kind.name());
+            let what = format::capitalised(mark.kind.name());
             text!("{what} at {at}", at = format::moment(mark.at))
         });
-        let apart = format::length(apart);
+        let apart = format::measured_duration(apart);
         Some(JumpSummary {
             destination: destination.unwrap_or_default(),
             apart: if back { text!("{apart} earlier") } else { text!("{apart} later") },

@@ -99,7 +99,7 @@ impl Session {
             self.run.timeline.advance_to(self.run.timeline.now() + SUSPICION_STEP);
         }
         if !self.lab().is_fault_unnoticed() {
-            let time = format::length(self.run.timeline.now().since(from));
+            let time = format::measured_duration(self.run.timeline.now().since(from));
             let text = text!("Time skipped {time}, until the nodes suspected the fault.");
             self.notify_while(Notice::done(text), Cause::Action);
         }

@@ -90,7 +90,7 @@ impl Session {
         let lab = self.lab();
         let reader = match self.selection.shown_key() {
             Some(key) if self.layout.panel == Some(SidePanel::Request) => {
-                Some(lab.reader(key, self.request_form().person.client()))
+                Some(lab.client_reads(key, self.request_form().person.client()))
             }
             _ => None,
         };
@@ -151,7 +151,7 @@ impl Session {
             } else {
                 text!("Time skips ahead until the nodes suspect each other.")
             };
-            skips.clone_into(&mut ring.sentence.detail);
+            skips.clone_into(&mut ring.caption.detail);
         }
         ring
     }
@@ -214,13 +214,13 @@ impl Session {
             self.shown.ticks_source = source;
             self.shown.ticks = Rc::new(Ticks::new(timeline.marks(), furthest));
         }
-        let line = timeline.line();
+        let line = timeline.columns();
         let alerts = timeline.marks().filter(|mark| mark.kind == MarkKind::Alert).map(|mark| {
             line.partition_point(|column| column.entry <= mark.number).saturating_sub(1)
         });
         TimelinePosition {
             alerts: alerts.collect(),
-            behind: line.partition_point(|column| column.entry < timeline.lab().written()),
+            behind: line.partition_point(|column| column.entry < timeline.lab().entries_written()),
             line: Rc::new(line.to_vec()),
             furthest,
             ticks: self.shown.ticks.clone(),

@@ -113,7 +113,7 @@ impl Session {
             let before_ms = left_ms;
             let has_time = self.run_along(stretch, &mut left_ms, deadline);
             if let Some(story) = &mut self.story {
-                story.narrator.pass(before_ms - left_ms);
+                story.narrator.add_elapsed(before_ms - left_ms);
             }
             if !has_time {
                 return;

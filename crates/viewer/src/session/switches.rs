@@ -83,7 +83,7 @@ impl Session {
         assert!(started.is_ok(), "the workload is valid");
         let mut begun = 0;
         while begun < count {
-            let written = self.lab().written();
+            let written = self.lab().entries_written();
             self.run.timeline.step();
             let entries = self.lab().journal(written..u64::MAX);
             begun += entries.filter(|entry| matches!(entry.kind, EntryKind::Invoked { .. })).count()

@@ -93,7 +93,7 @@ impl Session {
         let timeline = &self.run.timeline;
         let reach = timeline.now() + STEP_REACH;
         let goal = match landmark {
-            _ if !forward => Goal::Behind(landmark, timeline.here()),
+            _ if !forward => Goal::Behind(landmark, timeline.current_entry()),
             Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(reach)),
             // All messages of an operation follow soon after its timeouts, so a short search is enough.
             _ => Goal::Ahead(landmark, reach),

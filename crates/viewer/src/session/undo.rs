@@ -55,7 +55,11 @@ impl Session {
         if let Some(kept) = self.run.branches.discard_shown(point.branch) {
             self.run.timeline = kept;
         } else {
-            self.run.timeline.take_back(point.commands, point.position.at, point.position.written);
+            self.run.timeline.undo_commands(
+                point.commands,
+                point.position.at,
+                point.position.written,
+            );
         }
         self.run.opening = point.opening;
         self.tour = self.tour.and(point.tour);

@@ -37,7 +37,7 @@ impl Notice {
     pub fn refused(text: impl Into<String>) -> Self {
         Self {
             tone: NoticeTone::Refused,
-            text: ringside_lab::format::brief(&text.into()),
+            text: ringside_lab::format::shortened_message(&text.into()),
             can_undo: false,
         }
     }

@@ -1,7 +1,7 @@
 //! The worker that searches for a run that meets a condition: first by model checking, then seed by seed.
 
 use ringside_lab::Lab;
-use ringside_lab::model_checking::{Inquiry, ModelCheckResult, Question, Setting, Shortest};
+use ringside_lab::model_checking::{Inquiry, ModelCheckResult, ModelSetup, Question, ShortestRun};
 use ringside_teaching::find::{Found, Progress, Query, Scan, parse, scenario_of};
 use serde::{Deserialize, Serialize};
 
@@ -33,7 +33,7 @@ pub(crate) enum FindAnswer {
     /// The first run that meets the condition.
     Found(Box<Found>),
     /// The shortest run that meets the condition in a small cluster with the same settings.
-    Shortest(Question, Box<Shortest>),
+    Shortest(Question, Box<ShortestRun>),
     /// No run meets the condition.
     Nothing,
     /// The search cannot run, for this reason.
@@ -127,7 +127,7 @@ impl FindJob {
         let (mut lab, moment) = Lab::open_link(&self.link).map_err(|error| error.to_string())?;
         lab.advance_to(moment);
         let condition = parse(&[&self.condition]).map_err(|error| error.to_string())?;
-        let asked = Question::of_moment(&condition).zip(Setting::of_run(&lab).ok());
+        let asked = Question::of_moment(&condition).zip(ModelSetup::of_run(&lab).ok());
         let model_check =
             asked.map(|(question, setting)| (question, Inquiry::new(&setting, question, LIMITS)));
         let scenario = scenario_of(&lab);

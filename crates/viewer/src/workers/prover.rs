@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use ringside_lab::model_checking::{Inquiry, Limits, Question, Setting};
+use ringside_lab::model_checking::{Inquiry, Limits, ModelSetup, Question};
 
 use super::{Worker, decode, encode};
 
@@ -16,7 +16,7 @@ pub(super) const STEP: u32 = 500;
 /// its question.
 #[derive(Debug, Default)]
 pub struct Prover {
-    open: VecDeque<(u32, Setting, Question)>,
+    open: VecDeque<(u32, ModelSetup, Question)>,
     /// The unfinished search, with the number of its question.
     search: Option<(u32, Inquiry)>,
 }

@@ -91,7 +91,7 @@ fn checkers_for_ordinary_values_say_that_they_do_not_apply() {
     lab.advance_to(Instant::from_us(16_000_000));
     for status in lab.invariants_of_all_keys() {
         let is_unknown = matches!(&status.finding, Finding::Unknown(why) if why.contains("likes is a counter or a set"));
-        assert_eq!(is_unknown, status.invariant.is_of_key(), "{status:?}");
+        assert_eq!(is_unknown, status.invariant.is_per_key(), "{status:?}");
         assert!(status.invariant != Invariant::Agreement || status.finding == Finding::Holds);
     }
     let refusal = lab

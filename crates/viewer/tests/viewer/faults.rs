@@ -96,11 +96,11 @@ fn planned_faults_take_effect_in_time_also_after_a_reload_unless_they_are_cancel
     }
     tab.send(Command::Cancel(tab.cluster().plans[2].number));
     tab.reload();
-    assert_eq!((tab.cluster().planned, tab.is_up(A)), (2, true));
+    assert_eq!((tab.cluster().plan_count, tab.is_up(A)), (2, true));
     tab.play_to(at_ms(600));
-    assert_eq!((tab.cluster().planned, tab.is_up(A)), (1, false));
+    assert_eq!((tab.cluster().plan_count, tab.is_up(A)), (1, false));
     tab.play_to(at_ms(12_000));
-    assert_eq!((tab.cluster().planned, tab.is_up(A)), (0, true));
+    assert_eq!((tab.cluster().plan_count, tab.is_up(A)), (0, true));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The first visit: the opening, and what follows it.
 
-use ringside_lab::checklist::{Task, acts};
+use ringside_lab::checklist::{Task, actions};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::view::ViewKind;
@@ -29,7 +29,7 @@ fn a_greater_r_cures_the_stale_read() {
     let mut tab = at_first_answer();
     tab.send(Shortcut::Stride { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
-    tab.wait_until(|model| model.snapshot.ring.sentence.point == "The read gets green.");
+    tab.wait_until(|model| model.snapshot.ring.caption.headline == "The read gets green.");
     assert_eq!(tab.model().snapshot.reads, (0, 1));
 }
 
@@ -82,7 +82,7 @@ fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
 fn the_steps_of_each_task_tick_it_and_the_ticks_outlive_a_reload() {
     for task in Task::ALL {
         let mut tab = at_first_answer();
-        for act in acts(task, &tab.cluster()).expect("the task is possible") {
+        for act in actions(task, &tab.cluster()).expect("the task is possible") {
             assert!(!tab.model().checklist.has(task), "{task:?} before {}", act.label);
             for command in act.commands {
                 tab.send(command);

@@ -31,7 +31,7 @@ fn check_story(name: &str) {
     for (index, step) in prepared_story.timed_story.steps.iter().enumerate() {
         tab.wait_until(|model| shown(model) == Some(index));
         let model = tab.model();
-        assert_eq!(tab.now(), step.shown, "{name}, step {index}");
+        assert_eq!(tab.now(), step.caption_at, "{name}, step {index}");
         if let Some(story_view) = step.view {
             assert_eq!(shown_view(&model), format!("{story_view:?}"), "{name}, step {index}");
         }
@@ -131,10 +131,10 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
 #[test]
 fn closing_a_story_cancels_what_it_had_planned() {
     let mut tab = open_story("partition");
-    assert!(tab.cluster().planned > 0);
+    assert!(tab.cluster().plan_count > 0);
     tab.send(StoryMessage::Close);
     assert_says(tab.notice(), "The story is closed.");
-    assert_eq!((tab.cluster().planned, tab.model().following), (0, Some(true)));
+    assert_eq!((tab.cluster().plan_count, tab.model().following), (0, Some(true)));
 }
 
 #[test]

@@ -67,7 +67,8 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
 fn percentiles(advice: &Advice, row: &AdviceRow) -> Html {
     let line = |name: String, of: PercentileBands| {
         let cell = |band: Option<Band>| {
-            let known = band.map(|band| Cell::figure(Some(span(band)), format::length_ms).text);
+            let known =
+                band.map(|band| Cell::figure(Some(span(band)), format::measured_duration_ms).text);
             html! { <td>{ known.unwrap_or_else(|| text!("not measured").to_owned()) }</td> }
         };
         html! { <tr><th scope="row">{ name }</th>{ for [of.p50, of.p99, of.p99_9].map(cell) }</tr> }

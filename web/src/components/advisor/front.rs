@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Quorum;
 use ringside_lab::axis::Axis;
-use ringside_lab::plot::{Plot, Point, Points, Stroke};
+use ringside_lab::plot::{Plot, Point, PointSeries, Stroke};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, AdviceRow};
 use ringside_viewer::features::advisor::quorum;
@@ -67,6 +67,6 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
         text!("stale reads"),
         points.iter().map(|point| point.value).fold(0.0, f64::max),
     );
-    let points = vec![Points { name: String::new(), stroke: Stroke::Solid, points }];
+    let points = vec![PointSeries { name: String::new(), stroke: Stroke::Solid, points }];
     Plot { points, ..Plot::of_lines(across, up, Vec::new()) }
 }

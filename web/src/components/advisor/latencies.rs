@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::format::brief;
+use ringside_lab::format::shortened_message;
 use ringside_lab::pbs::Preset;
 use ringside_language::text;
 use ringside_planning::latencies::{Format, Note, Setting, Unit};
@@ -136,9 +136,9 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
     let problems = notes().filter(|note| note.is_doubt).map(|note| &note.message).chain(question);
     let problem = |message: &String| {
         let end = if message.ends_with('?') { "" } else { "." };
-        html! { <p class="advisor-problem" role="alert">{ brief(&format!("{}: {message}{end}", job.name)) }</p> }
+        html! { <p class="advisor-problem" role="alert">{ shortened_message(&format!("{}: {message}{end}", job.name)) }</p> }
     };
-    let item = |note: &Note| html! { <li>{ brief(&note.message) }</li> };
+    let item = |note: &Note| html! { <li>{ shortened_message(&note.message) }</li> };
     html! {
         <div class="advisor-file">
             if !content.found.is_empty() {

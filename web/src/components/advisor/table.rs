@@ -56,7 +56,7 @@ fn later(row: &AdviceRow) -> impl Iterator<Item = &FreshAfter> {
 fn heads(advice: &Advice) -> Vec<Head> {
     let (fresh, both) = (text!("fresh reads"), text!("a read and a write"));
     let after = |after: &FreshAfter| {
-        Head::new(fresh, &text!("after {time}", time = format::span_ms(after.t_ms)))
+        Head::new(fresh, &text!("after {time}", time = format::configured_duration_ms(after.t_ms)))
     };
     let mut heads = vec![Head::new("", text!("meets the SLO"))];
     heads.extend(common_heads());
@@ -80,7 +80,7 @@ fn cells(row: &AdviceRow, quorum: Quorum, measured: Option<&QuorumFigures>) -> V
     cells.extend(common_cells(quorum, Figures { old, p99_ms, measured }));
     cells.extend(later(row).map(|fresh| share(fresh.share)));
     cells.extend([
-        Cell::figure(whole.t_visibility_ms.p99_9.map(span), format::length_ms),
+        Cell::figure(whole.t_visibility_ms.p99_9.map(span), format::measured_duration_ms),
         share(whole.p_stale),
         Cell::count(row.messages.read + row.messages.write),
         Cell::count(row.bytes.read + row.bytes.write),

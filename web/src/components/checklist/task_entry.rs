@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::checklist::{Act, Task, acts};
+use ringside_lab::checklist::{Task, TaskAction, actions};
 use ringside_language::text;
 use ringside_viewer::{Snapshot, TimeMessage};
 use yew::prelude::*;
@@ -57,8 +57,8 @@ struct ActsProps {
 fn Acts(props: &ActsProps) -> Html {
     let runtime = use_runtime();
     let ActsProps { task, snapshot } = props;
-    let acts = use_memo(*task, |task| acts(*task, &snapshot.frame));
-    let button = |act: &Act| {
+    let acts = use_memo(*task, |task| actions(*task, &snapshot.frame));
+    let button = |act: &TaskAction| {
         let (runtime, commands) = (runtime.clone(), act.commands.clone());
         let on_click = Callback::from(move |_: MouseEvent| {
             commands.iter().for_each(|command| runtime.send(command.clone()));

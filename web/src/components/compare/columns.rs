@@ -90,8 +90,9 @@ pub(crate) fn common_cells(quorum: Quorum, figures: Figures<'_>) -> [Cell; 6] {
         .filter(|figures| figures.reads > 0)
         .map(|figures| format::share_of(figures.stale, figures.reads));
     let latency = |span, measured: Option<f64>| Cell {
-        measured: measured.map(|ms| text!("measured {time}", time = format::length_ms(ms))),
-        ..Cell::figure(span, format::length_ms)
+        measured: measured
+            .map(|ms| text!("measured {time}", time = format::measured_duration_ms(ms))),
+        ..Cell::figure(span, format::measured_duration_ms)
     };
     [
         Cell {
@@ -113,7 +114,7 @@ mod tests {
     #[test]
     fn a_figure_shows_both_ends_unless_they_are_equal() {
         assert_eq!(Cell::figure(Some((0.004, 0.009)), format::percent).text, "0.4%\u{2013}0.9%");
-        assert_eq!(Cell::figure(Some((4.1, 4.1)), format::length_ms).text, "4.1 ms");
+        assert_eq!(Cell::figure(Some((4.1, 4.1)), format::measured_duration_ms).text, "4.1 ms");
     }
 
     #[test]

@@ -63,5 +63,5 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
 fn latency(span: Option<Span>, longest_ms: f64) -> Html {
     let Some((_, latency_ms)) = span else { return html! { <td>{ "\u{2013}" }</td> } };
     let style = format!("--part:{:.3}", latency_ms / longest_ms.max(f64::MIN_POSITIVE));
-    html! { <td><i {style} />{ format::length_ms(latency_ms) }</td> }
+    html! { <td><i {style} />{ format::measured_duration_ms(latency_ms) }</td> }
 }

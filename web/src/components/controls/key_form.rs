@@ -153,10 +153,10 @@ fn expiry(runtime: &Runtime, props: &KeyFormProps) -> Html {
         let seconds = text.parse().ok().filter(|seconds| *seconds > 0);
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });
-    let default = props.default_ttl.map_or(text!("never").to_owned(), format::span);
+    let default = props.default_ttl.map_or(text!("never").to_owned(), format::configured_duration);
     let mut choices = vec![Choice::new(DEFAULT, text!("Default ({default})"))];
     choices.extend(TTLS_S.map(|seconds| {
-        Choice::new(seconds.to_string(), format::span(Duration::from_secs(seconds)))
+        Choice::new(seconds.to_string(), format::configured_duration(Duration::from_secs(seconds)))
     }));
     let chosen =
         props.form.ttl.map_or(DEFAULT.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());

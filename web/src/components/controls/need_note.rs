@@ -1,6 +1,6 @@
 //! A note that a setting needs another setting.
 
-use ringside_lab::guarantees::{CentresGuarantee, Dependent, needs};
+use ringside_lab::guarantees::{CentresGuarantee, DependentSetting, unmet_dependencies};
 use ringside_lab::{Quorum, Settings};
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use crate::runtime::use_runtime;
 #[derive(PartialEq, Properties)]
 pub(super) struct NeedNoteProps {
     /// The setting.
-    pub(super) of: Dependent,
+    pub(super) of: DependentSetting,
     /// The settings in force.
     pub(super) settings: Settings,
     /// The N, R and W in force.
@@ -25,7 +25,9 @@ pub(super) struct NeedNoteProps {
 pub(super) fn NeedNote(props: &NeedNoteProps) -> Html {
     let runtime = use_runtime();
     let NeedNoteProps { of, settings, quorum, centres } = props;
-    let Some(need) = needs(settings, *quorum, *centres).into_iter().find(|need| need.of == *of)
+    let Some(need) = unmet_dependencies(settings, *quorum, *centres)
+        .into_iter()
+        .find(|need| need.setting == *of)
     else {
         return Html::default();
     };

@@ -106,7 +106,7 @@ fn answered(runtime: &Runtime, answer: &AnswerFrame) -> Html {
     html! {
         <>
             <strong>
-                { format::capital(answer.verb.as_deref().unwrap_or(text!("On its way \u{2026}"))) }
+                { format::capitalised(answer.verb.as_deref().unwrap_or(text!("On its way \u{2026}"))) }
                 { for answer.values.iter().flatten().map(value) }
                 if count == Some(0) { { " " }{ text!("nothing") } }
             </strong>

@@ -20,7 +20,7 @@ pub(super) fn seats(frame: &RingFrame) -> Html {
     let (read, written, shared) = (
         names(|holder| holder.is_read),
         names(|holder| holder.is_written),
-        names(HolderFrame::is_shared),
+        names(HolderFrame::is_in_both_quorums),
     );
     let sentence = if frame.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")

@@ -122,10 +122,12 @@ fn caption(phi_trace: &PhiTrace) -> String {
     else {
         return text!("{observer} does not monitor {subject} now.");
     };
-    let silent = format::length(now.since(statistics.last));
+    let silent = format::measured_duration(now.since(statistics.last));
     match detection {
         Detection::PhiAccrual { threshold } => {
-            let mean = format::length(ringside_lab::Duration::from_us(statistics.mean_us as u64));
+            let mean = format::measured_duration(ringside_lab::Duration::from_us(
+                statistics.mean_us as u64,
+            ));
             text!(
                 "Silent for {silent}. A heartbeat usually arrives every {mean} (the mean of the \
                  last {intervals}). Phi is {latest:.1}, and the threshold is {threshold}. If \
@@ -136,7 +138,10 @@ fn caption(phi_trace: &PhiTrace) -> String {
             )
         }
         Detection::Timeout { after } => {
-            text!("Silent for {silent}, and suspected after {after}.", after = format::span(*after))
+            text!(
+                "Silent for {silent}, and suspected after {after}.",
+                after = format::configured_duration(*after)
+            )
         }
     }
 }

@@ -25,10 +25,13 @@ pub(super) fn details(ring: &HashRingData, frame: &Frame) -> Html {
     let nodes = frame.nodes.iter().zip(&ring.nodes).map(|(node, shares)| node_row(node, shares));
     let fetch_heads = [text!("To"), text!("From"), text!("Share of the ring"), text!("Done")];
     let mut keys: Vec<&KeyPoint> = ring.keys.iter().collect();
-    sort_by_key(&mut keys, |key| std::cmp::Reverse((key.agreement, key.asked)));
+    sort_by_key(&mut keys, |key| std::cmp::Reverse((key.agreement, key.request_count)));
     keys.truncate(MAX_ROWS);
-    let title =
-        text!("Keys: {shown} of {held}", shown = keys.len(), held = format::thousands(ring.held));
+    let title = text!(
+        "Keys: {shown} of {held}",
+        shown = keys.len(),
+        held = format::thousands(ring.key_count)
+    );
     html! {
         <>
             { text_table(text!("Nodes"), &node_heads, nodes.collect()) }

@@ -3,7 +3,8 @@
 use ringside_lab::MessageKind;
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{
-    DifferingFrame, ExchangeEnding, ExchangeFrame, ExchangeLine, ExchangeMessage, Fate, RangeLine,
+    DifferingFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary, Fate,
+    RangeSummary,
 };
 use ringside_language::{count, text};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
@@ -57,8 +58,8 @@ fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
             if !shown.keys.is_empty() {
                 { text_table(text!("Keys that differ"), &key_heads, shown.keys.iter().map(key_row).collect()) }
             }
-            if shown.left > 0 {
-                <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(shown.left, "# key", "# keys")) }</p>
+            if shown.deferred_keys > 0 {
+                <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(shown.deferred_keys, "# key", "# keys")) }</p>
             }
             if shown.exchange.is_some() {
                 { text_table(text!("Messages of the exchange"), &message_heads, shown.messages.iter().map(message_row).collect()) }
@@ -84,7 +85,7 @@ fn key_row(key: &DifferingFrame) -> Vec<String> {
             format::joined(&versions.iter().map(name).collect::<Vec<_>>())
         }
     };
-    let brought = key.brought.iter().filter(|(.., changed)| *changed);
+    let brought = key.deliveries.iter().filter(|(.., changed)| *changed);
     let brought: Vec<String> = brought
         .map(|(to, at, _)| text!("delivered to {to} at {at}", at = format::moment(*at)))
         .collect();
@@ -133,7 +134,7 @@ fn content(message: &ExchangeMessage) -> String {
 }
 
 /// Returns the label of a range in the selector. `all` is the total number of ranges.
-fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
+fn range_name(index: usize, range: &RangeSummary, all: usize) -> String {
     let result = match range.differs {
         None => text!("not compared yet").to_owned(),
         Some(false) => text!("equal").to_owned(),
@@ -145,7 +146,7 @@ fn range_name(index: usize, range: &RangeLine, all: usize) -> String {
 }
 
 /// Returns the label of an exchange in the selector.
-fn exchange_name(line: &ExchangeLine) -> String {
+fn exchange_name(line: &ExchangeSummary) -> String {
     let [a, b] = line.ends;
     text!(
         "{a} with {b} at {began}: {result}",
@@ -155,7 +156,7 @@ fn exchange_name(line: &ExchangeLine) -> String {
 }
 
 /// Describes the result of an exchange, or its progress.
-fn result(line: &ExchangeLine) -> String {
+fn result(line: &ExchangeSummary) -> String {
     let found = match line.differing {
         0 => text!("nothing differs").to_owned(),
         keys => count!(keys, "{keys} key differs", "{keys} keys differ"),
@@ -176,6 +177,6 @@ fn how_bytes_are_counted(frame: &ExchangeFrame) -> String {
          each clock entry, and 24 for its rank and times. A key takes the length of its name. \
          “Sent” is the sum of all messages, including answers. “All keys” counts each key of the \
          ranges once, on the replica that holds more, at {when}.",
-        when = format::moment(frame.bytes.counted)
+        when = format::moment(frame.bytes.measured_at)
     )
 }

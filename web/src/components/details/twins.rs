@@ -1,6 +1,6 @@
 //! The details panel of the Twins view: selectors for the twin, the first difference, and the figures of both runs.
 
-use ringside_lab::guarantees::{Dependent, needs};
+use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
 use ringside_lab::twins::{Difference, TwinSetting, Unpaired};
 use ringside_language::{Label, count, label, text};
 use ringside_viewer::features::twins::{CompareWith, Side, TwinsFrame, TwinsMessage};
@@ -56,7 +56,7 @@ const OF_NODES: [Figure; 10] = [
 ];
 
 fn ms(value: Option<f64>) -> String {
-    value.map_or("\u{2013}".to_owned(), format::length_ms)
+    value.map_or("\u{2013}".to_owned(), format::measured_duration_ms)
 }
 
 pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
@@ -124,7 +124,7 @@ fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Differen
     };
     let names = twins.names();
     let answers = [0, 1].map(|side| {
-        let took = format::length_ms(difference.took_ms[side]);
+        let took = format::measured_duration_ms(difference.took_ms[side]);
         format!(
             "{}: {}.",
             names[side],
@@ -177,14 +177,17 @@ fn comparison(twins: &TwinsFrame) -> String {
 /// Says what else the twin needs before the changed setting has an effect. Returns an empty string if nothing is missing.
 fn lacks(twins: &TwinsFrame, setting: TwinSetting) -> String {
     let of = match setting {
-        TwinSetting::Sloppy(true) => Dependent::Sloppy,
-        TwinSetting::Register(true) => Dependent::Register,
+        TwinSetting::Sloppy(true) => DependentSetting::Sloppy,
+        TwinSetting::Register(true) => DependentSetting::Register,
         _ => return String::new(),
     };
     let Some([_, twin]) = &twins.sides else { return String::new() };
     let mut needs =
-        needs(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee).into_iter();
-    needs.find(|need| need.of == of).map_or_else(String::new, |need| format!(" {}", need.reason))
+        unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
+            .into_iter();
+    needs
+        .find(|need| need.setting == of)
+        .map_or_else(String::new, |need| format!(" {}", need.reason))
 }
 
 /// Describes the operations that are not compared, because only one of the runs has answered them.

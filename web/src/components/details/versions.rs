@@ -153,7 +153,7 @@ fn lost_writes(lineage: &Lineage) -> String {
             dropped.iter().map(|write| format!("{} ({})", name(&write.value), write.dot)).collect();
         format::first_few(&names, 12)
     };
-    let latest = &lineage.latest;
+    let latest = &lineage.last_write_wins;
     let mut sentences = Vec::new();
     if !latest.would_drop.is_empty() {
         sentences

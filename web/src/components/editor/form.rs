@@ -43,14 +43,14 @@ pub(super) fn ShortForm(props: &ShortFormProps) -> Html {
 }
 
 fn field(props: &ShortFormProps, (label, path, is_text): (Label, &'static str, bool)) -> Html {
-    let value = scenario::field(&props.text, path);
+    let value = scenario::field_value(&props.text, path);
     let missing = value.is_none();
     let text = props.text.clone();
     let on_edit = props.on_edit.clone();
     let on_change = Callback::from(move |event: Event| {
         let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         let Some(input) = input else { return };
-        if let Some(changed) = scenario::replace(&text, path, input.value().trim(), is_text) {
+        if let Some(changed) = scenario::replace_value(&text, path, input.value().trim(), is_text) {
             on_edit.emit(changed);
         }
     });

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::scenario::repeated_fields;
+use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_language::text;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
@@ -48,7 +48,7 @@ pub(super) fn ScenarioText(props: &ScenarioTextProps) -> Html {
             <div id="editor-fault" role="alert" class="editor-fault">
                 if let Some(error) = error {
                     <p>{ &error.message }</p>
-                } else if let Some(warning) = repeated_fields(&props.text).first() {
+                } else if let Some(warning) = duplicate_field_warnings(&props.text).first() {
                     <p>{ warning }</p>
                 }
             </div>

@@ -36,7 +36,7 @@ pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
     let runtime = use_runtime();
     let list = props.list.as_deref().map_or(&[][..], Vec::as_slice);
     let (of_key, of_all): (Vec<_>, Vec<_>) =
-        list.iter().partition(|status| status.invariant.is_of_key());
+        list.iter().partition(|status| status.invariant.is_per_key());
     let on_find = runtime.sends(FindMessage::Open(None));
     html! {
         <Panel name="invariants" title={text!("Invariants")}>
@@ -113,7 +113,7 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
                             is_excepted={status.outcome() == Outcome::Broken} />
                     </div>
                 }
-                if invariant.breach().is_some() && status.finding == Finding::Holds {
+                if invariant.violation_trigger().is_some() && status.finding == Finding::Holds {
                     <button type="button" class="link-button" aria-haspopup="dialog"
                         aria-label={text!("Find a run that breaks it: {name}", name = invariant.name())}
                         onclick={runtime.sends(FindMessage::Open(Some(invariant)))}>

@@ -55,7 +55,7 @@ pub(super) fn MessageActions(props: &MessageActionsProps) -> Html {
                         disabled={!between_nodes} onclick={act(Command::Duplicate(id))}>
                         { text!("Duplicate") }
                     </button>
-                    <button type="button" aria-label={text!("Delay {name} by {time}", time = format::span(by))}
+                    <button type="button" aria-label={text!("Delay {name} by {time}", time = format::configured_duration(by))}
                         title={text!("It arrives this much later")}
                         onclick={act(Command::Delay { message: id, by })}>
                         { text!("Delay" in "button") }

@@ -93,7 +93,7 @@ fn row(
     } else if flight.held.is_some() {
         text!("held" in "a message").to_owned()
     } else {
-        text!("in {time}", time = format::length(flight.arrives.since(props.now)))
+        text!("in {time}", time = format::measured_duration(flight.arrives.since(props.now)))
     };
     let name = format!("{what} {way}");
     let button = |label: &'static str, full_label: String, command: Command| {

@@ -1,10 +1,10 @@
 //! The panel of the selected operation.
 
 use ringside_lab::format::operation_name;
-use ringside_lab::frame::{Ask, OperationFrame, ReplicaProgress, Vote};
+use ringside_lab::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
 use ringside_lab::{Instant, Operation, RequestId};
 use ringside_language::text;
-use ringside_viewer::format::capital;
+use ringside_viewer::format::capitalised;
 use ringside_viewer::{Message, SelectionMessage, format};
 use yew::prelude::*;
 
@@ -154,7 +154,8 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
 fn counts(operation: &OperationFrame) -> Html {
     // The holder of a hint has a vote only if a hint counts towards the quorum.
     let has_vote = |replica: &&ReplicaProgress| {
-        replica.ask != Ask::Hint || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
+        replica.request_kind != ReplicaRequest::Hint
+            || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
     };
     let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(has_vote).collect();
     let count =
@@ -206,7 +207,7 @@ fn path(operation: &OperationFrame) -> String {
 fn anomalies(operation: &OperationFrame) -> String {
     let descriptions: Vec<String> =
         operation.anomalies.iter().map(|anomaly| anomaly.describe()).collect();
-    capital(&descriptions.join("; "))
+    capitalised(&descriptions.join("; "))
 }
 
 /// Renders the outcome. A placeholder reserves its space while the operation runs, so that the layout does not shift.

@@ -2,7 +2,7 @@
 
 use ringside_lab::Instant;
 use ringside_lab::format::loss_reason;
-use ringside_lab::frame::{HintCaused, HintStage, OperationFrame, RepairCaused};
+use ringside_lab::frame::{HintFrame, HintStage, OperationFrame, ReadRepairFrame};
 use ringside_language::text;
 use yew::prelude::*;
 
@@ -38,8 +38,8 @@ pub(crate) fn SideEffects(props: &SideEffectsProps) -> Html {
     }
 }
 
-fn hint(hint: &HintCaused, invoked: Instant) -> String {
-    let HintCaused { target, holder, why, stage } = hint;
+fn hint(hint: &HintFrame, invoked: Instant) -> String {
+    let HintFrame { target, holder, why, stage } = hint;
     let because = if why.is_empty() { String::new() } else { text!(", for {why}") };
     let after = |at| format::after(invoked, at);
     match stage {
@@ -60,8 +60,9 @@ fn hint(hint: &HintCaused, invoked: Instant) -> String {
     }
 }
 
-fn repair(repair: &RepairCaused, invoked: Instant) -> String {
-    let RepairCaused { replica, sent, before_reply, took, changed, lost, .. } = repair;
+fn repair(repair: &ReadRepairFrame, invoked: Instant) -> String {
+    let ReadRepairFrame { replica, sent, before_reply, applied_at: took, changed, lost, .. } =
+        repair;
     let brought: Vec<String> = (repair.versions.iter())
         .map(|version| match &version.value {
             Some(value) => format!("{} ({})", format::client_text(value), version.dot),

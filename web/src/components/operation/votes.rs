@@ -1,6 +1,6 @@
 //! The answers of the replicas to the selected operation.
 
-use ringside_lab::frame::{Ask, OperationFrame, ReplicaProgress, Vote};
+use ringside_lab::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
 use ringside_lab::{Instant, Loss, Operation};
 use ringside_language::text;
 use yew::prelude::*;
@@ -24,15 +24,15 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
     let scale_us = span(operation, *now).as_us().max(1) as f64;
     let is_get = operation.operation == Operation::Get;
     let row = |replica: &ReplicaProgress| {
-        let (class, word, at) = match (replica.ask, replica.vote) {
-            (Ask::Hint, Vote::Waiting | Vote::Never) => {
+        let (class, word, at) = match (replica.request_kind, replica.vote) {
+            (ReplicaRequest::Hint, Vote::Waiting | Vote::Never) => {
                 ("is-late", text!("no vote").to_owned(), None)
             }
             (_, vote) => vote_state(&vote),
         };
         let waiting = matches!(replica.vote, Vote::Waiting);
         let after = |at| format::after(operation.invoked, at);
-        let asked = replica.asked.map(|at| text!("asked {time}", time = after(at)));
+        let asked = replica.asked_at.map(|at| text!("asked {time}", time = after(at)));
         let reached = at.unwrap_or_else(|| end(operation, *now));
         let part = reached.since(operation.invoked).as_us() as f64 / scale_us;
         html! {
@@ -44,7 +44,7 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
                 <td class="vote-word">
                     { word }
                     if let Some(ask) = asked_for(operation, replica) {
-                        <span class="vote-ask" data-term={term_of(replica.ask).name()}>{ ask }</span>
+                        <span class="vote-ask" data-term={term_of(replica.request_kind).name()}>{ ask }</span>
                     }
                 </td>
                 <td class="vote-time">
@@ -59,12 +59,12 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
                 </td>
                 if is_get {
                     <td>
-                        if replica.ask == Ask::Digest && replica.digest.is_some() {
+                        if replica.request_kind == ReplicaRequest::Digest && replica.digest_at.is_some() {
                             <span class="no-version" data-term={Term::DigestRead.name()}>{ text!("its hash") }</span>
                         } else if at.is_some() && !matches!(replica.vote, Vote::Lost { .. }) {
                             <VersionList versions={replica.versions.clone()} />
                         }
-                        if let Some(repaired) = replica.repaired {
+                        if let Some(repaired) = replica.repaired_at {
                             <span class="is-repaired">{ text!("repaired {time}", time = after(repaired)) }</span>
                         }
                     </td>
@@ -116,23 +116,31 @@ fn loss_label(why: Loss) -> &'static str {
 }
 
 /// Returns the term that explains a request.
-const fn term_of(ask: Ask) -> Term {
+const fn term_of(ask: ReplicaRequest) -> Term {
     match ask {
-        Ask::Hint => Term::HintsAndRepairs,
-        Ask::Digest | Ask::Both | Ask::Versions | Ask::Write => Term::DigestRead,
+        ReplicaRequest::Hint => Term::HintsAndRepairs,
+        ReplicaRequest::Digest
+        | ReplicaRequest::DigestThenVersions
+        | ReplicaRequest::Versions
+        | ReplicaRequest::Write => Term::DigestRead,
     }
 }
 
 /// Names what a replica was asked for, if it could have been something else.
 fn asked_for(operation: &OperationFrame, replica: &ReplicaProgress) -> Option<&'static str> {
-    match replica.ask {
-        Ask::Digest => Some(text!("digest")),
-        Ask::Both => Some(text!("digest, then full")),
-        Ask::Hint => Some(text!("hint")),
-        Ask::Versions if operation.replicas.iter().any(|replica| replica.ask != Ask::Versions) => {
+    match replica.request_kind {
+        ReplicaRequest::Digest => Some(text!("digest")),
+        ReplicaRequest::DigestThenVersions => Some(text!("digest, then full")),
+        ReplicaRequest::Hint => Some(text!("hint")),
+        ReplicaRequest::Versions
+            if operation
+                .replicas
+                .iter()
+                .any(|replica| replica.request_kind != ReplicaRequest::Versions) =>
+        {
             Some(text!("full"))
         }
-        Ask::Versions | Ask::Write => None,
+        ReplicaRequest::Versions | ReplicaRequest::Write => None,
     }
 }
 

@@ -44,9 +44,11 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
     });
     add(node.paused, &|| text!("paused").to_owned());
     add(node.slow_by > Duration::ZERO, &|| {
-        text!("slower by {time}", time = format::span(node.slow_by))
+        text!("slower by {time}", time = format::configured_duration(node.slow_by))
     });
-    add(node.waiting > 0, &|| count!(node.waiting, "# message waiting", "# messages waiting"));
+    add(node.queued_messages > 0, &|| {
+        count!(node.queued_messages, "# message waiting", "# messages waiting")
+    });
     add(node.skew_us != 0, &|| skew(node.skew_us));
     for (target, held) in &node.hints {
         add(true, &|| count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
@@ -82,7 +84,7 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
 }
 
 fn skew(us: i64) -> String {
-    let size = format::span(Duration::from_us(us.unsigned_abs()));
+    let size = format::configured_duration(Duration::from_us(us.unsigned_abs()));
     if us > 0 { text!("clock {size} ahead") } else { text!("clock {size} behind") }
 }
 

@@ -80,7 +80,7 @@ fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
             _ => return html! { <p>{ translated(&model.scenario.title) }</p> },
         }
     }
-    html! { <p><b>{ &shown.point }</b>{ " " }<span class="caption-detail">{ &shown.detail }</span></p> }
+    html! { <p><b>{ &shown.headline }</b>{ " " }<span class="caption-detail">{ &shown.detail }</span></p> }
 }
 
 /// Renders a question with its last sentence large, and for a room its choices with the hands for each.

@@ -3,14 +3,14 @@
 use std::rc::Rc;
 
 use ringside_lab::format::{
-    alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
+    describe_alert_end, describe_runbook_entry, indicator_name, indicator_value, severity_name,
 };
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::{Alert, RunbookEntry, TargetStatus};
 use ringside_lab::staleness::{Measured, runbook};
 use ringside_language::text;
 use ringside_viewer::Snapshot;
-use ringside_viewer::format::{capital, length_ms, moment_ms};
+use ringside_viewer::format::{capitalised, measured_duration_ms, moment_ms};
 use yew::prelude::*;
 
 use super::slo::{badge, class, of_alert};
@@ -72,14 +72,14 @@ fn in_force(alert: &Alert, status: &TargetStatus, frame: &Frame, look_at: Html) 
         <li key={key(alert)} class={classes!("alert", class(of_alert(alert.severity)))}>
             <p class="alert-head">
                 { badge(of_alert(alert.severity)) }
-                <b>{ capital(&indicator_name(indicator)) }</b>
+                <b>{ capitalised(&indicator_name(indicator)) }</b>
             </p>
             <p>
                 { text!(
                     "{value} against a limit of {limit}, for {time} (since {since}); {worst} at worst.",
                     value = indicator_value(indicator, alert.value),
                     limit = indicator_value(indicator, alert.limit),
-                    time = length_ms(lasts_ms),
+                    time = measured_duration_ms(lasts_ms),
                     since = moment_ms(alert.since_ms),
                     worst = indicator_value(indicator, alert.worst)
                 ) }
@@ -94,7 +94,7 @@ fn runbook_list(status: &TargetStatus, frame: &Frame, measured: &Measured) -> Ht
     let line = |look: &RunbookEntry| {
         html! {
             <li key={*look as u8}>
-                <span class="look-at">{ capital(describe_runbook_entry(*look)) }</span>
+                <span class="look-at">{ capitalised(describe_runbook_entry(*look)) }</span>
                 <span class="look-figures">{ runbook::figures(*look, frame, measured) }</span>
             </li>
         }
@@ -111,18 +111,21 @@ fn runbook_list(status: &TargetStatus, frame: &Frame, measured: &Measured) -> Ht
 fn over(alert: &Alert, status: &TargetStatus) -> Html {
     let indicator = status.objective.indicator;
     let until_ms = alert.until_ms.unwrap_or(alert.since_ms);
-    let by = alert.ended_by.as_ref().map_or_else(|| text!("it has ended").to_owned(), alert_end);
+    let by = alert
+        .ended_by
+        .as_ref()
+        .map_or_else(|| text!("it has ended").to_owned(), describe_alert_end);
     html! {
         <li key={key(alert)} class="alert is-over">
             <p class="alert-head">
                 { badge(of_alert(alert.severity)) }
-                <b>{ capital(&indicator_name(indicator)) }</b>
+                <b>{ capitalised(&indicator_name(indicator)) }</b>
                 <span class="alert-over">{ text!("ended at {time}", time = moment_ms(until_ms)) }</span>
             </p>
             <p>
                 { text!(
                     "Lasted {time}, {worst} at worst. Ended: {by}.",
-                    time = length_ms(until_ms - alert.since_ms),
+                    time = measured_duration_ms(until_ms - alert.since_ms),
                     worst = indicator_value(indicator, alert.worst)
                 ) }
             </p>

@@ -108,7 +108,7 @@ pub(super) fn table_of(title: &str, contents: &Table) -> Html {
             <table>
                 <caption class="visually-hidden">{ title }</caption>
                 <thead>
-                    <tr>{ for contents.heads.iter().map(|head| html! { <th scope="col">{ head }</th> }) }</tr>
+                    <tr>{ for contents.headers.iter().map(|head| html! { <th scope="col">{ head }</th> }) }</tr>
                 </thead>
                 <tbody>{ for contents.rows.iter().map(row) }</tbody>
             </table>

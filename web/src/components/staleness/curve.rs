@@ -107,7 +107,7 @@ fn facts(freshness: &Freshness<'_>) -> Html {
     let visibility = freshness.predicted.map(|forecast| forecast.t_visibility_ms.as_slice());
     let visible = visibility.unwrap_or_default().iter().map(|quantile| {
         let name = text!("{share} fresh after", share = format::percent(quantile.quantile));
-        fact(name, format::length_ms(quantile.value_ms))
+        fact(name, format::measured_duration_ms(quantile.value_ms))
     });
     let reads: u64 = freshness.measured.iter().map(|point| point.reads).sum();
     html! {

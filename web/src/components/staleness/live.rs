@@ -91,18 +91,20 @@ fn summary(strips: &Strips) -> String {
         Some(text!(
             "{name}: at most {most}.",
             name = strip.axis.name,
-            most = strip.axis.written(most)
+            most = strip.axis.format_value(most)
         ))
     });
     let partitions = strips.partitions.iter().map(|band| {
         text!(
             "A partition from {from} to {to}.",
-            from = time.written(band.from_ms),
-            to = time.written(band.to_ms)
+            from = time.format_value(band.from_ms),
+            to = time.format_value(band.to_ms)
         )
     });
-    let marks =
-        strips.marks.iter().map(|mark| format!("{}: {}.", time.written(mark.at_ms), mark.label));
+    let marks = strips
+        .marks
+        .iter()
+        .map(|mark| format!("{}: {}.", time.format_value(mark.at_ms), mark.label));
     let sentences: Vec<String> = highest.chain(partitions).chain(marks).collect();
     text!("The last minute. {facts}", facts = sentences.join(" "))
 }

@@ -6,7 +6,7 @@ use ringside_lab::format::{indicator_name, indicator_value, severity_name};
 use ringside_lab::slo::{AlertRule, Lasting, Severity, SloTarget, TargetStatus};
 use ringside_lab::staleness::Timescale;
 use ringside_language::text;
-use ringside_viewer::format::{capital, moment_ms, span_ms};
+use ringside_viewer::format::{capitalised, configured_duration_ms, moment_ms};
 use ringside_viewer::state::speed::Speed;
 use ringside_viewer::{LayoutMessage, Snapshot};
 use yew::prelude::*;
@@ -63,11 +63,14 @@ fn describe_window(window_ms: f64, compression: f64, speed: Option<Speed>) -> St
     let window = if compression > 1.0 {
         text!(
             "{window} of the run represents {whole} ({compression}×).",
-            window = span_ms(window_ms),
-            whole = span_ms(window_ms * compression)
+            window = configured_duration_ms(window_ms),
+            whole = configured_duration_ms(window_ms * compression)
         )
     } else {
-        text!("The rules cover {window}, as the SLO specifies.", window = span_ms(window_ms))
+        text!(
+            "The rules cover {window}, as the SLO specifies.",
+            window = configured_duration_ms(window_ms)
+        )
     };
     let passing = speed.map(|speed| (speed, window_ms / speed.ratio()));
     let Some((speed, passes_ms)) = passing.filter(|(_, passes_ms)| *passes_ms > 180_000.0) else {
@@ -76,7 +79,7 @@ fn describe_window(window_ms: f64, compression: f64, speed: Option<Speed>) -> St
     text!(
         "{window} At {speed}, the window takes {time} to pass. Run faster to see alerts.",
         speed = speed.short(),
-        time = span_ms(passes_ms)
+        time = configured_duration_ms(passes_ms)
     )
 }
 
@@ -93,7 +96,7 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
     html! {
         <li key={index} class={classes!("slo", class(standing))}>
             <div class="slo-head">
-                <h3>{ capital(&indicator_name(slo_target.indicator)) }</h3>
+                <h3>{ capitalised(&indicator_name(slo_target.indicator)) }</h3>
                 { badge(standing) }
             </div>
             <p class="slo-value">
@@ -132,7 +135,7 @@ fn describe_budget(status: &TargetStatus) -> String {
 fn rule(severity: Severity, slo_target: &SloTarget, rule: AlertRule, compression: f64) -> String {
     let (name, limit) =
         (severity_name(severity), indicator_value(slo_target.indicator, rule.above));
-    let lasting = |ms: f64| span_ms(ms / compression.max(1.0));
+    let lasting = |ms: f64| configured_duration_ms(ms / compression.max(1.0));
     match rule.lasting {
         Lasting::AtOnce => text!("{name} above {limit}"),
         Lasting::Within { ms } => {

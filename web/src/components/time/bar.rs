@@ -85,7 +85,7 @@ fn describe_time_ahead(now: Instant, furthest: Instant, seeking: Option<Seeking>
         return text!("seeking\u{2026}").to_owned();
     }
     if furthest > now {
-        return text!("{time} ahead", time = format::length(furthest.since(now)));
+        return text!("{time} ahead", time = format::measured_duration(furthest.since(now)));
     }
     text!("newest" in "moment").to_owned()
 }

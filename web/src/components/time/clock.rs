@@ -22,7 +22,8 @@ pub(crate) fn Clock(props: &ClockProps) -> Html {
     let [whole, milli, micro] = format::clock(props.now);
     let jumped = props.passed.map(|passed| {
         let is_under_way = passed.to.is_none().then_some("is-under-way");
-        let text = text!("{time} skipped", time = format::length(passed.length(props.now)));
+        let text =
+            text!("{time} skipped", time = format::measured_duration(passed.length(props.now)));
         html! { <b class={classes!("clock-jump", is_under_way)}>{ text }</b> }
     });
     html! {

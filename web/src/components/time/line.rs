@@ -58,7 +58,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
                 if let Some(passed) = snapshot.passed {
-                    <small>{ text!("{time} skipped", time = format::length(passed.length(snapshot.frame.now))) }</small>
+                    <small>{ text!("{time} skipped", time = format::measured_duration(passed.length(snapshot.frame.now))) }</small>
                 }
             </p>
             <span class="visually-hidden" role="timer" aria-label={text!("Virtual time")}>
@@ -89,11 +89,12 @@ const PLANS_MAX: usize = 5;
 /// Renders the planned acts as hollow marks, which lead to their list.
 fn plans(runtime: &Runtime, frame: &Frame) -> Html {
     let Some(next) = frame.plans.first() else { return Html::default() };
-    let name = text!("Next: {what} at {at}", what = next.what, at = format::seconds(next.at));
+    let name =
+        text!("Next: {what} at {at}", what = next.description, at = format::seconds(next.at));
     html! {
         <button type="button" class="line-plans" aria-label={name.clone()} title={name}
             onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
-            { for (0..frame.planned.min(PLANS_MAX)).map(|_| html! { <i /> }) }
+            { for (0..frame.plan_count.min(PLANS_MAX)).map(|_| html! { <i /> }) }
         </button>
     }
 }

@@ -73,7 +73,7 @@ pub(crate) fn MarkJumps(props: &MarkJumpsProps) -> Html {
 fn kinds(ticks: &Ticks) -> Vec<Choice> {
     let choice = |kind: MarkKind| {
         let count = format::thousands(ticks.total(Some(kind)));
-        let text = format!("{} {} ({count})", letter(kind), format::capital(kind.name()));
+        let text = format!("{} {} ({count})", letter(kind), format::capitalised(kind.name()));
         Choice::new(kind.name(), text)
     };
     let count = format::thousands(ticks.total(None));

@@ -3,7 +3,7 @@
 //! Elements name their term in the attribute [`ATTRIBUTE`], and one component explains them all on hover, focus and
 //! tap. An explanation that depends on settings describes the current settings of the run.
 
-use ringside_lab::format::span;
+use ringside_lab::format::configured_duration;
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
 use ringside_language::{Label, count, label, number, text};
@@ -352,7 +352,7 @@ impl Term {
             .to_owned(),
             Self::Expiry => settings.deletes.default_ttl.map_or_else(
                 || text!("By default, values never expire.").to_owned(),
-                |ttl| text!("By default it is {span}.", span = span(ttl)),
+                |ttl| text!("By default it is {span}.", span = configured_duration(ttl)),
             ),
             Self::Workload if frame.workload.on => {
                 let rate = number(&frame.workload.rate.to_string());

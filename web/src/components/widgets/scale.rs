@@ -90,7 +90,7 @@ pub(crate) fn whole<T: TryFrom<u64> + Default>(value: f64) -> T {
 }
 
 fn span(ms: f64) -> String {
-    format::span(duration(ms))
+    format::configured_duration(duration(ms))
 }
 
 fn signed(value: f64, size: String) -> String {

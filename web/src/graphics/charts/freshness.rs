@@ -1,9 +1,9 @@
 //! The staleness curve: the chance that a read is fresh, as a function of the time between a write's commit and the
 //! start of the read.
 
-use ringside_lab::axis::{Axis, step};
+use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::pbs::Share;
-use ringside_lab::plot::{Line, Plot, Point, Points, Stroke, Table};
+use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table};
 use ringside_lab::staleness::CurvePoint;
 use ringside_language::{count, text};
 use ringside_viewer::features::staleness::READ_OUT_MS;
@@ -64,7 +64,7 @@ impl Freshness<'_> {
         let start = if ms > 0.0 {
             text!(
                 "A read that starts {span} after a write is acknowledged",
-                span = format::span_ms(ms)
+                span = format::configured_duration_ms(ms)
             )
         } else {
             text!("A read that starts as soon as a write is acknowledged").to_owned()
@@ -93,7 +93,7 @@ impl Freshness<'_> {
         previous: Option<(&str, &Forecast)>,
         slowest_ms: f64,
     ) -> Plot {
-        let to_ms = step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
+        let to_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
         let shown = |forecast: &Forecast| -> Vec<(f64, Share)> {
             forecast.fresh.iter().take_while(|(at, _)| *at <= to_ms * 1.001).copied().collect()
         };
@@ -115,7 +115,7 @@ impl Freshness<'_> {
         let across = Axis::from_zero(text!("time since the write"), to_ms / 10.0, to_ms);
         Plot {
             band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
-            points: vec![Points {
+            points: vec![PointSeries {
                 name: text!("measured").to_owned(),
                 stroke: Stroke::Solid,
                 points: points.collect(),
@@ -132,14 +132,20 @@ impl Freshness<'_> {
         let heads = heads.map(str::to_owned).into();
         let rows = if self.measured.is_empty() {
             let row = |ms: &f64| {
-                vec![format::span_ms(*ms), predicted(*ms), nothing(), nothing(), nothing()]
+                vec![
+                    format::configured_duration_ms(*ms),
+                    predicted(*ms),
+                    nothing(),
+                    nothing(),
+                    nothing(),
+                ]
             };
             READ_OUT_MS.iter().map(row).collect()
         } else {
             let row = |point: &CurvePoint| {
                 let [low, high] = [point.fresh.low, point.fresh.high].map(chance);
                 vec![
-                    format::length_ms(point.mean_ms),
+                    format::measured_duration_ms(point.mean_ms),
                     predicted(point.mean_ms),
                     chance(point.fresh.value),
                     text!("{low} to {high}"),
@@ -148,7 +154,7 @@ impl Freshness<'_> {
             };
             self.measured.iter().map(row).collect()
         };
-        Table { heads, rows, left_out: 0 }
+        Table { headers: heads, rows, left_out: 0 }
     }
 }
 
@@ -263,7 +269,7 @@ mod tests {
             Some(("R 1", &forecast)),
             62.0,
         );
-        assert_eq!((&after.across, &after.up), (&before.across, &before.up));
+        assert_eq!((&after.x_axis, &after.y_axis), (&before.x_axis, &before.y_axis));
         assert_eq!(after.lines[1], Line { stroke: Stroke::Grey, ..before.lines[0].clone() });
         assert!(Freshness { predicted: None, measured: &[] }.plot("", None, 0.0).is_empty());
     }

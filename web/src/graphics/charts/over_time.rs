@@ -5,7 +5,7 @@ use ringside_lab::staleness::{Measured, Window};
 use ringside_language::{Label, count, label, text};
 
 use ringside_lab::axis::Axis;
-use ringside_lab::plot::{Limit, Line, Plot, Stroke, highest};
+use ringside_lab::plot::{Line, Plot, Stroke, Threshold, y_axis_max};
 use ringside_viewer::format;
 
 /// Returns the windows without the last one, which is still open, so its partial counts would look like a drop. If
@@ -95,7 +95,7 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             let convergence = &data.measured.convergence_ms;
             let (writes, pending) = (convergence.writes, convergence.pending);
             let lost = convergence.lost;
-            match convergence.oldest_pending.map(format::length_ms) {
+            match convergence.oldest_pending.map(format::measured_duration_ms) {
                 Some(oldest) => text!(
                     "{writes} writes reached all their replicas; {pending} have not yet, the \
                      oldest for {oldest}; {lost} were lost."
@@ -134,7 +134,7 @@ pub(crate) static CHARTS: [OverTime; 7] = [
         sentence: |data| {
             let queue = &data.measured.hint_queue;
             let (held, bytes, most) = (queue.held, queue.bytes, queue.most);
-            match queue.oldest_ms.map(format::length_ms) {
+            match queue.oldest_ms.map(format::measured_duration_ms) {
                 Some(oldest) => {
                     text!(
                         "{held} held now, {bytes} bytes, the oldest for {oldest}; {most} at most."
@@ -183,7 +183,7 @@ fn stale_reads(source: &ChartData<'_>) -> Plot {
     });
     let alerts = |standing: &TargetStatus| alerts(standing, format::percent);
     let limits = limits(source, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
-    let max_value = highest(values(std::slice::from_ref(&rate)), &limits);
+    let max_value = y_axis_max(values(std::slice::from_ref(&rate)), &limits);
     over_time(source, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
 }
 
@@ -196,12 +196,12 @@ fn staleness_age(source: &ChartData<'_>) -> Plot {
     ];
     let target = |standing: &TargetStatus| {
         let value = standing.objective.target;
-        let name = text!("p95 at most {target}", target = format::span_ms(value));
-        vec![Limit { name, value }]
+        let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
+        vec![Threshold { name, value }]
     };
     let limits =
         limits(source, |indicator| matches!(indicator, Indicator::StalenessAge { .. }), target);
-    let max_value = highest(values(&lines[..3]), &limits);
+    let max_value = y_axis_max(values(&lines[..3]), &limits);
     over_time(source, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
 }
 
@@ -212,7 +212,7 @@ fn convergence(source: &ChartData<'_>) -> Plot {
         line(source, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
         line(source, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
     ];
-    let alerts = |standing: &TargetStatus| alerts(standing, format::span_ms);
+    let alerts = |standing: &TargetStatus| alerts(standing, format::configured_duration_ms);
     let limits =
         limits(source, |indicator| matches!(indicator, Indicator::Convergence { .. }), alerts);
     let up = decades(text!("until all replicas have it"), &lines, &limits);
@@ -280,44 +280,47 @@ fn line(
 }
 
 fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
-    lines.iter().flat_map(Line::known).map(|(_, value)| value)
+    lines.iter().flat_map(Line::measured_points).map(|(_, value)| value)
 }
 
 /// Returns the thresholds of the first SLO whose indicator matches, or an empty list if no SLO matches.
 fn limits(
     source: &ChartData<'_>,
     is_it: impl Fn(&Indicator) -> bool,
-    rules: impl Fn(&TargetStatus) -> Vec<Limit>,
-) -> Vec<Limit> {
+    rules: impl Fn(&TargetStatus) -> Vec<Threshold>,
+) -> Vec<Threshold> {
     let standing =
         source.slo_status.objectives.iter().find(|status| is_it(&status.objective.indicator));
     standing.map(rules).unwrap_or_default()
 }
 
 /// Returns the thresholds of an SLO's paging alert and of its warning.
-fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Limit> {
+fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Threshold> {
     let [page, warning] =
         [&standing.objective.page, &standing.objective.warning].map(|rule| rule.above);
     vec![
-        Limit { name: text!("page above {limit}", limit = written(page)), value: page },
-        Limit { name: text!("warning above {limit}", limit = written(warning)), value: warning },
+        Threshold { name: text!("page above {limit}", limit = written(page)), value: page },
+        Threshold {
+            name: text!("warning above {limit}", limit = written(warning)),
+            value: warning,
+        },
     ]
 }
 
 /// Builds a logarithmic axis that covers the lines and limits. Values below 0.1 ms, which include zero, do not extend
 /// the axis downwards.
-fn decades(name: &str, lines: &[Line], limits: &[Limit]) -> Axis {
+fn decades(name: &str, lines: &[Line], limits: &[Threshold]) -> Axis {
     let least = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
     let max_value = values(lines).chain(limits.iter().map(|limit| limit.value)).fold(1.0, f64::max);
     Axis::decades(name, least.clamp(0.1, max_value), max_value)
 }
 
-fn over_time(source: &ChartData<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Limit>) -> Plot {
+fn over_time(source: &ChartData<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Threshold>) -> Plot {
     let windows = source.windows;
     let from = windows.first().map_or(0.0, |window| window.from_ms);
     let to = windows.last().map_or(1.0, |window| window.to_ms);
     let plot = Plot::of_lines(Axis::virtual_time(from, to), up, lines);
-    Plot { limits, ..plot }
+    Plot { thresholds: limits, ..plot }
 }
 
 /// Clears a plot's values if no relevant operation has happened yet, so that the chart shows its hint instead of zeros.
@@ -329,7 +332,7 @@ fn only_after(mut plot: Plot, began: bool) -> Plot {
 }
 
 fn known(ms: Option<f64>) -> String {
-    ms.map_or("\u{2013}".to_owned(), format::length_ms)
+    ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms)
 }
 
 #[cfg(test)]
@@ -357,7 +360,9 @@ mod tests {
     fn charts_show_the_values_of_the_windows() {
         let windows: Vec<Window> = (0..4).map(window).collect();
         let plots = plots(&windows);
-        let known = |plot: usize, line: usize| plots[plot].lines[line].known().collect::<Vec<_>>();
+        let known = |plot: usize, line: usize| {
+            plots[plot].lines[line].measured_points().collect::<Vec<_>>()
+        };
         assert_eq!(known(0, 0), [(1e3, 0.0), (2e3, 0.1), (3e3, 0.2), (4e3, 0.3)]);
         assert_eq!(known(1, 1), [(1e3, 0.0), (2e3, 7.0), (3e3, 14.0), (4e3, 21.0)]);
         assert_eq!(known(6, 5), []);
@@ -380,8 +385,8 @@ mod tests {
     #[test]
     fn the_axes_of_every_chart_are_finite() {
         for plot in plots(&[]).into_iter().chain(plots(&[window(0), window(1)])) {
-            for axis in [&plot.across, &plot.up] {
-                let (from, to) = axis.ends();
+            for axis in [&plot.x_axis, &plot.y_axis] {
+                let (from, to) = axis.transformed_ends();
                 assert!(from.is_finite() && to.is_finite() && from < to, "{axis:?}");
             }
         }

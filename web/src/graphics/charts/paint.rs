@@ -44,7 +44,10 @@ impl PlotPainter<'_> {
             .margin_right(right)
             .margin_top((line * 1.5) as i32)
             .margin_bottom((line * 2.7) as i32)
-            .build_cartesian_2d(range(plot.across.ends()), range(plot.up.ends()))?;
+            .build_cartesian_2d(
+                range(plot.x_axis.transformed_ends()),
+                range(plot.y_axis.transformed_ends()),
+            )?;
         self.grid(&mut chart)?;
         self.band(&mut chart)?;
         self.limits(&mut chart)?;
@@ -66,20 +69,21 @@ impl PlotPainter<'_> {
         let widest = |texts: &mut dyn Iterator<Item = &str>| {
             texts.map(|text| self.text_writer.width(text)).fold(0.0, f64::max)
         };
-        let ticks = widest(&mut self.plot.up.ticks.iter().map(|tick| tick.text.as_str()));
+        let ticks = widest(&mut self.plot.y_axis.ticks.iter().map(|tick| tick.text.as_str()));
         let names = widest(&mut self.drawn().map(|line| line.name.as_str()));
         let names =
             names.max(widest(&mut self.points().filter_map(|point| point.label.as_deref())));
         let gap = 8.0 * self.density;
         let end =
-            self.plot.across.ticks.last().map_or(0.0, |tick| self.text_writer.width(&tick.text));
+            self.plot.x_axis.ticks.last().map_or(0.0, |tick| self.text_writer.width(&tick.text));
         ((ticks + gap) as i32, (names + gap).max(end / 2.0) as i32)
     }
 
     /// Returns the lines to draw, leaving out lines that have no values or appear only in the table.
     fn drawn(&self) -> impl Iterator<Item = &Line> {
-        let shown =
-            |line: &&Line| line.stroke != Stroke::TableOnly && line.known().next().is_some();
+        let shown = |line: &&Line| {
+            line.stroke != Stroke::TableOnly && line.measured_points().next().is_some()
+        };
         self.plot.lines.iter().filter(shown)
     }
 
@@ -89,10 +93,10 @@ impl PlotPainter<'_> {
 
     /// Converts a data point to chart coordinates, clamped to the vertical axis.
     fn chart_position(&self, at: f64, value: f64) -> (f64, f64) {
-        let (least, top) = self.plot.up.ends();
+        let (least, top) = self.plot.y_axis.transformed_ends();
         (
-            self.plot.across.scale.transform(at),
-            self.plot.up.scale.transform(value).clamp(least, top),
+            self.plot.x_axis.scale.transform(at),
+            self.plot.y_axis.scale.transform(value).clamp(least, top),
         )
     }
 
@@ -106,10 +110,10 @@ impl PlotPainter<'_> {
     }
 
     fn grid(&self, chart: &mut PlottersChart<'_>) -> Painted {
-        let (first, last) = self.plot.across.ends();
+        let (first, last) = self.plot.x_axis.transformed_ends();
         let style = self.palette.rule.stroke_width(self.width(1.0));
-        let rules = self.plot.up.ticks.iter().map(|tick| {
-            let height = self.plot.up.scale.transform(tick.value);
+        let rules = self.plot.y_axis.ticks.iter().map(|tick| {
+            let height = self.plot.y_axis.scale.transform(tick.value);
             PathElement::new(vec![(first, height), (last, height)], style)
         });
         chart.draw_series(rules)?;
@@ -132,11 +136,11 @@ impl PlotPainter<'_> {
     }
 
     fn limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
-        let (first, last) = self.plot.across.ends();
+        let (first, last) = self.plot.x_axis.transformed_ends();
         let style = self.palette.soft.stroke_width(self.width(1.25));
         let (dash, gap) = (self.length(2.0), self.length(4.0));
-        for limit in &self.plot.limits {
-            if limit.value <= self.plot.up.to {
+        for limit in &self.plot.thresholds {
+            if limit.value <= self.plot.y_axis.to {
                 let height = self.chart_position(0.0, limit.value).1;
                 let line = [(first, height), (last, height)];
                 chart.draw_series(DashedLineSeries::new(line, dash, gap, style))?;
@@ -196,7 +200,7 @@ impl PlotPainter<'_> {
             ];
             chart.draw_series([PathElement::new(ends, soft)])?;
         }
-        if point.value >= self.plot.up.from {
+        if point.value >= self.plot.y_axis.from {
             let (size, style) =
                 if point.is_faint { (3.0, soft) } else { (4.0, self.palette.ink.filled()) };
             let position = self.chart_position(point.at, point.value);
@@ -224,39 +228,39 @@ impl PlotPainter<'_> {
     /// Writes the tick labels and the names of the axes.
     fn axes(&self, chart: &PlottersChart<'_>) {
         let (plot, text_writer) = (self.plot, self.text_writer);
-        let (first, least) = (plot.across.ends().0, plot.up.ends().0);
+        let (first, least) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().0);
         let gap = 5.0 * self.density;
-        for tick in &plot.up.ticks {
-            let (x, y) = pixels(chart, (first, plot.up.scale.transform(tick.value)));
+        for tick in &plot.y_axis.ticks {
+            let (x, y) = pixels(chart, (first, plot.y_axis.scale.transform(tick.value)));
             text_writer.write(&tick.text, x - gap, y, Anchor::Right);
         }
         let mut end = f64::NEG_INFINITY;
-        for tick in &plot.across.ticks {
-            let (x, y) = pixels(chart, (plot.across.scale.transform(tick.value), least));
+        for tick in &plot.x_axis.ticks {
+            let (x, y) = pixels(chart, (plot.x_axis.scale.transform(tick.value), least));
             let half = text_writer.width(&tick.text) / 2.0;
             if x - half > end + gap {
                 text_writer.write(&tick.text, x, y + text_writer.height() * 0.8, Anchor::Middle);
                 end = x + half;
             }
         }
-        let (right, bottom) = pixels(chart, (plot.across.ends().1, least));
+        let (right, bottom) = pixels(chart, (plot.x_axis.transformed_ends().1, least));
         text_writer.write(
-            &plot.across.name,
+            &plot.x_axis.name,
             right,
             bottom + text_writer.height() * 2.0,
             Anchor::Right,
         );
-        text_writer.write(&plot.up.name, gap, text_writer.height() * 0.6, Anchor::Left);
+        text_writer.write(&plot.y_axis.name, gap, text_writer.height() * 0.6, Anchor::Left);
     }
 
     /// Writes each line's name at the end of the line, and each threshold's name above the threshold.
     fn names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
-        let (first, y_max) = (plot.across.ends().0, plot.up.ends().1);
+        let (first, y_max) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().1);
         let (mut x, mut last_y) = (0.0, f64::NEG_INFINITY);
-        for limit in &plot.limits {
-            let shown = limit.value <= plot.up.to;
+        for limit in &plot.thresholds {
+            let shown = limit.value <= plot.y_axis.to;
             let height = if shown { self.chart_position(0.0, limit.value).1 } else { y_max };
             let (left, y) = pixels(chart, (first, height));
             let (text, y) = if shown {
@@ -277,13 +281,13 @@ impl PlotPainter<'_> {
         let mut names: Vec<(f64, f64, &Line)> = self
             .drawn()
             .filter_map(|line| {
-                let (at, value) = line.known().next_back()?;
+                let (at, value) = line.measured_points().next_back()?;
                 let (x, y) = pixels(chart, self.chart_position(at, value));
                 Some((x, y, line))
             })
             .collect();
         sort_by(&mut names, |(_, one, _), (_, other, _)| one.total_cmp(other));
-        let bottom = pixels(chart, (first, plot.up.ends().0)).1;
+        let bottom = pixels(chart, (first, plot.y_axis.transformed_ends().0)).1;
         let heights = apart(names.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
         for ((x, _, line), y) in names.iter().zip(heights) {
             self.text_writer.write(&line.name, x + gap, y, Anchor::Left);

@@ -5,7 +5,7 @@ use ringside_lab::{Detection, Instant};
 use ringside_language::{number, text};
 
 use ringside_lab::axis::Axis;
-use ringside_lab::plot::{Limit, Line, Plot, Stroke, Table};
+use ringside_lab::plot::{Line, Plot, Stroke, Table, Threshold};
 use ringside_viewer::format;
 
 /// The length of the chart's window, in virtual milliseconds.
@@ -31,7 +31,7 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
         }
         Detection::Timeout { .. } => {
             let name = text!("silence");
-            (Axis::ms(name, most), name, format::span_ms(threshold))
+            (Axis::ms(name, most), name, format::configured_duration_ms(threshold))
         }
     };
     // Values above the axis are drawn along its upper end. The table contains them unclamped.
@@ -39,8 +39,8 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
     let lines = vec![Line::new(name, Stroke::Solid, times_ms.iter().copied().zip(drawn))];
     let from_ms = times_ms.first().copied().unwrap_or(from_ms);
     let across = Axis::virtual_time(from_ms, now_ms.max(from_ms + 1.0));
-    let limits = vec![Limit { name: text!("suspected from {limit}"), value: threshold }];
-    Plot { limits, ..Plot::of_lines(across, up, lines) }
+    let limits = vec![Threshold { name: text!("suspected from {limit}"), value: threshold }];
+    Plot { thresholds: limits, ..Plot::of_lines(across, up, lines) }
 }
 
 /// Builds the table of a pair's phi trace, newest first: one row for the present and one per heartbeat, with
@@ -48,7 +48,7 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
 pub(crate) fn phi_table(phi_trace: &PhiTrace, most: usize) -> Table {
     let (name, written): (&str, fn(f64) -> String) = match phi_trace.detection {
         Detection::PhiAccrual { .. } => ("phi", |phi| number(&format!("{phi:.2}"))),
-        Detection::Timeout { .. } => (text!("silence"), format::length_ms),
+        Detection::Timeout { .. } => (text!("silence"), format::measured_duration_ms),
     };
     let mut rows: Vec<Vec<String>> = Vec::new();
     // Of each two corners the second is the peak of the line before it falls.
@@ -62,7 +62,7 @@ pub(crate) fn phi_table(phi_trace: &PhiTrace, most: usize) -> Table {
     }
     let left_out = rows.len().saturating_sub(most);
     rows.truncate(most);
-    Table { heads: vec![text!("until, s").to_owned(), name.to_owned()], rows, left_out }
+    Table { headers: vec![text!("until, s").to_owned(), name.to_owned()], rows, left_out }
 }
 
 /// Describes the present value and the threshold, for screen readers.
@@ -72,8 +72,8 @@ pub(crate) fn phi_summary(phi_trace: &PhiTrace) -> String {
         Detection::PhiAccrual { .. } => text!("phi {value:.1}"),
         Detection::Timeout { .. } => text!("a silence of {time}", time = time(value)),
     };
-    let threshold = written(phi_trace.threshold(), format::span_ms);
-    match phi_trace.latest().map(|value| written(value, format::length_ms)) {
+    let threshold = written(phi_trace.threshold(), format::configured_duration_ms);
+    match phi_trace.latest().map(|value| written(value, format::measured_duration_ms)) {
         Some(now) => text!("{now} now, suspected from {threshold}"),
         None => text!("nothing now, suspected from {threshold}"),
     }
@@ -104,11 +104,15 @@ mod tests {
     fn the_threshold_is_always_visible_and_never_flattened() {
         for silent in [10, 2_000, 2_000_000] {
             let plot = phi_plot(&phi_trace(Detection::PhiAccrual { threshold: 8.0 }, silent));
-            assert!(plot.up.to >= 8.0 && plot.up.to <= 40.0, "{silent}: {}", plot.up.to);
-            assert!(plot.limits[0].name.contains("from 8"));
-            let highest = plot.lines[0].known().map(|point| point.1).fold(0.0, f64::max);
-            assert!(highest <= plot.up.to + 1e-9);
-            assert!(plot.lines[0].values.iter().all(|(at, _)| *at >= plot.across.from - 1e-9));
+            assert!(
+                plot.y_axis.to >= 8.0 && plot.y_axis.to <= 40.0,
+                "{silent}: {}",
+                plot.y_axis.to
+            );
+            assert!(plot.thresholds[0].name.contains("from 8"));
+            let highest = plot.lines[0].measured_points().map(|point| point.1).fold(0.0, f64::max);
+            assert!(highest <= plot.y_axis.to + 1e-9);
+            assert!(plot.lines[0].values.iter().all(|(at, _)| *at >= plot.x_axis.from - 1e-9));
         }
     }
 
@@ -117,7 +121,7 @@ mod tests {
         let detection = Detection::Timeout { after: Duration::from_ms(500) };
         let plot = phi_plot(&phi_trace(detection, 700));
         assert_eq!(plot.lines[0].values.last().map(|point| point.1), Some(Some(700.0)));
-        assert!(plot.limits[0].name.ends_with("500 ms"), "{}", plot.limits[0].name);
+        assert!(plot.thresholds[0].name.ends_with("500 ms"), "{}", plot.thresholds[0].name);
         assert!(phi_summary(&phi_trace(detection, 700)).starts_with("a silence of 700 ms now"));
         let second = Detection::Timeout { after: Duration::from_ms(1_000) };
         let summary = phi_summary(&phi_trace(second, 700));

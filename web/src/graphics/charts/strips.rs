@@ -89,8 +89,8 @@ impl StripsPainter<'_> {
             self.dashed(chart, [(0.0, y), (1.0, y)])?;
             if strip.standing.is_some() {
                 let text = match strip.axis.unit {
-                    Unit::Ms => format::span_ms(threshold),
-                    _ => strip.axis.written(threshold),
+                    Unit::Ms => format::configured_duration_ms(threshold),
+                    _ => strip.axis.format_value(threshold),
                 };
                 self.label(chart, &text, y, -0.5);
             }

@@ -30,7 +30,7 @@ impl Observer for Progress {
     fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
         let task = match &entry.kind {
             EntryKind::Returned { request, outcome } if self.own.contains_key(request) => {
-                if anomalies.of(*request).iter().any(Anomaly::is_stale) {
+                if anomalies.for_request(*request).iter().any(Anomaly::is_stale) {
                     self.done.insert(Task::StaleRead);
                 }
                 self.of_outcome(*request, outcome)

@@ -33,9 +33,9 @@ pub(crate) struct Exchanges {
     /// The running exchanges, by request.
     running: SortedMap<RequestId, Arc<ExchangeRecord>>,
     /// The last ended exchanges that found a difference, oldest first.
-    differing: VecDeque<Arc<ExchangeRecord>>,
+    ended_with_differences: VecDeque<Arc<ExchangeRecord>>,
     /// The last ended exchanges that found no difference, oldest first.
-    equal: VecDeque<Arc<ExchangeRecord>>,
+    ended_without_differences: VecDeque<Arc<ExchangeRecord>>,
 }
 
 impl Observer for Exchanges {
@@ -61,10 +61,14 @@ impl Observer for Exchanges {
                 else {
                     return;
                 };
-                self.with(sent.message.request, |record| record.add_message(at, from, to, sent));
+                self.update_record(sent.message.request, |record| {
+                    record.add_message(at, from, to, sent)
+                });
             }
-            ObservationKind::KeyDiffers(found) => {
-                self.with(found.exchange, |record| record.differ(at, (**found).clone()));
+            ObservationKind::KeyDiffers(differing_key) => {
+                self.update_record(differing_key.exchange, |record| {
+                    record.add_differing_key(at, (**differing_key).clone())
+                });
             }
             ObservationKind::Copy { .. }
             | ObservationKind::Hinted { .. }
@@ -104,25 +108,29 @@ impl Exchanges {
             message.kind,
             MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions
         ) {
-            self.with(message.request, |record| record.set_fate(message.id, fate));
+            self.update_record(message.request, |record| record.set_fate(message.id, fate));
         }
     }
 
-    fn observe_event(&mut self, at: Instant, by: NodeId, event: &Event) {
+    fn observe_event(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::HashesCompared { exchange, hashes, .. } => {
-                self.with(*exchange, |record| record.compare(at, by, hashes));
+                self.update_record(*exchange, |record| {
+                    record.add_hash_comparison(at, node, hashes)
+                });
             }
             Event::KeysCompared { exchange, same, differing, .. } => {
                 let (same, different) = (*same, differing.len() as u32);
-                let bucket = Bucket { at, by, same, different };
-                self.with(*exchange, |record| record.buckets.push(bucket));
+                let bucket = Bucket { at, by: node, same, different };
+                self.update_record(*exchange, |record| record.buckets.push(bucket));
             }
             Event::Exchanged { exchange, key, changed, .. } => {
-                self.with(*exchange, |record| record.bring(at, by, key, *changed));
+                self.update_record(*exchange, |record| {
+                    record.add_key_transfer(at, node, key, *changed)
+                });
             }
             Event::ExchangeThrottled { exchange, left } => {
-                self.with(*exchange, |record| record.left += left);
+                self.update_record(*exchange, |record| record.left += left);
             }
             Event::ExchangeEnded { exchange, complete, .. } => {
                 let ending =
@@ -134,17 +142,23 @@ impl Exchanges {
     }
 
     /// Ends the running exchanges that match a predicate, because of a crash or a change of settings.
-    fn break_off(&mut self, at: Instant, which: impl Fn(&ExchangeRecord) -> bool) {
-        let broken = self.running.values().filter(|record| which(record));
-        let broken: Vec<RequestId> = broken.map(|record| record.id()).collect();
-        broken.into_iter().for_each(|exchange| self.end(at, exchange, ExchangeEnding::BrokenOff));
+    fn break_off(&mut self, at: Instant, should_end: impl Fn(&ExchangeRecord) -> bool) {
+        let records = self.running.values().filter(|record| should_end(record));
+        let exchanges: Vec<RequestId> = records.map(|record| record.id()).collect();
+        exchanges
+            .into_iter()
+            .for_each(|exchange| self.end(at, exchange, ExchangeEnding::BrokenOff));
     }
 
     fn end(&mut self, at: Instant, exchange: RequestId, ending: ExchangeEnding) {
         let Some(mut record) = self.running.remove(&exchange) else { return };
         Arc::make_mut(&mut record).ended = Some((at, ending));
-        let found = record.differing > 0;
-        let ended = if found { &mut self.differing } else { &mut self.equal };
+        let has_differences = record.differing > 0;
+        let ended = if has_differences {
+            &mut self.ended_with_differences
+        } else {
+            &mut self.ended_without_differences
+        };
         if ended.len() == MAX_ENDED_EXCHANGES {
             ended.pop_front();
         }
@@ -153,8 +167,9 @@ impl Exchanges {
 
     /// Applies `change` to the record of an exchange, if the record is still kept. Ended exchanges are searched too,
     /// because the last message of an exchange arrives after its end.
-    fn with(&mut self, exchange: RequestId, change: impl FnOnce(&mut ExchangeRecord)) {
-        let ended = self.differing.iter_mut().chain(&mut self.equal);
+    fn update_record(&mut self, exchange: RequestId, change: impl FnOnce(&mut ExchangeRecord)) {
+        let ended =
+            self.ended_with_differences.iter_mut().chain(&mut self.ended_without_differences);
         let record = match self.running.get_mut(&exchange) {
             Some(running) => Some(running),
             None => ended.rev().find(|record| record.id() == exchange),
@@ -171,14 +186,18 @@ impl Exchanges {
 
     /// Lists the kept records, newest first.
     pub(crate) fn newest_first(&self) -> Vec<&ExchangeRecord> {
-        let all = self.running.values().chain(&self.differing).chain(&self.equal);
+        let all = self
+            .running
+            .values()
+            .chain(&self.ended_with_differences)
+            .chain(&self.ended_without_differences);
         let mut all: Vec<&ExchangeRecord> = all.map(|record| &**record).collect();
         sort_by_key(&mut all, |record| std::cmp::Reverse((record.at, record.id())));
         all
     }
 
     pub(crate) fn find(&self, exchange: RequestId) -> Option<&ExchangeRecord> {
-        let ended = self.differing.iter().chain(&self.equal);
+        let ended = self.ended_with_differences.iter().chain(&self.ended_without_differences);
         let record = self.running.get(&exchange);
         record
             .or_else(|| ended.rev().find(|record| record.id() == exchange))

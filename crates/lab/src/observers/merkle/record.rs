@@ -141,7 +141,7 @@ impl ExchangeRecord {
         }
     }
 
-    pub(crate) fn compare(&mut self, at: Instant, by: NodeId, hashes: &[HashPair]) {
+    pub(crate) fn add_hash_comparison(&mut self, at: Instant, by: NodeId, hashes: &[HashPair]) {
         let kept = hashes.len().min(MAX_PAIRS - self.pairs);
         self.pairs += kept;
         let different = hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
@@ -149,7 +149,7 @@ impl ExchangeRecord {
         self.comparisons.push(HashComparison { at, by, pairs, all, different });
     }
 
-    pub(crate) fn differ(&mut self, at: Instant, found: DifferingKey) {
+    pub(crate) fn add_differing_key(&mut self, at: Instant, found: DifferingKey) {
         self.differing += 1;
         if self.keys.len() < MAX_KEYS {
             let DifferingKey { ends: [by, _], key, held, .. } = found;
@@ -157,7 +157,7 @@ impl ExchangeRecord {
         }
     }
 
-    pub(crate) fn bring(&mut self, at: Instant, to: NodeId, key: &Key, changed: bool) {
+    pub(crate) fn add_key_transfer(&mut self, at: Instant, to: NodeId, key: &Key, changed: bool) {
         if let Some(differing) = self.keys.iter_mut().find(|differing| differing.key == *key) {
             differing.brought.push((to, at, changed));
         }

@@ -32,7 +32,7 @@ impl MetricsObserver {
                 self.feed(at, |oracle, _| oracle.told(client, &key, &|dot| writes.contains(dot)));
             }
             ObservationKind::Updating { request, key, update } => {
-                self.truth.attempt(request, key, update);
+                self.true_values.attempt(request, key, update);
             }
             ObservationKind::Wiped(node) => self.feed(at, |oracle, at| oracle.wiped(at, node)),
             ObservationKind::Hints { node, held, bytes, oldest, .. } => {
@@ -58,7 +58,7 @@ impl MetricsObserver {
                 let rules = self.rules;
                 self.feed(at, |oracle, _| rules.pass_operation(oracle, entry));
                 self.observe_updates(entry);
-                self.truth.observe(&entry.kind);
+                self.true_values.observe(&entry.kind);
             }
             EntryKind::Node { event, .. } => self.observe_event(at, event),
             EntryKind::Intervention(act) => self.intervene(at, act),

@@ -3,8 +3,8 @@
 //! The oracle and the meters depend neither on the store nor on the simulator. This module feeds them from the journal
 //! of a run, and from observations of every replica.
 
+mod alert_metrics;
 mod feed;
-mod metrics;
 mod operations;
 mod quorums;
 mod store_adapter;
@@ -12,12 +12,13 @@ mod summary;
 mod truth;
 mod updates;
 
-pub use metrics::{Buckets, Metrics};
+pub use alert_metrics::{AlertMetrics, Buckets};
 pub(crate) use operations::OracleRules;
 pub use quorums::QuorumFigures;
 pub(crate) use store_adapter::{Replicas, RingsideStore, Write};
 pub use summary::{
-    Messages, Operations, OutcomeCounts, Quantiles, Report, RingReport, Summary, Totals,
+    MessageReport, OperationReport, OutcomeCounts, Quantiles, RingReport, Summary, SummaryReport,
+    Totals,
 };
 pub use truth::TrueValue;
 pub use updates::Updates;
@@ -47,7 +48,7 @@ pub(crate) struct MetricsObserver {
     pub(crate) monitor: Monitor<RingsideStore>,
     pub(crate) quorums: QuorumMeter,
     pub(crate) updates: UpdateMeter,
-    pub(crate) truth: TrueValues,
+    pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
     /// The present N: the number of replicas of a key.
@@ -57,13 +58,13 @@ pub(crate) struct MetricsObserver {
     anomalies: Vec<FoundAnomaly>,
     /// The number of times that alerts on the compressed timescale had begun or ended at the last call of
     /// `take_alerts`.
-    alerts: u64,
+    alert_changes_taken: u64,
     /// The time of the latest alert change that was taken.
-    alerted: Instant,
+    last_alert_change: Instant,
     /// The end of the current second of virtual time, in microseconds.
     second_end_us: u64,
     /// The metrics for testing alert rules, or `None` if this run tests no rules.
-    metrics: Option<Metrics>,
+    alert_metrics: Option<AlertMetrics>,
 }
 
 /// An anomaly that the oracle has found.
@@ -90,21 +91,21 @@ impl MetricsObserver {
             monitor: Monitor::new(replicas, OracleLimits::default(), slo, COMPRESSION),
             quorums: QuorumMeter::new(quorum),
             updates: UpdateMeter::default(),
-            truth: TrueValues::default(),
+            true_values: TrueValues::default(),
             workload,
             n,
             rules: OracleRules::new(settings),
             anomalies: Vec::new(),
-            alerts: 0,
-            alerted: Instant::ZERO,
+            alert_changes_taken: 0,
+            last_alert_change: Instant::ZERO,
             second_end_us: SECOND_US,
-            metrics: None,
+            alert_metrics: None,
         }
     }
 
     /// Passes an event to the oracle, and counts its findings.
     fn feed(&mut self, at: Instant, call: impl FnOnce(&mut Oracle<RingsideStore>, u64)) {
-        let Self { monitor, quorums, anomalies, metrics, .. } = self;
+        let Self { monitor, quorums, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
             at_us,
@@ -127,7 +128,7 @@ impl MetricsObserver {
                     _ => {}
                 }
                 quorums.record(at, finding);
-                metrics.iter_mut().for_each(|metrics| metrics.record(finding));
+                alert_metrics.iter_mut().for_each(|alert_metrics| alert_metrics.record(finding));
             },
         );
     }
@@ -142,7 +143,7 @@ impl MetricsObserver {
     }
 
     /// Advances time without an event.
-    pub(crate) fn pass(&mut self, now: Instant) {
+    pub(crate) fn advance_to(&mut self, now: Instant) {
         self.feed(now, |_, _| {});
     }
 
@@ -151,7 +152,7 @@ impl MetricsObserver {
     pub(crate) fn close_seconds(&mut self, at: Instant) -> bool {
         let is_due = at.as_us() >= self.second_end_us;
         if is_due {
-            self.pass(at);
+            self.advance_to(at);
             self.second_end_us = (at.as_us() / SECOND_US + 1) * SECOND_US;
         }
         is_due
@@ -160,22 +161,23 @@ impl MetricsObserver {
     /// Whether there are alerts or anomalies that were not taken yet.
     pub(crate) const fn has_findings(&self) -> bool {
         !self.anomalies.is_empty()
-            || self.monitor.alert_changes(Timescale::Compressed) != self.alerts
+            || self.monitor.alert_changes(Timescale::Compressed) != self.alert_changes_taken
     }
 
     /// Returns the times at which alerts on the compressed timescale have begun or ended since the previous call, in
     /// ascending order.
     pub(crate) fn take_alerts(&mut self) -> Vec<Instant> {
         let changes = self.monitor.alert_changes(Timescale::Compressed);
-        if std::mem::replace(&mut self.alerts, changes) == changes {
+        if std::mem::replace(&mut self.alert_changes_taken, changes) == changes {
             return Vec::new();
         }
         let alerts = self.monitor.slo_status(Timescale::Compressed).alerts;
         let times = alerts.iter().flat_map(|alert| [Some(alert.since_ms), alert.until_ms]);
         let times = times.flatten().map(|ms| Instant::from_us((ms * 1e3).round() as u64));
-        let new: SortedSet<Instant> = times.filter(|at| *at > self.alerted).collect();
-        self.alerted = new.last().copied().unwrap_or(self.alerted);
-        new.into_iter().collect()
+        let new_times: SortedSet<Instant> =
+            times.filter(|at| *at > self.last_alert_change).collect();
+        self.last_alert_change = new_times.last().copied().unwrap_or(self.last_alert_change);
+        new_times.into_iter().collect()
     }
 
     /// Lists the status of every key ever used, in the order of first use.

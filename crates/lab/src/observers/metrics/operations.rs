@@ -10,7 +10,7 @@ use ringside_store::version::{Siblings, Version};
 use ringside_store::{Instant, Operation, RequestId, Response};
 
 use super::store_adapter::{RingsideStore, VersionSet, Write};
-use crate::observers::verdict::is_undone;
+use crate::observers::verdict::had_no_effect;
 
 /// The store's settings that affect the oracle's findings.
 #[derive(Clone, Copy, Debug)]
@@ -83,7 +83,7 @@ impl OracleRules {
             }
             Outcome::Answered(Response::Unavailable { .. })
             | Outcome::Silence
-            | Outcome::Refused => oracle.ended(at, request, is_undone(outcome)),
+            | Outcome::Refused => oracle.ended(at, request, had_no_effect(outcome)),
         }
     }
 }

@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::observers::Mechanisms;
 
 /// A count for each kind of message, in the order of [`MessageKind::ALL`].
-type ByKind = [u64; MessageKind::ALL.len()];
+type CountsByKind = [u64; MessageKind::ALL.len()];
 
 /// The counters of a run, kept up to date from its journal.
 #[derive(Clone, Debug, Default)]
@@ -20,7 +20,7 @@ pub struct Summary {
     reads: Tally,
     writes: Tally,
     mechanisms: Mechanisms,
-    begun: HashTable<RequestId, (Instant, Operation)>,
+    in_progress: HashTable<RequestId, (Instant, Operation)>,
 }
 
 /// The counters for either reads or writes.
@@ -56,15 +56,17 @@ impl Summary {
         self.mechanisms.observe(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, .. } => {
-                self.begun.insert(*request, (entry.at, *operation));
+                self.in_progress.insert(*request, (entry.at, *operation));
             }
             EntryKind::Returned { request, outcome } => {
-                let Some((begun, operation)) = self.begun.swap_remove(request) else { return };
+                let Some((started_at, operation)) = self.in_progress.swap_remove(request) else {
+                    return;
+                };
                 let tally = match operation {
                     Operation::Get => &mut self.reads,
                     _ => &mut self.writes,
                 };
-                tally.count(outcome.is_ok(), entry.at.since(begun));
+                tally.record(outcome.is_ok(), entry.at.since(started_at));
             }
             _ => {}
         }
@@ -90,24 +92,24 @@ impl Summary {
     }
 
     /// Returns the counters as plain data, for files and tables.
-    pub fn report(&self) -> Report {
-        Report {
+    pub fn report(&self) -> SummaryReport {
+        SummaryReport {
             events: self.events,
-            messages: Messages {
-                sent: by_name(&self.messages.sent),
-                delivered: by_name(&self.messages.delivered),
-                dropped: by_name(&self.messages.lost),
+            messages: MessageReport {
+                sent: counts_by_name(&self.messages.sent),
+                delivered: counts_by_name(&self.messages.delivered),
+                dropped: counts_by_name(&self.messages.lost),
             },
             reads: self.reads.report(),
             writes: self.writes.report(),
-            in_progress: self.begun.len() as u64,
+            in_progress: self.in_progress.len() as u64,
             mechanisms: self.mechanisms.clone(),
         }
     }
 }
 
 impl Tally {
-    fn count(&mut self, ok: bool, latency: Duration) {
+    fn record(&mut self, ok: bool, latency: Duration) {
         if ok {
             self.ok += 1;
             // The histogram resizes itself; it can't refuse a latency that virtual time can hold.
@@ -121,17 +123,17 @@ impl Tally {
         OutcomeCounts { ok: self.ok, failed: self.failed }
     }
 
-    fn report(&self) -> Operations {
+    fn report(&self) -> OperationReport {
         let quantile = |quantile: f64| {
             (self.ok > 0).then(|| self.latency_us.value_at_quantile(quantile) as f64 / 1e3)
         };
         let latency_ms =
             Quantiles { p50: quantile(0.5), p99: quantile(0.99), p99_9: quantile(0.999) };
-        Operations { ok: self.ok, failed: self.failed, latency_ms }
+        OperationReport { ok: self.ok, failed: self.failed, latency_ms }
     }
 }
 
-fn by_name(counts: &ByKind) -> SortedMap<&'static str, u64> {
+fn counts_by_name(counts: &CountsByKind) -> SortedMap<&'static str, u64> {
     MessageKind::ALL.iter().map(|kind| kind.name()).zip(counts.iter().copied()).collect()
 }
 
@@ -165,15 +167,15 @@ pub struct OutcomeCounts {
 
 /// A summary as plain data.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Report {
+pub struct SummaryReport {
     /// The number of journal entries.
     pub events: u64,
     /// The messages by kind.
-    pub messages: Messages,
+    pub messages: MessageReport,
     /// The gets.
-    pub reads: Operations,
+    pub reads: OperationReport,
     /// The puts and deletes.
-    pub writes: Operations,
+    pub writes: OperationReport,
     /// The number of operations that had not ended yet.
     pub in_progress: u64,
     /// The counters of each mechanism.
@@ -195,7 +197,7 @@ pub struct RingReport {
 /// The numbers of messages by the name of their kind. Messages that were neither delivered nor dropped are
 /// still in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Messages {
+pub struct MessageReport {
     /// The number of messages that were sent.
     pub sent: SortedMap<&'static str, u64>,
     /// The number of messages that arrived.
@@ -206,7 +208,7 @@ pub struct Messages {
 
 /// The outcomes and latencies of either reads or writes.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Operations {
+pub struct OperationReport {
     /// The number of operations that met their quorum.
     pub ok: u64,
     /// The number of operations that missed their quorum, were refused, or were not answered in time.

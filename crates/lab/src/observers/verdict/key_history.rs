@@ -8,7 +8,7 @@ use ringside_store::version::{Dot, Version};
 use ringside_store::{Instant, Key, Operation, RequestId, Value};
 
 use super::record::{HistoryRecord, RecordKind};
-use super::{Histories, Unkept};
+use super::{Histories, SessionViolations};
 
 /// The operations of clients on one key, and their outcomes.
 #[derive(Debug)]
@@ -16,10 +16,10 @@ pub(crate) struct KeyHistory<'log> {
     /// The operations, in the order of their requests.
     pub(crate) operations: Vec<KeyOperation<'log>>,
     /// The events of the history, in order.
-    pub(crate) happenings: Vec<HistoryEvent>,
+    pub(crate) events: Vec<HistoryEvent>,
     /// The number of later operations that were left out.
     pub(crate) left_out: u64,
-    pub(crate) unkept: Unkept,
+    pub(crate) violations: SessionViolations,
 }
 
 /// An event of the operation of this number.
@@ -41,7 +41,7 @@ pub(crate) struct KeyOperation<'log> {
     /// The dot of a write, or `None` if it is not known.
     pub(crate) dot: Option<Dot>,
     /// Whether the written value has a time to live.
-    pub(crate) lives: bool,
+    pub(crate) has_ttl: bool,
     /// Whether the latest timestamp won at the time of the request.
     pub(crate) latest_wins: bool,
     pub(crate) invoked: Instant,
@@ -101,13 +101,13 @@ impl KeyOperation<'_> {
 impl Histories {
     /// Decodes the history of a key and returns what `make` builds from it, or `None` if the key is unknown.
     pub(crate) fn show<T>(&self, key: &Key, make: impl FnOnce(&KeyHistory) -> T) -> Option<T> {
-        let slot = *self.slots.get(key)?;
+        let slot = *self.key_indices.get(key)?;
         let records = self.log.of(slot);
         let mut history = KeyHistory {
             operations: Vec::new(),
-            happenings: Vec::new(),
-            left_out: self.kept[slot as usize].left_out,
-            unkept: self.kept[slot as usize].unkept,
+            events: Vec::new(),
+            left_out: self.key_states[slot as usize].left_out,
+            violations: self.key_states[slot as usize].violations,
         };
         let (mut numbers, mut entry) = (BTreeMap::new(), 0_u64);
         for record in &records {
@@ -116,7 +116,8 @@ impl Histories {
         }
         for key_operation in &mut history.operations {
             if matches!(key_operation.answer, OperationResult::Open) {
-                key_operation.dot = self.open.get(&key_operation.request).and_then(|open| open.dot);
+                key_operation.dot =
+                    self.open_operations.get(&key_operation.request).and_then(|open| open.dot);
             }
         }
         Some(make(&history))
@@ -131,16 +132,18 @@ impl<'log> KeyHistory<'log> {
         numbers: &mut BTreeMap<RequestId, usize>,
     ) {
         let HistoryRecord { at, request, .. } = *record;
-        if let RecordKind::Asked { operation, value, lives, latest_wins } = &record.kind {
+        if let RecordKind::Requested { operation, value, has_ttl: lives, latest_wins } =
+            &record.kind
+        {
             let number = self.operations.len();
             numbers.insert(request, number);
-            self.happenings.push(HistoryEvent::Asked(number));
+            self.events.push(HistoryEvent::Asked(number));
             self.operations.push(KeyOperation {
                 request,
                 operation: *operation,
                 value: value.as_ref(),
                 dot: None,
-                lives: *lives,
+                has_ttl: *lives,
                 latest_wins: *latest_wins,
                 invoked: at,
                 returned: None,
@@ -152,21 +155,21 @@ impl<'log> KeyHistory<'log> {
         let Some(&number) = numbers.get(&request) else { return };
         let key_operation = &mut self.operations[number];
         let answer = match &record.kind {
-            RecordKind::Asked { .. } => return,
-            RecordKind::Lives => return key_operation.lives = true,
-            RecordKind::Named(dot) => return key_operation.dot = Some(*dot),
+            RecordKind::Requested { .. } => return,
+            RecordKind::TtlAdded => return key_operation.has_ttl = true,
+            RecordKind::DotAssigned(dot) => return key_operation.dot = Some(*dot),
             RecordKind::Found(version) => OperationResult::Found(Versions::One(version)),
             RecordKind::FoundMany(siblings) => OperationResult::Found(Versions::Many(siblings)),
             RecordKind::Stored(version) => {
                 key_operation.dot = Some(version.dot);
-                key_operation.lives |= version.expires.is_some();
+                key_operation.has_ttl |= version.expires.is_some();
                 OperationResult::Stored(version)
             }
             RecordKind::Failed => OperationResult::Failed,
-            RecordKind::Unsure => OperationResult::Unsure,
+            RecordKind::Unknown => OperationResult::Unsure,
         };
         (key_operation.answer, key_operation.returned) = (answer, Some(at));
         key_operation.entry = entry;
-        self.happenings.push(HistoryEvent::Over(number));
+        self.events.push(HistoryEvent::Over(number));
     }
 }

@@ -39,7 +39,7 @@ impl RecordLog {
     pub(crate) fn of(&self, slot: u32) -> Vec<HistoryRecord> {
         let mut records = Vec::new();
         self.packed.iter().for_each(|part| part.unpack(slot, &mut records));
-        records.extend(self.last.iter().filter(|record| record.slot == slot).cloned());
+        records.extend(self.last.iter().filter(|record| record.key_index == slot).cloned());
         records
     }
 }
@@ -55,7 +55,7 @@ mod tests {
     fn clones_share_packed_records_and_grow_apart() {
         let record = |slot: u32, ordinal: u64| {
             let (at, request) = (Instant::from_us(ordinal), RequestId(ordinal));
-            HistoryRecord { at, request, slot, entry: 0, kind: RecordKind::Failed }
+            HistoryRecord { at, request, key_index: slot, entry: 0, kind: RecordKind::Failed }
         };
         let written = 2 * PART as u64 + 300;
         let mut log = RecordLog::default();

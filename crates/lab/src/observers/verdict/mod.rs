@@ -41,34 +41,34 @@ const MAX_KEYS: usize = 20_000;
 /// Clones share the packed records.
 #[derive(Clone, Debug)]
 pub(crate) struct Histories {
-    slots: HashTable<Key, u32>,
+    key_indices: HashTable<Key, u32>,
     /// The counters of each key's history, by the key's index.
-    kept: Vec<Kept>,
+    key_states: Vec<KeyState>,
     /// Whether some keys have no history, because there were too many keys.
-    overlooked: bool,
+    has_skipped_keys: bool,
     /// The kept operations that may get further records.
-    open: HashTable<RequestId, OpenOperation>,
+    open_operations: HashTable<RequestId, OpenOperation>,
     log: RecordLog,
     /// The number of the journal entry that is being processed.
-    entry: u64,
+    current_entry: u64,
     /// The size of all histories, in operations.
-    weight: u32,
+    total_size: u32,
     rules: VerdictRules,
 }
 
 /// The size of the recorded prefix of a key's history, and the key's first violations.
 #[derive(Clone, Copy, Debug, Default)]
-struct Kept {
+struct KeyState {
     operations: u32,
     left_out: u64,
     /// The number of records in the prefix. An operation has several records.
     records: u32,
-    unkept: Unkept,
+    violations: SessionViolations,
 }
 
 /// The first read of a key that violated each session guarantee.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Unkept {
+pub(crate) struct SessionViolations {
     /// The first read that missed a version that its client had read before.
     pub(crate) went_back: Option<RequestId>,
     /// The first read that missed a version that its client had written before.
@@ -78,19 +78,19 @@ pub(crate) struct Unkept {
 /// A kept operation that may get further records.
 #[derive(Clone, Copy, Debug)]
 struct OpenOperation {
-    slot: u32,
+    key_index: u32,
     operation: Operation,
     /// The dot of a write, once the coordinator has assigned it.
     dot: Option<Dot>,
     /// Whether the client has given up. A coordinator may still execute the operation.
-    is_over: bool,
+    has_client_given_up: bool,
 }
 
 /// The settings on which a verdict depends.
 #[derive(Clone, Copy, Debug)]
 struct VerdictRules {
     /// Whether all values have a time to live.
-    expire: bool,
+    has_default_ttl: bool,
     /// Whether the latest timestamp or the highest rank wins, regardless of which versions its writer had seen.
     latest_wins: bool,
 }
@@ -102,7 +102,10 @@ pub(crate) fn latest_wins(settings: &Settings) -> bool {
 
 impl VerdictRules {
     fn new(settings: &Settings) -> Self {
-        Self { expire: settings.deletes.default_ttl.is_some(), latest_wins: latest_wins(settings) }
+        Self {
+            has_default_ttl: settings.deletes.default_ttl.is_some(),
+            latest_wins: latest_wins(settings),
+        }
     }
 }
 
@@ -112,32 +115,35 @@ impl Observer for Histories {
     }
 
     fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
-        self.entry = entry.number;
+        self.current_entry = entry.number;
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, ttl }
                 if key.data_type().is_none() =>
             {
                 let (request, operation) = (*request, *operation);
-                let Some(slot) = self.admit(key, ClientId::of(request)) else { return };
-                self.open
-                    .insert(request, OpenOperation { slot, operation, dot: None, is_over: false });
-                let lives = operation == Operation::Put && (ttl.is_some() || self.rules.expire);
+                let Some(key_index) = self.admit(key, ClientId::of(request)) else { return };
+                self.open_operations.insert(
+                    request,
+                    OpenOperation { key_index, operation, dot: None, has_client_given_up: false },
+                );
+                let has_ttl =
+                    operation == Operation::Put && (ttl.is_some() || self.rules.has_default_ttl);
                 let (value, latest_wins) = (value.clone(), self.rules.latest_wins);
-                self.note(
+                self.push_record(
                     entry.at,
                     request,
-                    slot,
-                    RecordKind::Asked { operation, value, lives, latest_wins },
+                    key_index,
+                    RecordKind::Requested { operation, value, has_ttl, latest_wins },
                 );
             }
             EntryKind::Node {
                 event: Event::Coordinating { request, dot: Some(dot), .. }, ..
             } => {
-                self.name(entry.at, *request, *dot);
+                self.record_dot(entry.at, *request, *dot);
             }
             EntryKind::Returned { request, outcome } => {
-                self.note_unkept(*request, anomalies.of(*request));
-                self.end(entry.at, *request, outcome);
+                self.record_violations(*request, anomalies.for_request(*request));
+                self.record_outcome(entry.at, *request, outcome);
             }
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 self.change_rules(entry.at, settings);
@@ -147,7 +153,7 @@ impl Observer for Histories {
     }
 
     /// Packs all records, because a checkpoint may never grow again.
-    fn thinned(&self) -> Self {
+    fn clone_for_checkpoint(&self) -> Self {
         let mut copy = self.clone();
         copy.log.pack();
         copy
@@ -158,13 +164,13 @@ impl Histories {
     /// Creates empty histories for a run with these settings.
     fn new(settings: &Settings) -> Self {
         Self {
-            slots: HashTable::default(),
-            kept: Vec::new(),
-            overlooked: false,
-            open: HashTable::default(),
+            key_indices: HashTable::default(),
+            key_states: Vec::new(),
+            has_skipped_keys: false,
+            open_operations: HashTable::default(),
             log: RecordLog::default(),
-            entry: 0,
-            weight: 0,
+            current_entry: 0,
+            total_size: 0,
             rules: VerdictRules::new(settings),
         }
     }
@@ -172,64 +178,72 @@ impl Histories {
     /// Returns the number of records and left-out operations of a key. The verdict on the key can change only when this
     /// number changes.
     pub(crate) fn length(&self, key: &Key) -> u64 {
-        let kept = self.slots.get(key).map(|&slot| &self.kept[slot as usize]);
-        kept.map_or(0, |kept| u64::from(kept.records) + kept.left_out)
+        let key_state =
+            self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);
+        key_state.map_or(0, |key_state| u64::from(key_state.records) + key_state.left_out)
     }
 
     /// Whether some keys have no history, because there were too many keys.
-    pub(crate) const fn overlooked(&self) -> bool {
-        self.overlooked
+    pub(crate) const fn has_skipped_keys(&self) -> bool {
+        self.has_skipped_keys
     }
 
     /// Counts one more operation on a key. Returns the key's index, or `None` if a limit excludes the operation.
     fn admit(&mut self, key: &Key, client: ClientId) -> Option<u32> {
-        let by_hand = client.is_user();
-        let is_full = self.weight
-            >= if by_hand { MAX_OPERATIONS + MAX_EXTRA_USER_OPERATIONS } else { MAX_OPERATIONS };
-        let slot = match self.slots.get(key) {
-            Some(slot) => *slot,
-            None if self.slots.len() >= MAX_KEYS && (is_full || !by_hand) => {
-                self.overlooked = true;
+        let is_user = client.is_user();
+        let is_full = self.total_size
+            >= if is_user { MAX_OPERATIONS + MAX_EXTRA_USER_OPERATIONS } else { MAX_OPERATIONS };
+        let key_index = match self.key_indices.get(key) {
+            Some(key_index) => *key_index,
+            None if self.key_indices.len() >= MAX_KEYS && (is_full || !is_user) => {
+                self.has_skipped_keys = true;
                 return None;
             }
             None => {
-                let slot = self.kept.len() as u32;
-                self.slots.insert(key.clone(), slot);
-                self.kept.push(Kept::default());
-                slot
+                let key_index = self.key_states.len() as u32;
+                self.key_indices.insert(key.clone(), key_index);
+                self.key_states.push(KeyState::default());
+                key_index
             }
         };
-        let kept = &mut self.kept[slot as usize];
-        if is_full || kept.left_out > 0 || kept.operations >= MAX_OPERATIONS_PER_KEY {
-            kept.left_out += 1;
+        let key_state = &mut self.key_states[key_index as usize];
+        if is_full || key_state.left_out > 0 || key_state.operations >= MAX_OPERATIONS_PER_KEY {
+            key_state.left_out += 1;
             return None;
         }
-        kept.operations += 1;
-        self.weight += 1;
-        Some(slot)
+        key_state.operations += 1;
+        self.total_size += 1;
+        Some(key_index)
     }
 
-    fn note(&mut self, at: Instant, request: RequestId, slot: u32, kind: RecordKind) {
-        self.kept[slot as usize].records += 1;
-        self.log.push(HistoryRecord { at, request, slot, entry: self.entry as u32, kind });
+    fn push_record(&mut self, at: Instant, request: RequestId, key_index: u32, kind: RecordKind) {
+        self.key_states[key_index as usize].records += 1;
+        self.log.push(HistoryRecord {
+            at,
+            request,
+            key_index,
+            entry: self.current_entry as u32,
+            kind,
+        });
     }
 
     /// Remembers the dot of a write. If the client has already given up, adds a record for the dot.
-    fn name(&mut self, at: Instant, request: RequestId, dot: Dot) {
-        let Some(open) = self.open.get_mut(&request) else { return };
-        if open.is_over {
-            let slot = open.slot;
-            self.open.swap_remove(&request);
-            self.note(at, request, slot, RecordKind::Named(dot));
+    fn record_dot(&mut self, at: Instant, request: RequestId, dot: Dot) {
+        let Some(open) = self.open_operations.get_mut(&request) else { return };
+        if open.has_client_given_up {
+            let key_index = open.key_index;
+            self.open_operations.swap_remove(&request);
+            self.push_record(at, request, key_index, RecordKind::DotAssigned(dot));
         } else {
             open.dot = Some(dot);
         }
     }
 
     /// Remembers a read if it is the first on its key to violate a session guarantee.
-    fn note_unkept(&mut self, request: RequestId, anomalies: &[Anomaly]) {
-        let Some(open) = self.open.get(&request) else { return };
-        let Unkept { went_back, missed_own } = &mut self.kept[open.slot as usize].unkept;
+    fn record_violations(&mut self, request: RequestId, anomalies: &[Anomaly]) {
+        let Some(open) = self.open_operations.get(&request) else { return };
+        let SessionViolations { went_back, missed_own } =
+            &mut self.key_states[open.key_index as usize].violations;
         for anomaly in anomalies {
             match anomaly {
                 Anomaly::WentBack => _ = went_back.get_or_insert(request),
@@ -240,48 +254,57 @@ impl Histories {
     }
 
     /// Records the outcome of an operation.
-    fn end(&mut self, at: Instant, request: RequestId, outcome: &Outcome) {
-        let Some(open) = self.open.swap_remove(&request) else { return };
-        let OpenOperation { slot, operation, dot, .. } = open;
+    fn record_outcome(&mut self, at: Instant, request: RequestId, outcome: &Outcome) {
+        let Some(open) = self.open_operations.swap_remove(&request) else { return };
+        let OpenOperation { key_index, operation, dot, .. } = open;
         let kind = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                let surplus = siblings.iter().map(|version| 1 + surplus(version)).sum::<u32>();
-                self.weight = self.weight.saturating_add(surplus.saturating_sub(1));
+                let siblings_cost =
+                    siblings.iter().map(|version| 1 + clock_cost(version)).sum::<u32>();
+                self.total_size = self.total_size.saturating_add(siblings_cost.saturating_sub(1));
                 RecordKind::found(siblings)
             }
             Outcome::Answered(Response::Stored { version }) => {
-                self.weight = self.weight.saturating_add(surplus(version));
+                self.total_size = self.total_size.saturating_add(clock_cost(version));
                 RecordKind::Stored(Arc::clone(version))
             }
-            _ if operation == Operation::Get || is_undone(outcome) => RecordKind::Failed,
+            _ if operation == Operation::Get || had_no_effect(outcome) => RecordKind::Failed,
             _ => {
                 match dot {
-                    Some(dot) => self.note(at, request, slot, RecordKind::Named(dot)),
-                    None => _ = self.open.insert(request, OpenOperation { is_over: true, ..open }),
+                    Some(dot) => {
+                        self.push_record(at, request, key_index, RecordKind::DotAssigned(dot))
+                    }
+                    None => {
+                        _ = self
+                            .open_operations
+                            .insert(request, OpenOperation { has_client_given_up: true, ..open })
+                    }
                 }
-                RecordKind::Unsure
+                RecordKind::Unknown
             }
         };
-        self.note(at, request, slot, kind);
+        self.push_record(at, request, key_index, kind);
     }
 
     /// Switches to new settings. A new default time to live may also apply to the puts in progress.
     fn change_rules(&mut self, at: Instant, settings: &Settings) {
-        let now = VerdictRules::new(settings);
-        let before = std::mem::replace(&mut self.rules, now);
-        if before.expire || !now.expire {
+        let new_rules = VerdictRules::new(settings);
+        let old_rules = std::mem::replace(&mut self.rules, new_rules);
+        if old_rules.has_default_ttl || !new_rules.has_default_ttl {
             return;
         }
-        let puts = self.open.iter().filter(|(_, open)| open.operation == Operation::Put);
-        let mut puts: Vec<(RequestId, u32)> = puts.map(|(id, open)| (*id, open.slot)).collect();
+        let puts = self.open_operations.iter().filter(|(_, open)| open.operation == Operation::Put);
+        let mut puts: Vec<(RequestId, u32)> =
+            puts.map(|(id, open)| (*id, open.key_index)).collect();
         sort_by(&mut puts, Ord::cmp);
-        puts.into_iter().for_each(|(id, slot)| self.note(at, id, slot, RecordKind::Lives));
+        puts.into_iter()
+            .for_each(|(id, key_index)| self.push_record(at, id, key_index, RecordKind::TtlAdded));
     }
 }
 
 /// Whether an operation certainly had no effect and never will, because no node coordinated it or its coordinator sent
 /// nothing.
-pub(crate) const fn is_undone(outcome: &Outcome) -> bool {
+pub(crate) const fn had_no_effect(outcome: &Outcome) -> bool {
     match outcome {
         Outcome::Refused => true,
         Outcome::Answered(Response::Unavailable { cause, .. }) => {
@@ -292,7 +315,7 @@ pub(crate) const fn is_undone(outcome: &Outcome) -> bool {
 }
 
 /// Returns the extra size of a version's clock, in operations: one for every eight clock entries.
-fn surplus(version: &Version) -> u32 {
+fn clock_cost(version: &Version) -> u32 {
     let entries = version.past.vector().iter().count() + version.past.beyond().len();
     entries as u32 / 8
 }
@@ -330,7 +353,7 @@ mod tests {
     fn kept(histories: &Histories, key: u32) -> (usize, u64) {
         let kept = histories.show(&key_of(key), |history| {
             assert_eq!(
-                history.happenings.len(),
+                history.events.len(),
                 2 * history.operations.len(),
                 "each operation is kept with its outcome"
             );
@@ -351,7 +374,7 @@ mod tests {
         let last = last.flatten().expect("operations are kept");
         assert_eq!(ClientId::ordinal(last), 2 * u64::from(MAX_OPERATIONS_PER_KEY) - 2);
         assert_eq!(histories.length(&key_of(0)), 2 * u64::from(MAX_OPERATIONS_PER_KEY) + 7);
-        assert!(histories.open.is_empty());
+        assert!(histories.open_operations.is_empty());
     }
 
     #[test]
@@ -372,7 +395,7 @@ mod tests {
         assert_eq!([kept(&histories, 1_000), kept(&histories, 1_001)], [(0, 1), (5, 0)]);
         ask(&mut histories, ClientId::USER, (2_000..).take(MAX_EXTRA_USER_OPERATIONS as usize));
         assert_eq!(
-            histories.weight,
+            histories.total_size,
             MAX_OPERATIONS + MAX_EXTRA_USER_OPERATIONS,
             "operations by hand are bounded as well"
         );
@@ -382,10 +405,10 @@ mod tests {
     fn the_number_of_known_keys_is_bounded() {
         let mut histories = Histories::new(&Settings::default());
         ask(&mut histories, ClientId(1), (0..).take(MAX_KEYS));
-        assert!(!histories.overlooked());
+        assert!(!histories.has_skipped_keys());
         ask(&mut histories, ClientId(1), (1_000_000..).take(5));
-        assert!(histories.overlooked());
-        assert_eq!((histories.slots.len(), histories.kept.len()), (MAX_KEYS, MAX_KEYS));
+        assert!(histories.has_skipped_keys());
+        assert_eq!((histories.key_indices.len(), histories.key_states.len()), (MAX_KEYS, MAX_KEYS));
         assert!(histories.show(&key_of(1_000_000), |_| ()).is_none());
         ask(&mut histories, ClientId::USER, std::iter::once(1_000_000));
         assert_eq!(kept(&histories, 1_000_000), (1, 0));

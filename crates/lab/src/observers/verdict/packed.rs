@@ -12,14 +12,14 @@ use super::record::{HistoryRecord, RecordKind};
 use ringside_sorted::sort_by_key;
 
 /// The number of recent versions that a record can refer to. Most reads return one of the latest few versions.
-const RECENT: usize = 32;
+const MAX_RECENT_VERSIONS: usize = 32;
 
 /// Immutable records, grouped by key, in about an eighth of their unpacked size. An operation or version that occurs
 /// again is stored as a back reference. A version vector is stored as its difference from the previous vector.
 #[derive(Debug)]
 pub(crate) struct PackedRecords {
     /// The index of each key, in ascending order, with the offset in `bytes` at which the key's records end.
-    ends: Box<[(u32, u32)]>,
+    key_ends: Box<[(u32, u32)]>,
     bytes: Box<[u8]>,
 }
 
@@ -28,43 +28,46 @@ impl PackedRecords {
     pub(crate) fn new(records: &[HistoryRecord]) -> Self {
         let mut sorted: Vec<&HistoryRecord> = records.iter().collect();
         // The sort is stable: the records of one key stay in order.
-        sort_by_key(&mut sorted, |record| record.slot);
+        sort_by_key(&mut sorted, |record| record.key_index);
         let (mut ends, mut bytes) = (Vec::new(), Vec::new());
-        let mut before = Before::default();
-        for of_key in sorted.chunk_by(|one, next| one.slot == next.slot) {
-            before.clear();
-            for record in of_key {
-                let line = before.encode(record);
-                let written = postcard::serialize_with_flavor(&line, Appended(&mut bytes));
-                written.expect("a record has a binary form");
-                before.learn(record);
+        let mut codec = DeltaCodec::default();
+        for key_records in sorted.chunk_by(|previous, next| previous.key_index == next.key_index) {
+            codec.clear();
+            for record in key_records {
+                let packed = codec.encode(record);
+                let result = postcard::serialize_with_flavor(&packed, ByteAppender(&mut bytes));
+                result.expect("a record has a binary form");
+                codec.remember(record);
             }
-            ends.push((of_key[0].slot, bytes.len() as u32));
+            ends.push((key_records[0].key_index, bytes.len() as u32));
         }
-        Self { ends: ends.into(), bytes: bytes.into() }
+        Self { key_ends: ends.into(), bytes: bytes.into() }
     }
 
     /// Appends the records of a key to `records`, oldest first.
-    pub(crate) fn unpack(&self, slot: u32, records: &mut Vec<HistoryRecord>) {
-        let Ok(index) = self.ends.binary_search_by_key(&slot, |(slot, _)| *slot) else { return };
-        let start = index.checked_sub(1).map_or(0, |one| self.ends[one].1);
-        let mut bytes = &self.bytes[start as usize..self.ends[index].1 as usize];
-        let mut before = Before::default();
+    pub(crate) fn unpack(&self, key_index: u32, records: &mut Vec<HistoryRecord>) {
+        let Ok(index) = self.key_ends.binary_search_by_key(&key_index, |(key_index, _)| *key_index)
+        else {
+            return;
+        };
+        let start = index.checked_sub(1).map_or(0, |previous| self.key_ends[previous].1);
+        let mut bytes = &self.bytes[start as usize..self.key_ends[index].1 as usize];
+        let mut codec = DeltaCodec::default();
         while !bytes.is_empty() {
-            let (line, rest) =
+            let (packed, remaining) =
                 postcard::take_from_bytes(bytes).expect("the record was packed here");
-            let record = before.decode(slot, line);
-            before.learn(&record);
+            let record = codec.decode(key_index, packed);
+            codec.remember(&record);
             records.push(record);
-            bytes = rest;
+            bytes = remaining;
         }
     }
 }
 
 /// A postcard output that appends to an existing buffer.
-struct Appended<'a>(&'a mut Vec<u8>);
+struct ByteAppender<'a>(&'a mut Vec<u8>);
 
-impl Flavor for Appended<'_> {
+impl Flavor for ByteAppender<'_> {
     type Output = ();
 
     fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
@@ -86,30 +89,30 @@ impl Flavor for Appended<'_> {
 #[derive(Serialize, Deserialize)]
 struct PackedRecord<'text> {
     /// The time since the previous record.
-    later_us: u64,
+    delta_us: u64,
     /// The number of journal entries since the previous record.
-    entries: u32,
+    delta_entries: u32,
     #[serde(borrow)]
     kind: PackedKind<'text>,
 }
 
 #[derive(Serialize, Deserialize)]
 enum PackedKind<'text> {
-    Asked {
+    Requested {
         client: u16,
         ordinal: u64,
         operation: Operation,
         value: Option<&'text str>,
-        lives: bool,
+        has_ttl: bool,
         latest_wins: bool,
     },
-    Lives(OperationRef),
-    Named(OperationRef, Dot),
+    TtlAdded(OperationRef),
+    DotAssigned(OperationRef, Dot),
     Found(OperationRef, #[serde(borrow)] VersionRef<'text>),
     FoundMany(OperationRef, #[serde(borrow)] Vec<VersionRef<'text>>),
     Stored(OperationRef, #[serde(borrow)] VersionRef<'text>),
     Failed(OperationRef),
-    Unsure(OperationRef),
+    Unknown(OperationRef),
 }
 
 /// A reference to the operation of a record, among the packed records of its key.
@@ -129,33 +132,33 @@ enum VersionRef<'text> {
     /// A new version.
     New {
         dot: Dot,
-        past: Past,
+        past: PackedContext,
         rank: u64,
         /// The time of the write, relative to the record.
         written_us: i64,
         /// The time of expiry, relative to the write.
         expires_us: Option<i64>,
         #[serde(borrow)]
-        value: Text<'text>,
+        value: PackedValue<'text>,
     },
 }
 
 /// The context of a version in its packed form.
 #[derive(Serialize, Deserialize)]
-enum Past {
+enum PackedContext {
     /// A vector with the same actors as the previous new version's vector, stored as the change of each counter.
-    Further(Vec<i64>),
+    Deltas(Vec<i64>),
     /// Any other context.
     Other(Context),
 }
 
 /// The value of a version in its packed form.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-enum Text<'text> {
+enum PackedValue<'text> {
     /// No value: a tombstone.
-    Nothing,
+    Tombstone,
     /// The same value as in the operation's request.
-    Asked,
+    AsRequested,
     /// Any other value.
     Other(&'text str),
 }
@@ -163,147 +166,179 @@ enum Text<'text> {
 /// Encodes and decodes the records of one key. It remembers earlier operations and versions, which later records refer
 /// to.
 #[derive(Default)]
-struct Before {
+struct DeltaCodec {
     at: Instant,
     entry: u32,
     /// The operations with the values that they write.
-    asked: Vec<(RequestId, Option<Value>)>,
+    requests: Vec<(RequestId, Option<Value>)>,
     versions: Vec<Arc<Version>>,
 }
 
-impl Before {
+impl DeltaCodec {
     /// Resets the codec for the next key, and keeps its allocations.
     fn clear(&mut self) {
         (self.at, self.entry) = (Instant::ZERO, 0);
-        self.asked.clear();
+        self.requests.clear();
         self.versions.clear();
     }
 
-    fn learn(&mut self, record: &HistoryRecord) {
+    fn remember(&mut self, record: &HistoryRecord) {
         (self.at, self.entry) = (record.at, record.entry);
         match &record.kind {
-            RecordKind::Asked { value, .. } => self.asked.push((record.request, value.clone())),
+            RecordKind::Requested { value, .. } => {
+                self.requests.push((record.request, value.clone()))
+            }
             RecordKind::Found(version) | RecordKind::Stored(version) => self.add_version(version),
             RecordKind::FoundMany(versions) => {
                 versions.iter().for_each(|version| self.add_version(version));
             }
-            RecordKind::Lives | RecordKind::Named(_) | RecordKind::Failed | RecordKind::Unsure => {}
+            RecordKind::TtlAdded
+            | RecordKind::DotAssigned(_)
+            | RecordKind::Failed
+            | RecordKind::Unknown => {}
         }
     }
 
     fn add_version(&mut self, version: &Arc<Version>) {
-        if self.ago(version).is_none() {
+        if self.version_distance(version).is_none() {
             self.versions.push(Arc::clone(version));
         }
     }
 
     /// Returns how many versions were added after `version`, or `None` if it is not among the recent versions.
-    fn ago(&self, version: &Arc<Version>) -> Option<u32> {
-        let mut recent = self.versions.iter().rev().take(RECENT).zip(0..);
-        recent.find_map(|(candidate, ago)| (candidate == version).then_some(ago))
+    fn version_distance(&self, version: &Arc<Version>) -> Option<u32> {
+        let mut recent = self.versions.iter().rev().take(MAX_RECENT_VERSIONS).zip(0..);
+        recent.find_map(|(candidate, distance)| (candidate == version).then_some(distance))
     }
 
     fn encode<'record>(&self, record: &'record HistoryRecord) -> PackedRecord<'record> {
-        let later_us = record.at.as_us().wrapping_sub(self.at.as_us());
+        let delta_us = record.at.as_us().wrapping_sub(self.at.as_us());
         let (client, ordinal) = (ClientId::of(record.request).0, ClientId::ordinal(record.request));
-        let mut asked = self.asked.iter().rev().zip(0..);
-        let asked = match &record.kind {
-            RecordKind::Asked { .. } => None,
-            _ => asked.find(|((request, _), _)| *request == record.request),
+        let mut requests = self.requests.iter().rev().zip(0..);
+        let request_match = match &record.kind {
+            RecordKind::Requested { .. } => None,
+            _ => requests.find(|((request, _), _)| *request == record.request),
         };
-        let operation_ref = asked
-            .map_or(OperationRef::Other { client, ordinal }, |(_, ago)| OperationRef::Recent(ago));
-        let asked = asked.and_then(|((_, value), _)| value.as_ref());
-        let form = |version| self.form(record.at, asked, version);
+        let operation_ref = request_match
+            .map_or(OperationRef::Other { client, ordinal }, |(_, distance)| {
+                OperationRef::Recent(distance)
+            });
+        let requested_value = request_match.and_then(|((_, value), _)| value.as_ref());
+        let encode_version = |version| self.encode_version(record.at, requested_value, version);
         let kind = match &record.kind {
-            RecordKind::Asked { operation, value, lives, latest_wins } => PackedKind::Asked {
-                client,
-                ordinal,
-                operation: *operation,
-                value: value.as_ref().map(Value::as_str),
-                lives: *lives,
-                latest_wins: *latest_wins,
-            },
-            RecordKind::Lives => PackedKind::Lives(operation_ref),
-            RecordKind::Named(dot) => PackedKind::Named(operation_ref, *dot),
-            RecordKind::Found(version) => PackedKind::Found(operation_ref, form(version)),
-            RecordKind::FoundMany(versions) => {
-                PackedKind::FoundMany(operation_ref, versions.iter().map(form).collect())
+            RecordKind::Requested { operation, value, has_ttl, latest_wins } => {
+                PackedKind::Requested {
+                    client,
+                    ordinal,
+                    operation: *operation,
+                    value: value.as_ref().map(Value::as_str),
+                    has_ttl: *has_ttl,
+                    latest_wins: *latest_wins,
+                }
             }
-            RecordKind::Stored(version) => PackedKind::Stored(operation_ref, form(version)),
+            RecordKind::TtlAdded => PackedKind::TtlAdded(operation_ref),
+            RecordKind::DotAssigned(dot) => PackedKind::DotAssigned(operation_ref, *dot),
+            RecordKind::Found(version) => PackedKind::Found(operation_ref, encode_version(version)),
+            RecordKind::FoundMany(versions) => {
+                PackedKind::FoundMany(operation_ref, versions.iter().map(encode_version).collect())
+            }
+            RecordKind::Stored(version) => {
+                PackedKind::Stored(operation_ref, encode_version(version))
+            }
             RecordKind::Failed => PackedKind::Failed(operation_ref),
-            RecordKind::Unsure => PackedKind::Unsure(operation_ref),
+            RecordKind::Unknown => PackedKind::Unknown(operation_ref),
         };
-        PackedRecord { later_us, entries: record.entry.wrapping_sub(self.entry), kind }
+        PackedRecord { delta_us, delta_entries: record.entry.wrapping_sub(self.entry), kind }
     }
 
-    fn decode(&self, slot: u32, line: PackedRecord) -> HistoryRecord {
-        let at = Instant::from_us(self.at.as_us().wrapping_add(line.later_us));
-        let about = |operation_ref: OperationRef| match operation_ref {
-            OperationRef::Recent(ago) => {
-                let (request, value) = &self.asked[self.asked.len() - 1 - ago as usize];
+    fn decode(&self, key_index: u32, packed: PackedRecord) -> HistoryRecord {
+        let at = Instant::from_us(self.at.as_us().wrapping_add(packed.delta_us));
+        let resolve = |operation_ref: OperationRef| match operation_ref {
+            OperationRef::Recent(distance) => {
+                let (request, value) = &self.requests[self.requests.len() - 1 - distance as usize];
                 (*request, value.as_ref())
             }
             OperationRef::Other { client, ordinal } => (ClientId(client).request(ordinal), None),
         };
-        let plain = |operation_ref, kind| (about(operation_ref).0, kind);
-        let seen = |operation_ref, form, kind: fn(Arc<Version>) -> RecordKind| {
-            let (request, asked) = about(operation_ref);
-            (request, kind(self.version(at, asked, form)))
+        let without_version = |operation_ref, kind| (resolve(operation_ref).0, kind);
+        let with_version = |operation_ref, version_ref, kind: fn(Arc<Version>) -> RecordKind| {
+            let (request, requested_value) = resolve(operation_ref);
+            (request, kind(self.decode_version(at, requested_value, version_ref)))
         };
-        let (request, kind) = match line.kind {
-            PackedKind::Asked { client, ordinal, operation, value, lives, latest_wins } => {
+        let (request, kind) = match packed.kind {
+            PackedKind::Requested { client, ordinal, operation, value, has_ttl, latest_wins } => {
                 let value = value.map(Value::new);
-                let kind = RecordKind::Asked { operation, value, lives, latest_wins };
+                let kind = RecordKind::Requested { operation, value, has_ttl, latest_wins };
                 (ClientId(client).request(ordinal), kind)
             }
-            PackedKind::Lives(operation_ref) => plain(operation_ref, RecordKind::Lives),
-            PackedKind::Named(operation_ref, dot) => plain(operation_ref, RecordKind::Named(dot)),
-            PackedKind::Found(operation_ref, form) => seen(operation_ref, form, RecordKind::Found),
-            PackedKind::FoundMany(operation_ref, forms) => {
-                let (request, asked) = about(operation_ref);
-                let versions = forms.into_iter().map(|form| self.version(at, asked, form));
+            PackedKind::TtlAdded(operation_ref) => {
+                without_version(operation_ref, RecordKind::TtlAdded)
+            }
+            PackedKind::DotAssigned(operation_ref, dot) => {
+                without_version(operation_ref, RecordKind::DotAssigned(dot))
+            }
+            PackedKind::Found(operation_ref, version_ref) => {
+                with_version(operation_ref, version_ref, RecordKind::Found)
+            }
+            PackedKind::FoundMany(operation_ref, version_refs) => {
+                let (request, requested_value) = resolve(operation_ref);
+                let versions = version_refs
+                    .into_iter()
+                    .map(|version_ref| self.decode_version(at, requested_value, version_ref));
                 (request, RecordKind::FoundMany(versions.collect()))
             }
-            PackedKind::Stored(operation_ref, form) => {
-                seen(operation_ref, form, RecordKind::Stored)
+            PackedKind::Stored(operation_ref, version_ref) => {
+                with_version(operation_ref, version_ref, RecordKind::Stored)
             }
-            PackedKind::Failed(operation_ref) => plain(operation_ref, RecordKind::Failed),
-            PackedKind::Unsure(operation_ref) => plain(operation_ref, RecordKind::Unsure),
+            PackedKind::Failed(operation_ref) => without_version(operation_ref, RecordKind::Failed),
+            PackedKind::Unknown(operation_ref) => {
+                without_version(operation_ref, RecordKind::Unknown)
+            }
         };
-        HistoryRecord { at, request, slot, entry: self.entry.wrapping_add(line.entries), kind }
+        HistoryRecord {
+            at,
+            request,
+            key_index,
+            entry: self.entry.wrapping_add(packed.delta_entries),
+            kind,
+        }
     }
 
-    fn form<'record>(
+    fn encode_version<'record>(
         &self,
         at: Instant,
-        asked: Option<&Value>,
+        requested_value: Option<&Value>,
         version: &'record Arc<Version>,
     ) -> VersionRef<'record> {
-        if let Some(ago) = self.ago(version) {
-            return VersionRef::Recent(ago);
+        if let Some(distance) = self.version_distance(version) {
+            return VersionRef::Recent(distance);
         }
         let value = match &version.value {
-            None => Text::Nothing,
-            Some(value) if Some(value) == asked => Text::Asked,
-            Some(value) => Text::Other(value.as_str()),
+            None => PackedValue::Tombstone,
+            Some(value) if Some(value) == requested_value => PackedValue::AsRequested,
+            Some(value) => PackedValue::Other(value.as_str()),
         };
         VersionRef::New {
             dot: version.dot,
-            past: self.past(&version.past),
+            past: self.encode_context(&version.past),
             rank: version.rank,
-            written_us: difference(version.written.as_us(), at.as_us()),
+            written_us: signed_difference(version.written.as_us(), at.as_us()),
             expires_us: version
                 .expires
-                .map(|expires| difference(expires.as_us(), version.written.as_us())),
+                .map(|expires| signed_difference(expires.as_us(), version.written.as_us())),
             value,
         }
     }
 
-    fn version(&self, at: Instant, asked: Option<&Value>, form: VersionRef) -> Arc<Version> {
-        let (dot, past, rank, written_us, expires_us, value) = match form {
-            VersionRef::Recent(ago) => {
-                return Arc::clone(&self.versions[self.versions.len() - 1 - ago as usize]);
+    fn decode_version(
+        &self,
+        at: Instant,
+        requested_value: Option<&Value>,
+        version_ref: VersionRef,
+    ) -> Arc<Version> {
+        let (dot, past, rank, written_us, expires_us, value) = match version_ref {
+            VersionRef::Recent(distance) => {
+                return Arc::clone(&self.versions[self.versions.len() - 1 - distance as usize]);
             }
             VersionRef::New { dot, past, rank, written_us, expires_us, value } => {
                 (dot, past, rank, written_us, expires_us, value)
@@ -311,16 +346,16 @@ impl Before {
         };
         let written = at.as_us().wrapping_add_signed(written_us);
         let value = match value {
-            Text::Nothing => None,
-            Text::Asked => asked.cloned(),
-            Text::Other(text) => Some(Value::new(text)),
+            PackedValue::Tombstone => None,
+            PackedValue::AsRequested => requested_value.cloned(),
+            PackedValue::Other(text) => Some(Value::new(text)),
         };
         Arc::new(Version {
             state: None,
             dot,
             past: match past {
-                Past::Further(steps) => Context::from_vector(self.further(&steps)),
-                Past::Other(past) => past,
+                PackedContext::Deltas(deltas) => Context::from_vector(self.apply_deltas(&deltas)),
+                PackedContext::Other(past) => past,
             },
             rank,
             written: Instant::from_us(written),
@@ -330,37 +365,39 @@ impl Before {
         })
     }
 
-    fn past(&self, past: &Context) -> Past {
+    fn encode_context(&self, encode_context: &Context) -> PackedContext {
         let latest = self.versions.last().map(|version| &version.past);
-        let like = latest.filter(|latest| {
-            let [one, other] =
-                [latest, past].map(|context| context.vector().iter().map(|(actor, _)| actor));
-            past.beyond().is_empty() && one.eq(other)
+        let base = latest.filter(|latest| {
+            let [base_actors, actors] = [latest, encode_context]
+                .map(|context| context.vector().iter().map(|(actor, _)| actor));
+            encode_context.beyond().is_empty() && base_actors.eq(actors)
         });
-        like.map_or_else(
-            || Past::Other(past.clone()),
+        base.map_or_else(
+            || PackedContext::Other(encode_context.clone()),
             |latest| {
-                let both = past.vector().iter().zip(latest.vector().iter());
-                Past::Further(both.map(|((_, to), (_, from))| difference(to, from)).collect())
+                let counter_pairs = encode_context.vector().iter().zip(latest.vector().iter());
+                PackedContext::Deltas(
+                    counter_pairs.map(|((_, to), (_, from))| signed_difference(to, from)).collect(),
+                )
             },
         )
     }
 
     /// Adds a change to each counter of the latest version's vector.
-    fn further(&self, steps: &[i64]) -> VersionVector {
+    fn apply_deltas(&self, deltas: &[i64]) -> VersionVector {
         let mut vector = VersionVector::new();
         let latest =
             self.versions.last().into_iter().flat_map(|version| version.past.vector().iter());
-        for ((actor, counter), step) in latest.zip(steps) {
-            vector.raise(actor, counter.wrapping_add_signed(*step));
+        for ((actor, counter), delta) in latest.zip(deltas) {
+            vector.raise(actor, counter.wrapping_add_signed(*delta));
         }
         vector
     }
 }
 
 /// Returns `more - less`, wrapping around.
-const fn difference(more: u64, less: u64) -> i64 {
-    more.wrapping_sub(less).cast_signed()
+const fn signed_difference(to: u64, from: u64) -> i64 {
+    to.wrapping_sub(from).cast_signed()
 }
 
 #[cfg(test)]
@@ -414,24 +451,24 @@ mod tests {
         );
         (versions, prop::collection::vec(record, 0..120)).prop_map(|(versions, records)| {
             let record = |(operation_ref, what, kind): (_, _, (_, _, [bool; 2]))| {
-                let (slot, client, ordinal): (u32, u16, u64) = operation_ref;
+                let (key_index, client, ordinal): (u32, u16, u64) = operation_ref;
                 let (what, at, indices): (u8, Instant, [prop::sample::Index; 3]) = what;
-                let (value, dot, [lives, latest_wins]): (Option<Value>, _, _) = kind;
+                let (value, dot, [has_ttl, latest_wins]): (Option<Value>, _, _) = kind;
                 let [one, two, three] = indices.map(|index| Arc::clone(index.get(&versions)));
                 let operation = if value.is_none() { Operation::Get } else { Operation::Put };
                 let kind = match what {
-                    0 | 1 => RecordKind::Asked { operation, value, lives, latest_wins },
-                    2 => RecordKind::Lives,
-                    3 => RecordKind::Named(dot),
+                    0 | 1 => RecordKind::Requested { operation, value, has_ttl, latest_wins },
+                    2 => RecordKind::TtlAdded,
+                    3 => RecordKind::DotAssigned(dot),
                     4 => RecordKind::Found(one),
-                    5 if lives => RecordKind::FoundMany(Box::new([])),
+                    5 if has_ttl => RecordKind::FoundMany(Box::new([])),
                     5 => RecordKind::FoundMany(Box::new([one, two, three])),
                     6 => RecordKind::Stored(one),
                     7 => RecordKind::Failed,
-                    _ => RecordKind::Unsure,
+                    _ => RecordKind::Unknown,
                 };
                 let (request, entry) = (ClientId(client).request(ordinal), at.as_us() as u32);
-                HistoryRecord { at, request, slot, entry, kind }
+                HistoryRecord { at, request, key_index, entry, kind }
             };
             records.into_iter().map(record).collect()
         })
@@ -441,10 +478,10 @@ mod tests {
         #[test]
         fn packed_records_are_unpacked_key_by_key(records in records()) {
             let packed = PackedRecords::new(&records);
-            for slot in 0..5 {
+            for key_index in 0..5 {
                 let mut unpacked = Vec::new();
-                packed.unpack(slot, &mut unpacked);
-                let expected = records.iter().filter(|record| record.slot == slot);
+                packed.unpack(key_index, &mut unpacked);
+                let expected = records.iter().filter(|record| record.key_index == key_index);
                 prop_assert!(unpacked.iter().eq(expected), "{:?}", unpacked);
             }
         }

@@ -11,7 +11,7 @@ pub(crate) struct HistoryRecord {
     pub(crate) at: Instant,
     pub(crate) request: RequestId,
     /// The index of the key among all recorded keys.
-    pub(crate) slot: u32,
+    pub(crate) key_index: u32,
     /// The lower half of the number of the journal entry. The numbers of a key's records ascend.
     pub(crate) entry: u32,
     pub(crate) kind: RecordKind,
@@ -21,18 +21,18 @@ pub(crate) struct HistoryRecord {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum RecordKind {
     /// The client requested the operation.
-    Asked {
+    Requested {
         operation: Operation,
         value: Option<Value>,
         /// Whether the value has a time to live.
-        lives: bool,
+        has_ttl: bool,
         /// Whether the latest timestamp won at the time of the request.
         latest_wins: bool,
     },
     /// The value has a time to live, because settings changed while the operation was in progress.
-    Lives,
+    TtlAdded,
     /// The write was assigned a dot. Recorded only for writes whose clients do not know the outcome.
-    Named(Dot),
+    DotAssigned(Dot),
     /// The read returned one version.
     Found(Arc<Version>),
     /// The read returned no version, or several.
@@ -42,7 +42,7 @@ pub(crate) enum RecordKind {
     /// The write was not done and never will be, or the read got no result.
     Failed,
     /// The client does not know whether the write is done.
-    Unsure,
+    Unknown,
 }
 
 impl RecordKind {

@@ -2,7 +2,7 @@
 
 use ringside_store::RequestId;
 
-use super::{REAL_TIME, Stretch};
+use super::{REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
 
 /// The real time that a message of the followed exchange takes, in milliseconds.
@@ -45,11 +45,11 @@ impl ExchangeWatcher {
             self.since_ms = 0.0;
         }
         let Some(exchange) = self.followed else {
-            return Stretch { until, us_per_ms: REAL_TIME, skips: false };
+            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false };
         };
         let own =
             lab.in_flight().filter(|flight| flight.request == exchange && flight.held.is_none());
-        match lab.show(own, |_| LEVEL_MS) {
+        match lab.pace_for_messages(own, |_| LEVEL_MS) {
             Some(stretch) => {
                 self.since_ms = 0.0;
                 stretch

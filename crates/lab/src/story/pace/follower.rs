@@ -5,7 +5,7 @@ use ringside_sorted::SortedMap;
 use ringside_store::{Duration, Instant, RequestId};
 
 use super::preview::{Highlight, Preview};
-use super::{Attention, REAL_TIME, Stretch};
+use super::{Attention, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
 
 /// The shortest and the longest virtual time between two ordinary operations that are followed. It doubles as long as
@@ -117,7 +117,9 @@ impl Follower {
         }
         let Some(next) = &self.next else {
             return match self.quiet.filter(|quiet| now < *quiet) {
-                Some(until) => Course::Run(Stretch { until, us_per_ms: REAL_TIME, skips: false }),
+                Some(until) => {
+                    Course::Run(Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false })
+                }
                 None => Course::Search,
             };
         };
@@ -132,14 +134,17 @@ impl Follower {
         let is_close = selection == Selection::Following && next.key.is_some();
         if let Some(request) = next.request.filter(|request| lab.is_under_way(*request)) {
             self.since_ms = 0.0;
-            let attention =
-                if is_close { Attention::Operation(request) } else { Attention::Aside(request) };
+            let attention = if is_close {
+                Attention::Operation(request)
+            } else {
+                Attention::Secondary(request)
+            };
             return Course::Run(lab.pace(attention));
         }
         let result_ms = if next.kind.is_some() { EVENT_MS } else { RESULT_MS };
         if self.since_ms < result_ms {
             let stretch = lab.pace(Attention::Messages);
-            return Course::Run(if stretch.skips { Stretch::still(now) } else { stretch });
+            return Course::Run(if stretch.skips { Stretch::paused(now) } else { stretch });
         }
         self.finish();
         Course::Search

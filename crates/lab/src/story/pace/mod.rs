@@ -21,19 +21,19 @@ use ringside_store::{Duration, Instant, RequestId};
 use crate::lab::Lab;
 
 /// The real time in which a message of the followed operation travels between two nodes, in milliseconds.
-const FOLLOWED_MS: f64 = 2_000.0;
+const FOLLOWED_MESSAGE_MS: f64 = 2_000.0;
 /// The real time in which a message of the followed operation travels between a client and a node, in milliseconds.
-const CLIENT_MS: f64 = 1_000.0;
+const CLIENT_MESSAGE_MS: f64 = 1_000.0;
 /// The minimum real time for which a message is shown in flight, in milliseconds. A lost message disappears halfway.
-const LEAST_MS: f64 = 1_000.0;
-/// The target real time for any other message, in milliseconds. `LEAST_MS` takes precedence if it is longer.
-const OTHER_MS: f64 = 800.0;
+const MIN_MESSAGE_MS: f64 = 1_000.0;
+/// The target real time for any other message, in milliseconds. `MIN_MESSAGE_MS` takes precedence if it is longer.
+const OTHER_MESSAGE_MS: f64 = 800.0;
 /// The real time in which the followed operation waits for a timeout, in milliseconds.
 const TIMEOUT_MS: f64 = 3_000.0;
 /// The real time that it takes to skip a period without messages, in milliseconds.
 const GAP_MS: f64 = 400.0;
 /// Real-time speed, in virtual microseconds per real millisecond. It is used for measurements and when nothing is due.
-const REAL_TIME: f64 = 1_000.0;
+const REAL_TIME_US_PER_MS: f64 = 1_000.0;
 
 /// The part of a run that the automatic pace makes visible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,11 +41,11 @@ pub enum Attention {
     /// The messages of one operation or background task, until all have arrived. After that, any messages.
     Operation(RequestId),
     /// Like [`Attention::Operation`], but faster, because the operation is not the one that the user has selected.
-    Aside(RequestId),
+    Secondary(RequestId),
     /// Any messages.
     Messages,
     /// Measurements. They need time to pass, and single messages do not have to be visible.
-    Figures,
+    Measurements,
 }
 
 /// An interval of the run that is played at one speed.
@@ -61,7 +61,7 @@ pub struct Stretch {
 
 impl Stretch {
     /// Returns a stretch in which the run is paused.
-    pub const fn still(now: Instant) -> Self {
+    pub const fn paused(now: Instant) -> Self {
         Self { until: now, us_per_ms: 0.0, skips: false }
     }
 
@@ -71,46 +71,46 @@ impl Stretch {
         if self.us_per_ms <= 0.0 {
             return self;
         }
-        Self { us_per_ms: ratio * REAL_TIME, skips: false, ..self }
+        Self { us_per_ms: ratio * REAL_TIME_US_PER_MS, skips: false, ..self }
     }
 
     /// Whether the speed is at least real time. Messages then arrive within a few frames, too fast to follow.
     pub fn is_too_fast_for_messages(self) -> bool {
-        self.us_per_ms >= REAL_TIME
+        self.us_per_ms >= REAL_TIME_US_PER_MS
     }
 
     /// Returns the stretch with an end that is not after `limit`.
     #[must_use]
-    pub fn until(self, limit: Instant) -> Self {
+    pub fn ending_by(self, limit: Instant) -> Self {
         Self { until: self.until.min(limit), ..self }
     }
 }
 
 /// Converts real time into virtual time, and carries fractions over so that no time is lost to rounding.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Stride {
+pub struct TimeConverter {
     /// The fraction of a microsecond that is left over from the previous call.
     carry_us: f64,
 }
 
-impl Stride {
-    /// Returns the virtual time that a run at `now` reaches within `left_ms` of real time, at most the end of the
-    /// stretch. Subtracts the real time that this uses from `left_ms`.
-    pub fn take(&mut self, now: Instant, stretch: Stretch, left_ms: &mut f64) -> Instant {
+impl TimeConverter {
+    /// Returns the virtual time that a run at `now` reaches within `remaining_ms` of real time, at most the end of the
+    /// stretch. Subtracts the real time that this uses from `remaining_ms`.
+    pub fn advance(&mut self, now: Instant, stretch: Stretch, remaining_ms: &mut f64) -> Instant {
         if stretch.us_per_ms <= 0.0 {
-            *left_ms = 0.0;
+            *remaining_ms = 0.0;
             return now;
         }
-        let ahead_us = stretch.until.since(now).as_us() as f64;
-        let due_us = *left_ms * stretch.us_per_ms + self.carry_us;
-        if due_us >= ahead_us {
-            *left_ms = (*left_ms - ahead_us / stretch.us_per_ms).max(0.0);
+        let until_end_us = stretch.until.since(now).as_us() as f64;
+        let budget_us = *remaining_ms * stretch.us_per_ms + self.carry_us;
+        if budget_us >= until_end_us {
+            *remaining_ms = (*remaining_ms - until_end_us / stretch.us_per_ms).max(0.0);
             self.carry_us = 0.0;
             return stretch.until.max(now);
         }
-        *left_ms = 0.0;
-        self.carry_us = due_us.fract();
-        now + Duration::from_us(due_us as u64)
+        *remaining_ms = 0.0;
+        self.carry_us = budget_us.fract();
+        now + Duration::from_us(budget_us as u64)
     }
 }
 
@@ -118,93 +118,105 @@ impl Lab {
     /// Returns the current speed of the automatic pace, and the time until which that speed applies.
     pub fn pace(&self, attention: Attention) -> Stretch {
         match attention {
-            Attention::Figures => {
+            Attention::Measurements => {
                 let until = self.now() + Duration::from_ms(100);
-                Stretch { until, us_per_ms: REAL_TIME, skips: false }
+                Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false }
             }
-            Attention::Messages => self.pace_of_any(),
+            Attention::Messages => self.pace_of_any_messages(),
             Attention::Operation(request) => {
-                let real_ms = |flight: &InFlight| {
+                let real_ms = |message: &InFlight| {
                     let is_client = |end| matches!(end, Endpoint::Client(_));
-                    let is_outer = is_client(flight.from) || is_client(flight.to);
-                    if is_outer { CLIENT_MS } else { FOLLOWED_MS }
+                    let involves_client = is_client(message.from) || is_client(message.to);
+                    if involves_client { CLIENT_MESSAGE_MS } else { FOLLOWED_MESSAGE_MS }
                 };
-                self.pace_of(request, real_ms).unwrap_or_else(|| self.pace_of_any())
+                self.pace_of_request(request, real_ms)
+                    .unwrap_or_else(|| self.pace_of_any_messages())
             }
-            Attention::Aside(request) => {
-                self.pace_of(request, |_| OTHER_MS).unwrap_or_else(|| self.pace_of_any())
-            }
+            Attention::Secondary(request) => self
+                .pace_of_request(request, |_| OTHER_MESSAGE_MS)
+                .unwrap_or_else(|| self.pace_of_any_messages()),
         }
     }
 
     /// Whether an operation or a background task is still waiting for answers, or has messages in flight.
     pub fn is_under_way(&self, request: RequestId) -> bool {
         self.run.cluster.deadline(request).is_some()
-            || self.in_flight().any(|flight| flight.request == request && flight.held.is_none())
+            || self.in_flight().any(|message| message.request == request && message.held.is_none())
     }
 
     /// Returns the pace that shows the messages of an operation, or `None` if the operation is over.
-    fn pace_of(&self, request: RequestId, real_ms: impl Fn(&InFlight) -> f64) -> Option<Stretch> {
-        let own = |flight: &InFlight| flight.request == request && flight.held.is_none();
-        if let Some(stretch) = self.show(self.in_flight().filter(own), real_ms) {
+    fn pace_of_request(
+        &self,
+        request: RequestId,
+        real_ms: impl Fn(&InFlight) -> f64,
+    ) -> Option<Stretch> {
+        let belongs_to_request =
+            |message: &InFlight| message.request == request && message.held.is_none();
+        if let Some(stretch) =
+            self.pace_for_messages(self.in_flight().filter(belongs_to_request), real_ms)
+        {
             return Some(stretch);
         }
         // No message is in flight, so the operation is waiting for a node's work or for its timeout.
         let (_, deadline) = self.run.cluster.deadline(request)?;
         let timeout = self.scenario().cluster.request_timeout;
         let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_MS;
-        let until = self.next_due().map_or(deadline, |next| next.min(deadline));
+        let until = self.next_event_time().map_or(deadline, |next| next.min(deadline));
         let until = until.max(self.now() + Duration::from_us(1));
         Some(Stretch { until, us_per_ms, skips: false })
     }
 
     /// Returns the pace that shows any messages. Messages of clients' operations take priority over background
     /// messages.
-    fn pace_of_any(&self) -> Stretch {
-        let is_moving = |flight: &InFlight| flight.held.is_none();
-        let is_client = |flight: &InFlight| !ClientId::of(flight.request).is_background();
-        let of_clients =
-            self.in_flight().filter(|message| is_moving(message) && is_client(message));
-        self.show(of_clients, |_| OTHER_MS)
-            .or_else(|| self.show(self.in_flight().filter(is_moving), |_| OTHER_MS))
-            .unwrap_or_else(|| self.pass_gap())
+    fn pace_of_any_messages(&self) -> Stretch {
+        let is_moving = |message: &InFlight| message.held.is_none();
+        let is_client_operation =
+            |message: &InFlight| !ClientId::of(message.request).is_background();
+        let client_messages =
+            self.in_flight().filter(|message| is_moving(message) && is_client_operation(message));
+        self.pace_for_messages(client_messages, |_| OTHER_MESSAGE_MS)
+            .or_else(|| {
+                self.pace_for_messages(self.in_flight().filter(is_moving), |_| OTHER_MESSAGE_MS)
+            })
+            .unwrap_or_else(|| self.pace_of_gap())
     }
 
     /// Returns the pace at which the median message takes the real time that `real_ms` gives it, and no message passes
     /// too quickly to see. Returns `None` if there are no messages.
-    fn show(
+    fn pace_for_messages(
         &self,
-        flights: impl Iterator<Item = InFlight>,
+        messages: impl Iterator<Item = InFlight>,
         real_ms: impl Fn(&InFlight) -> f64,
     ) -> Option<Stretch> {
         let now = self.now();
         let mut speeds = Vec::new();
-        let (mut fastest, mut until) = (f64::INFINITY, None);
-        for flight in flights {
-            let us = flight.arrives.since(flight.sent).as_us().max(1) as f64;
-            speeds.push(us / real_ms(&flight));
-            fastest = fastest.min(us / LEAST_MS);
-            until = Some(until.map_or(flight.arrives, |until: Instant| until.min(flight.arrives)));
+        let (mut max_speed, mut until) = (f64::INFINITY, None);
+        for message in messages {
+            let flight_us = message.arrives.since(message.sent).as_us().max(1) as f64;
+            speeds.push(flight_us / real_ms(&message));
+            max_speed = max_speed.min(flight_us / MIN_MESSAGE_MS);
+            until =
+                Some(until.map_or(message.arrives, |until: Instant| until.min(message.arrives)));
         }
         sort_by(&mut speeds, f64::total_cmp);
-        let typical = *speeds.get(speeds.len() / 2)?;
+        let median_speed = *speeds.get(speeds.len() / 2)?;
         let until = until?.max(now + Duration::from_us(1));
-        Some(Stretch { until, us_per_ms: typical.min(fastest), skips: false })
+        Some(Stretch { until, us_per_ms: median_speed.min(max_speed), skips: false })
     }
 
     /// Returns the pace that skips a period without messages.
-    fn pass_gap(&self) -> Stretch {
+    fn pace_of_gap(&self) -> Stretch {
         let now = self.now();
-        let Some(next) = self.next_due().filter(|next| *next > now) else {
+        let Some(next) = self.next_event_time().filter(|next| *next > now) else {
             let until = now + Duration::from_ms(1);
-            return Stretch { until, us_per_ms: REAL_TIME, skips: true };
+            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: true };
         };
         let gap_us = next.since(now).as_us() as f64;
-        Stretch { until: next, us_per_ms: (gap_us / GAP_MS).max(REAL_TIME), skips: true }
+        Stretch { until: next, us_per_ms: (gap_us / GAP_MS).max(REAL_TIME_US_PER_MS), skips: true }
     }
 
     /// Returns the time of the next event or command, or `None` if nothing is due.
-    fn next_due(&self) -> Option<Instant> {
-        self.run.cluster.next_due().into_iter().chain(self.run.next_command()).min()
+    fn next_event_time(&self) -> Option<Instant> {
+        self.run.cluster.next_due().into_iter().chain(self.run.next_command_time()).min()
     }
 }

@@ -54,7 +54,7 @@ pub struct Preview {
 impl Preview {
     /// Begins the search in a copy of the run at the present moment.
     pub(super) fn new(lab: Lab, pause: Duration, shown: Shown) -> Self {
-        let (now, stop) = (lab.now(), lab.written().saturating_add(MAX_PREVIEW_ENTRIES));
+        let (now, stop) = (lab.now(), lab.entries_written().saturating_add(MAX_PREVIEW_ENTRIES));
         let (ordinary, background, found) = (None, None, None);
         let (rest, begun) = (now + pause, SortedMap::new());
         Self { lab, now, rest, stop, shown, begun, ordinary, background, found }
@@ -62,8 +62,8 @@ impl Preview {
 
     /// Searches on, but stops once about `most` journal entries are examined. Returns whether the search is over.
     pub fn advance(&mut self, most: u64) -> bool {
-        let stop = self.lab.written().saturating_add(most);
-        while self.found.is_none() && self.lab.written() < self.stop {
+        let stop = self.lab.entries_written().saturating_add(most);
+        while self.found.is_none() && self.lab.entries_written() < self.stop {
             let has_any = self.ordinary.is_some() || self.background.is_some();
             let ahead = if has_any { PREFERENCE } else { FARTHEST };
             let end = (self.rest + ahead).max(self.lab.now());
@@ -77,7 +77,7 @@ impl Preview {
             if arrived {
                 return true;
             }
-            if self.lab.written() >= stop {
+            if self.lab.entries_written() >= stop {
                 return self.found.is_some();
             }
         }

@@ -3,7 +3,7 @@
 use ringside_sim::Contents;
 use ringside_store::{Duration, Instant, RequestId, Status};
 
-use super::{Attention, OTHER_MS, REAL_TIME, Stretch};
+use super::{Attention, OTHER_MESSAGE_MS, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
 
 /// The real time in which a caption is read before time is skipped, in milliseconds.
@@ -48,14 +48,14 @@ impl Watcher {
         match lab.activity(key, request) {
             Activity::Messages(stretch) => {
                 self.since_ms = 0.0;
-                stretch.until(until)
+                stretch.ending_by(until)
             }
-            Activity::Streaming(stretch) => stretch.until(until),
+            Activity::Streaming(stretch) => stretch.ending_by(until),
             Activity::Waiting if self.since_ms < READING_MS => {
                 Stretch { until, us_per_ms: READING_SPEED, skips: false }
             }
             Activity::Waiting => Stretch { until, us_per_ms: SKIPPING_SPEED, skips: true },
-            Activity::Idle => Stretch { until, us_per_ms: REAL_TIME, skips: false },
+            Activity::Idle => Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false },
         }
     }
 }
@@ -70,7 +70,7 @@ impl Lab {
     pub(super) fn next_event(&self) -> Instant {
         let now = self.now();
         let latest = now + Duration::from_secs(1);
-        self.next_due().unwrap_or(latest).clamp(now + Duration::from_us(1), latest)
+        self.next_event_time().unwrap_or(latest).clamp(now + Duration::from_us(1), latest)
     }
 
     fn activity(&self, key: &str, request: Option<RequestId>) -> Activity {
@@ -78,7 +78,7 @@ impl Lab {
             return Activity::Messages(self.pace(Attention::Operation(request)));
         }
         if let Some(task) = self.repair_task(key) {
-            return Activity::Messages(self.pace(Attention::Aside(task)));
+            return Activity::Messages(self.pace(Attention::Secondary(task)));
         }
         let cluster = self.cluster();
         let last_command = self.commands().last().map_or(Instant::ZERO, |(at, _)| *at);
@@ -93,7 +93,7 @@ impl Lab {
                     (matches!(contents, Contents::Keys(_)) && flight.held.is_none())
                         .then_some(flight)
                 });
-            return match self.show(parts, |_| OTHER_MS) {
+            return match self.pace_for_messages(parts, |_| OTHER_MESSAGE_MS) {
                 Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
                     Activity::Streaming(stretch)
                 }

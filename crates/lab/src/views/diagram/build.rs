@@ -86,7 +86,7 @@ impl Builder {
                 _ => {}
             }
         }
-        let kept = lab.written().saturating_sub(first) as usize;
+        let kept = lab.entries_written().saturating_sub(first) as usize;
         Self {
             events: Vec::with_capacity(kept),
             messages: Vec::with_capacity(kept / 2),

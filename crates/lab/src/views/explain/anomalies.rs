@@ -6,28 +6,29 @@ use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
 
 use super::evidence::{OperationEvidence, SeenVersion};
-use super::{Explanation, contains, name};
-use crate::format::{capital, client_name, moment};
+use super::{Explanation, includes_write, version_name};
+use crate::format::{capitalised, client_name, moment};
 use crate::lab::Lab;
 use crate::observers::Anomaly;
 
 impl Explanation {
     /// Adds the versions that the client of a read knew before, and that the answer lacks.
-    pub(super) fn went_back(
+    pub(super) fn explain_went_back(
         &mut self,
         evidence: &OperationEvidence<'_>,
         anomalies: &[Anomaly],
         answer: &Siblings,
     ) {
-        let who = capital(&client_name(ClientId::of(evidence.request_of(evidence.invoked()))));
+        let who = capitalised(&client_name(ClientId::of(evidence.request_of(evidence.invoked()))));
         for (anomaly, own) in [(Anomaly::WentBack, false), (Anomaly::MissedOwnWrite, true)] {
             if !anomalies.contains(&anomaly) {
                 continue;
             }
-            let mut known = evidence.known_before().into_iter().rev();
-            let missing = known.find(|seen| seen.own == own && !contains(answer, seen.version));
+            let mut known = evidence.versions_seen_by_client().into_iter().rev();
+            let missing = known
+                .find(|seen| seen.is_own_write == own && !includes_write(answer, seen.version));
             if let Some(SeenVersion { entry, version, .. }) = missing {
-                let (name, at) = (name(version), moment(entry.at));
+                let (name, at) = (version_name(version), moment(entry.at));
                 let text = if own {
                     text!(
                         "{who} had written {name} by {at}, before this read began. The answer contains neither that version nor a newer one."
@@ -43,7 +44,7 @@ impl Explanation {
     }
 
     /// Adds how the update of a read-modify-write was lost.
-    pub(super) fn overwritten(&mut self, anomalies: &[Anomaly], version: &Version) {
+    pub(super) fn explain_overwritten(&mut self, anomalies: &[Anomaly], version: &Version) {
         let by = anomalies.iter().find_map(|anomaly| match anomaly {
             Anomaly::Overwritten { by } => Some(ClientId::of(*by).0),
             _ => None,
@@ -52,13 +53,13 @@ impl Explanation {
         self.title = text!("this update was acknowledged, and then lost");
         let text = text!(
             "Client {number} had read the same version, and replaced it without having seen {name}. A key has only one version here, so one of the two updates is lost.",
-            name = name(version)
+            name = version_name(version)
         );
         self.add(text, &[], &[]);
     }
 
     /// Adds how an acknowledged write was lost.
-    pub(super) fn lost(&mut self, lab: &Lab, anomalies: &[Anomaly], version: &Version) {
+    pub(super) fn explain_lost(&mut self, lab: &Lab, anomalies: &[Anomaly], version: &Version) {
         let lost = anomalies.iter().find_map(|anomaly| match anomaly {
             Anomaly::Lost { at } => Some(*at),
             _ => None,
@@ -68,7 +69,7 @@ impl Explanation {
         let mut text = text!(
             "By {at}, all replicas agreed on other versions. None had {name} or a newer version.",
             at = moment(at),
-            name = name(version)
+            name = version_name(version)
         );
         if lab.run.cluster.settings().versions.order == Order::LastWriteWins {
             text.push(' ');

@@ -6,7 +6,7 @@ use ringside_store::version::Version;
 use ringside_store::{Event, NodeId, RequestId};
 
 use super::evidence::OperationEvidence;
-use super::{name, writes};
+use super::{is_write, version_name};
 use crate::format::moment;
 use crate::views::frame::OperationFrame;
 
@@ -14,15 +14,15 @@ use crate::views::frame::OperationFrame;
 pub(super) type Cause<'lab> = (String, Vec<&'lab Entry>);
 
 /// The messages that bring a write to a replica.
-const WRITES: [MessageKind; 1] = [MessageKind::Write];
+const WRITE_KINDS: [MessageKind; 1] = [MessageKind::Write];
 /// The messages that ask a replica for its versions.
-const READS: [MessageKind; 2] = [MessageKind::Read, MessageKind::Digest];
+const READ_KINDS: [MessageKind; 2] = [MessageKind::Read, MessageKind::Digest];
 
 /// Returns the number of the journal entry in which the coordinator received a replica's answer, or `u64::MAX` if there
 /// is no such entry.
-pub(super) fn answer_of(evidence: &OperationEvidence<'_>, node: NodeId) -> u64 {
+pub(super) fn answer_entry_number(evidence: &OperationEvidence<'_>, node: NodeId) -> u64 {
     evidence
-        .event(evidence.request_of(evidence.invoked()), |_, event| is_answer_of(event, node))
+        .find_event(evidence.request_of(evidence.invoked()), |_, event| is_answer_of(event, node))
         .map_or(u64::MAX, |entry| entry.number)
 }
 
@@ -31,56 +31,57 @@ pub(super) fn why_unseen<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     earlier: &Version,
-    write: RequestId,
+    earlier_request: RequestId,
     later: &Version,
-    begun: &'lab Entry,
+    later_began: &'lab Entry,
 ) -> Cause<'lab> {
-    let Some(stored) = stored(evidence, node, write).filter(|entry| entry.number < begun.number)
+    let Some(stored) = stored_entry(evidence, node, earlier_request)
+        .filter(|entry| entry.number < later_began.number)
     else {
-        return why_without(evidence, node, earlier, write, begun.number);
+        return why_missing(evidence, node, earlier, earlier_request, later_began.number);
     };
     let text = text!(
         "{node} had held {earlier} since {since}, but the writer of {later} had not read it there.",
-        earlier = name(earlier),
+        earlier = version_name(earlier),
         since = moment(stored.at),
-        later = name(later)
+        later = version_name(later)
     );
-    (text, vec![stored, begun])
+    (text, vec![stored, later_began])
 }
 
 /// Returns the journal entry in which a node stored a write.
-pub(super) fn stored<'lab>(
+pub(super) fn stored_entry<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     write: RequestId,
 ) -> Option<&'lab Entry> {
-    evidence.event(write, |at, event| {
+    evidence.find_event(write, |at, event| {
         at == node && matches!(event, Event::Stored { changed: true, .. })
     })
 }
 
 /// Explains why a node did not have a write before the journal entry with the number `before`.
-pub(super) fn why_without<'lab>(
+pub(super) fn why_missing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     version: &Version,
     write: RequestId,
     before: u64,
 ) -> Cause<'lab> {
-    let what = name(version);
-    let mut last: Option<&Entry> = None;
-    for entry in evidence.messages(write, &WRITES, node) {
+    let write_name = version_name(version);
+    let mut last_message: Option<&Entry> = None;
+    for entry in evidence.messages_to(write, &WRITE_KINDS, node) {
         let is_end = matches!(entry.kind, EntryKind::Delivered { .. } | EntryKind::Lost { .. });
-        if is_end || last.is_none() {
-            last = Some(entry);
+        if is_end || last_message.is_none() {
+            last_message = Some(entry);
         }
     }
-    if let Some(entry) = stored(evidence, node, write).filter(|entry| entry.number < before) {
-        return stored_before(evidence, node, &what, entry);
+    if let Some(entry) = stored_entry(evidence, node, write).filter(|entry| entry.number < before) {
+        return why_missing_after_storing(evidence, node, &write_name, entry);
     }
-    match last {
-        Some(entry) => undelivered(evidence, node, &what, entry),
-        None => unsent(evidence, node, &what, write),
+    match last_message {
+        Some(entry) => why_undelivered(evidence, node, &write_name, entry),
+        None => why_unsent(evidence, node, &write_name, write),
     }
 }
 
@@ -94,13 +95,13 @@ fn is_answer_of(event: &Event, node: NodeId) -> bool {
 }
 
 /// Explains why a replica's answer lacked a write that the replica had stored.
-fn stored_before<'lab>(
+fn why_missing_after_storing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
-    what: &str,
+    write_name: &str,
     stored: &'lab Entry,
 ) -> Cause<'lab> {
-    let wiped = evidence.intervention(
+    let wiped = evidence.find_intervention(
         u64::MAX,
         |intervention| matches!(intervention, Intervention::Wipe(wiped_node) if *wiped_node == node),
     );
@@ -109,13 +110,15 @@ fn stored_before<'lab>(
         Some(wipe) => (
             text!(
                 "{node} had stored {what} at {at}, and lost its disk at {lost}.",
-                lost = moment(wipe.at)
+                lost = moment(wipe.at),
+                what = write_name
             ),
             vec![stored, wipe],
         ),
         None => (
             text!(
-                "{node} had stored {what} at {at}, but it answered before then, or another version had replaced it."
+                "{node} had stored {what} at {at}, but it answered before then, or another version had replaced it.",
+                what = write_name
             ),
             vec![stored],
         ),
@@ -123,69 +126,86 @@ fn stored_before<'lab>(
 }
 
 /// Explains why a replica lacked a write that was sent to it: the message was lost, or arrived too late.
-fn undelivered<'lab>(
+fn why_undelivered<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
-    what: &str,
+    write_name: &str,
     entry: &'lab Entry,
 ) -> Cause<'lab> {
     let at = moment(entry.at);
     let text = match &entry.kind {
         EntryKind::Lost { message, why } => {
-            let (why, mut entries) = lost(evidence, message, *why, entry);
+            let (why, mut entries) = why_lost(evidence, message, *why, entry);
             entries.insert(0, entry);
-            let text = text!("{node} did not have {what}: the message with it was lost, {why}.");
+            let text = text!(
+                "{node} did not have {what}: the message with it was lost, {why}.",
+                what = write_name
+            );
             return (text, entries);
         }
         EntryKind::Delivered { .. } => {
-            text!("{node} did not have {what} yet: it reached {node} only at {at}.")
+            text!(
+                "{node} did not have {what} yet: it reached {node} only at {at}.",
+                what = write_name
+            )
         }
         EntryKind::Queued { waiting, .. } => text!(
             "{node} did not have {what} yet: it reached {node} at {at}, and waited there behind \
              {others} other messages.",
-            others = waiting.saturating_sub(1)
+            others = waiting.saturating_sub(1),
+            what = write_name
         ),
         EntryKind::Sent { arrives, .. } => text!(
             "{node} did not have {what} yet: it was sent at {at}, and due to arrive at {due}.",
-            due = moment(*arrives)
+            due = moment(*arrives),
+            what = write_name
         ),
-        _ => text!("{node} did not have {what}."),
+        _ => text!("{node} did not have {what}.", what = write_name),
     };
     (text, vec![entry])
 }
 
 /// Explains why a write was not sent to a replica.
-fn unsent<'lab>(
+fn why_unsent<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
-    what: &str,
+    write_name: &str,
     write: RequestId,
 ) -> Cause<'lab> {
-    let hinted = evidence
-        .event(write, |_, event| matches!(event, Event::Hinting { target, .. } if *target == node));
+    let hinted = evidence.find_event(
+        write,
+        |_, event| matches!(event, Event::Hinting { target, .. } if *target == node),
+    );
     if let Some(entry) = hinted
         && let EntryKind::Node { node: coordinator, event: Event::Hinting { holder, .. } } =
             &entry.kind
     {
         let text = text!(
             "{node} was not sent {what}: {coordinator} suspected it, and asked {holder} to keep a hint at {at}.",
-            at = moment(entry.at)
+            at = moment(entry.at),
+            what = write_name
         );
         return (text, vec![entry]);
     }
-    let coordinated = evidence.event(write, |_, event| matches!(event, Event::Coordinating { .. }));
+    let coordinated =
+        evidence.find_event(write, |_, event| matches!(event, Event::Coordinating { .. }));
     match coordinated {
-        Some(entry) if !is_asked(entry, node) => {
-            (text!("{node} was not among the replicas that {what} was sent to."), vec![entry])
-        }
-        Some(entry) => (text!("{node} has not stored {what}."), vec![entry]),
-        None => {
-            (text!("{node} did not have {what}; the cause is older than the journal."), Vec::new())
-        }
+        Some(entry) if !was_asked(entry, node) => (
+            text!("{node} was not among the replicas that {what} was sent to.", what = write_name),
+            vec![entry],
+        ),
+        Some(entry) => (text!("{node} has not stored {what}.", what = write_name), vec![entry]),
+        None => (
+            text!(
+                "{node} did not have {what}; the cause is older than the journal.",
+                what = write_name
+            ),
+            Vec::new(),
+        ),
     }
 }
 
-fn is_asked(coordinating: &Entry, node: NodeId) -> bool {
+fn was_asked(coordinating: &Entry, node: NodeId) -> bool {
     match &coordinating.kind {
         EntryKind::Node { event: Event::Coordinating { asked, .. }, .. } => asked.contains(&node),
         _ => false,
@@ -193,62 +213,70 @@ fn is_asked(coordinating: &Entry, node: NodeId) -> bool {
 }
 
 /// Explains why a replica that was asked did not count towards the quorum.
-pub(super) fn why_silent<'lab>(
+pub(super) fn why_no_vote<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     frame: &OperationFrame,
 ) -> Cause<'lab> {
     let request = frame.request;
-    let (asks, replies): (&[MessageKind], &[MessageKind]) = if writes(frame.operation) {
-        (&WRITES, &[MessageKind::WriteAck])
-    } else {
-        (&READS, &[MessageKind::ReadAnswer, MessageKind::DigestAnswer])
+    let (request_kinds, reply_kinds): (&[MessageKind], &[MessageKind]) =
+        if is_write(frame.operation) {
+            (&WRITE_KINDS, &[MessageKind::WriteAck])
+        } else {
+            (&READ_KINDS, &[MessageKind::ReadAnswer, MessageKind::DigestAnswer])
+        };
+    let latest_outcome = |entries: Vec<&'lab Entry>| {
+        let is_past_sending = |entry: &&&Entry| !matches!(entry.kind, EntryKind::Sent { .. });
+        entries.iter().rev().find(is_past_sending).or(entries.last()).copied()
     };
-    let last = |entries: Vec<&'lab Entry>| {
-        let ends = |entry: &&&Entry| !matches!(entry.kind, EntryKind::Sent { .. });
-        entries.iter().rev().find(ends).or(entries.last()).copied()
-    };
-    let reply = last(evidence.answers(request, replies, node).collect());
-    let ask = last(evidence.messages(request, asks, node).collect());
-    match (reply, ask) {
-        (Some(entry), _) => of_message(evidence, node, entry, "answer"),
-        (None, Some(entry)) => of_message(evidence, node, entry, "request"),
+    let reply = latest_outcome(evidence.messages_from(request, reply_kinds, node).collect());
+    let sent_request = latest_outcome(evidence.messages_to(request, request_kinds, node).collect());
+    match (reply, sent_request) {
+        (Some(entry), _) => explain_message(evidence, node, entry, "answer"),
+        (None, Some(entry)) => explain_message(evidence, node, entry, "request"),
         (None, None) => (text!("The journal contains no message to {node}."), Vec::new()),
     }
 }
 
 /// Explains what happened to a request to a replica or to the replica's answer.
-fn of_message<'lab>(
+fn explain_message<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     entry: &'lab Entry,
-    what: &str,
+    message_role: &str,
 ) -> Cause<'lab> {
-    let whose =
-        if what == "answer" { text!("{node}'s answer") } else { text!("The request to {node}") };
+    let subject = if message_role == "answer" {
+        text!("{node}'s answer")
+    } else {
+        text!("The request to {node}")
+    };
     let at = moment(entry.at);
     let text = match &entry.kind {
         EntryKind::Lost { message, why } => {
-            let (why, mut entries) = lost(evidence, message, *why, entry);
+            let (why, mut entries) = why_lost(evidence, message, *why, entry);
             entries.insert(0, entry);
-            return (text!("{whose} was lost at {at}, {why}."), entries);
+            return (text!("{whose} was lost at {at}, {why}.", whose = subject), entries);
         }
-        EntryKind::Delivered { .. } if what == "answer" => {
-            text!("{whose} arrived at {at}, after the operation had ended.")
+        EntryKind::Delivered { .. } if message_role == "answer" => {
+            text!("{whose} arrived at {at}, after the operation had ended.", whose = subject)
         }
-        EntryKind::Delivered { .. } => text!("{whose} arrived at {at}, and no answer was sent."),
-        EntryKind::Queued { .. } => text!("{whose} has waited in a mailbox since {at}."),
+        EntryKind::Delivered { .. } => {
+            text!("{whose} arrived at {at}, and no answer was sent.", whose = subject)
+        }
+        EntryKind::Queued { .. } => {
+            text!("{whose} has waited in a mailbox since {at}.", whose = subject)
+        }
         EntryKind::Sent { arrives, .. } => {
-            text!("{whose} is on its way, due at {due}.", due = moment(*arrives))
+            text!("{whose} is on its way, due at {due}.", due = moment(*arrives), whose = subject)
         }
-        _ => text!("{whose} is not in the journal."),
+        _ => text!("{whose} is not in the journal.", whose = subject),
     };
     (text, vec![entry])
 }
 
 /// Explains the loss of a message in a clause that begins with "because". The evidence is the intervention that caused
 /// the loss, if there is one.
-fn lost<'lab>(
+fn why_lost<'lab>(
     evidence: &OperationEvidence<'lab>,
     message: &Envelope,
     why: Loss,
@@ -262,7 +290,7 @@ fn lost<'lab>(
                 (Endpoint::Node(from), Endpoint::Node(to)) => (from, to),
                 _ => return (text!("because the link was cut").to_owned(), Vec::new()),
             };
-            let cut = evidence.intervention(
+            let cut = evidence.find_intervention(
                 before,
                 |intervention| matches!(intervention, Intervention::Cut(links) if links.contains(&link)),
             );
@@ -280,7 +308,7 @@ fn lost<'lab>(
             let Endpoint::Node(to) = to else {
                 return (text!("because its receiver had stopped").to_owned(), Vec::new());
             };
-            let stopped = evidence.intervention(
+            let stopped = evidence.find_intervention(
                 before,
                 |intervention| matches!(intervention, Intervention::Crash(stopped_node) | Intervention::Wipe(stopped_node) if *stopped_node == to),
             );
@@ -296,9 +324,9 @@ fn lost<'lab>(
             (text, stopped.into_iter().collect())
         }
         Loss::Chance => {
-            let lossy = evidence.intervention(before, |intervention| {
-                matches!(intervention, Intervention::LossyLink { from: near, to: far, .. }
-                    if (Endpoint::Node(*near), Endpoint::Node(*far)) == (from, to))
+            let lossy = evidence.find_intervention(before, |intervention| {
+                matches!(intervention, Intervention::LossyLink { from: sender, to: receiver, .. }
+                    if (Endpoint::Node(*sender), Endpoint::Node(*receiver)) == (from, to))
             });
             match lossy.map(|entry| (entry, &entry.kind)) {
                 Some((

@@ -13,7 +13,9 @@ use ringside_store::version::{Siblings, Version};
 use ringside_store::{Instant, NodeId, Operation, RequestId, Response};
 use serde::Serialize;
 
-use crate::format::{capital, client_name, joined, length, moment, operation_name, read_result};
+use crate::format::{
+    capitalised, client_name, joined, measured_duration, moment, operation_name, read_result,
+};
 use crate::lab::Lab;
 use crate::observers::Anomaly;
 use crate::views::frame::{OperationFrame, ReplicaProgress, Vote, operation_frame};
@@ -50,22 +52,29 @@ impl Lab {
     /// the operation's invocation.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
         let evidence = OperationEvidence::new(self, request)?;
-        let frame = operation_frame(evidence.own())?;
+        let frame = operation_frame(evidence.own_entries())?;
         let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
-        explanation.begin(&evidence, &frame);
+        explanation.add_opening(&evidence, &frame);
         match evidence.returned().map(|(entry, outcome)| (entry, outcome.clone())) {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
-                let anomalies = self.checker.anomalies.of(request);
-                explanation.read(&evidence, &frame, entry, &siblings, anomalies);
-                explanation.went_back(&evidence, anomalies, &siblings);
+                let anomalies = self.checker.anomalies.for_request(request);
+                explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
+                explanation.explain_went_back(&evidence, anomalies, &siblings);
             }
             Some((entry, Outcome::Answered(Response::Stored { version }))) => {
-                explanation.written(&evidence, &frame, entry, &version);
-                explanation.overwritten(self.checker.anomalies.of(request), &version);
-                explanation.lost(self, self.checker.anomalies.of(request), &version);
+                explanation.explain_write(&evidence, &frame, entry, &version);
+                explanation
+                    .explain_overwritten(self.checker.anomalies.for_request(request), &version);
+                explanation.explain_lost(
+                    self,
+                    self.checker.anomalies.for_request(request),
+                    &version,
+                );
             }
-            Some((entry, outcome)) => explanation.failed(&evidence, &frame, entry, &outcome),
-            None => explanation.open(&evidence, &frame),
+            Some((entry, outcome)) => {
+                explanation.explain_failure(&evidence, &frame, entry, &outcome)
+            }
+            None => explanation.explain_in_progress(&evidence, &frame),
         }
         Some(explanation)
     }
@@ -79,8 +88,8 @@ impl Explanation {
     }
 
     /// Adds the opening sentence: the request, its coordinator and the replicas that were asked.
-    fn begin(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
-        let who = capital(&client_name(frame.client));
+    fn add_opening(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
+        let who = capitalised(&client_name(frame.client));
         let operation = operation_name(frame.operation);
         let key = &frame.key;
         let at = moment(frame.invoked);
@@ -93,12 +102,12 @@ impl Explanation {
         let coordinated = text!(
             "{coordinator} coordinated it: it asked {replicas}, and needed {answers}.",
             replicas = joined(&replicas),
-            answers = answers(frame.needed)
+            answers = describe_answer_count(frame.needed)
         );
         self.add(format!("{asked} {coordinated}"), &[evidence.invoked(), entry], &replicas);
     }
 
-    fn read(
+    fn explain_read(
         &mut self,
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
@@ -107,46 +116,46 @@ impl Explanation {
         anomalies: &[Anomaly],
     ) {
         let is_stale = anomalies.iter().any(Anomaly::is_stale);
-        let lit: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
+        let voters: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
         let text = text!(
             "The answer from {nodes} completed the quorum at {at}: {result}.",
-            nodes = joined(&lit),
+            nodes = joined(&voters),
             at = frame.decided.map_or_else(|| moment(entry.at), moment),
             result = read_result(answer)
         );
-        self.add(text, &[entry], &lit);
+        self.add(text, &[entry], &voters);
         for version in answer.iter() {
             if let Some(failure) = evidence.failure_of(version.dot) {
                 let text = text!(
                     "{name} is from a write that failed at {at}. A failed write is not undone.",
-                    name = name(version),
+                    name = version_name(version),
                     at = moment(failure.at)
                 );
                 self.add(text, &[failure], &[]);
             }
         }
-        let Some((acknowledged, newest)) = evidence.newest_before() else {
-            self.nothing_before(is_stale);
+        let Some((acknowledged, newest)) = evidence.last_acknowledged_write() else {
+            self.explain_no_earlier_write(is_stale);
             return;
         };
         let write = text!(
             "{name}, acknowledged to {client} at {at}, {ago} before this read began",
-            name = name(newest),
+            name = version_name(newest),
             client = client_name(ClientId::of(evidence.request_of(acknowledged))),
             at = moment(acknowledged.at),
-            ago = length(evidence.invoked().at.since(acknowledged.at))
+            ago = measured_duration(evidence.invoked().at.since(acknowledged.at))
         );
         if is_stale {
-            self.title = STALE.text();
+            self.title = STALE_TITLE.text();
             self.add(text!("It missed {write}."), &[acknowledged], &[]);
             let write = evidence.request_of(acknowledged);
-            for node in lit {
-                let (text, entries) = delivery::why_without(
+            for node in voters {
+                let (text, entries) = delivery::why_missing(
                     evidence,
                     node,
                     newest,
                     write,
-                    delivery::answer_of(evidence, node),
+                    delivery::answer_entry_number(evidence, node),
                 );
                 self.add(text, &entries, &[node]);
             }
@@ -154,7 +163,7 @@ impl Explanation {
             self.title = text!("this read was fresh");
             let text = if answer.iter().any(|held| held.dot == newest.dot) {
                 text!("It returned the latest acknowledged write: {write}.")
-            } else if contains(answer, newest) {
+            } else if includes_write(answer, newest) {
                 text!("It returned a version that replaces the latest acknowledged write: {write}.")
             } else if answer.values().next().is_none() {
                 text!(
@@ -168,14 +177,14 @@ impl Explanation {
             self.add(text, &[acknowledged], &[]);
         }
         if answer.values().count() > 1 {
-            self.siblings(evidence, answer);
+            self.explain_siblings(evidence, answer);
         }
     }
 
     /// Adds the explanation for a read when the journal has no earlier acknowledged write of the key.
-    fn nothing_before(&mut self, is_stale: bool) {
+    fn explain_no_earlier_write(&mut self, is_stale: bool) {
         let text = if is_stale {
-            self.title = STALE.text();
+            self.title = STALE_TITLE.text();
             text!("It missed acknowledged writes that are older than the journal.")
         } else {
             self.title = text!("there was no write to miss");
@@ -187,31 +196,32 @@ impl Explanation {
     }
 
     /// Adds who wrote each sibling, and why each writer had not read the previous sibling.
-    fn siblings(&mut self, evidence: &OperationEvidence<'_>, answer: &Siblings) {
+    fn explain_siblings(&mut self, evidence: &OperationEvidence<'_>, answer: &Siblings) {
         let text = text!(
             "The versions are siblings: no writer had read the other versions, so none replaces another."
         );
         self.add(text.to_owned(), &[], &[]);
         let live = answer.iter().filter(|version| version.value.is_some());
-        let mut named: Vec<_> =
-            live.filter_map(|version| Some((&**version, evidence.naming(version.dot)?))).collect();
-        sort_by_key(&mut named, |(_, (entry, _))| entry.number);
-        for (version, (entry, node)) in &named {
+        let mut writes: Vec<_> = live
+            .filter_map(|version| Some((&**version, evidence.dot_assignment(version.dot)?)))
+            .collect();
+        sort_by_key(&mut writes, |(_, (entry, _))| entry.number);
+        for (version, (entry, node)) in &writes {
             let who = client_name(ClientId::of(evidence.request_of(entry)));
-            let (name, at) = (name(version), moment(entry.at));
+            let (name, at) = (version_name(version), moment(entry.at));
             let text = text!("{name} was written by {who}, through {node} at {at}.");
             self.add(text, &[*entry], &[*node]);
         }
-        for pair in named.windows(2) {
-            let [(earlier, (begun, _)), (later, (entry, node))] = pair else { continue };
-            let write = evidence.request_of(begun);
+        for pair in writes.windows(2) {
+            let [(earlier, (earlier_entry, _)), (later, (entry, node))] = pair else { continue };
+            let write = evidence.request_of(earlier_entry);
             let (text, entries) =
                 delivery::why_unseen(evidence, *node, earlier, write, later, entry);
             self.add(text, &entries, &[*node]);
         }
     }
 
-    fn written(
+    fn explain_write(
         &mut self,
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
@@ -219,29 +229,29 @@ impl Explanation {
         version: &Version,
     ) {
         self.title = text!("this write was acknowledged");
-        let lit: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
+        let voters: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
         let text = text!(
             "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
-            nodes = joined(&lit),
+            nodes = joined(&voters),
             at = moment(entry.at),
-            lit = lit.len(),
+            lit = voters.len(),
             asked = frame.replicas.len()
         );
-        self.add(text, &[entry], &lit);
+        self.add(text, &[entry], &voters);
         for replica in &frame.replicas {
-            if !lit.contains(&replica.node) {
+            if !voters.contains(&replica.node) {
                 let (node, request) = (replica.node, frame.request);
-                let (text, entries) = if delivery::stored(evidence, node, request).is_some() {
-                    not_counted(evidence, frame, replica)
+                let (text, entries) = if delivery::stored_entry(evidence, node, request).is_some() {
+                    why_not_counted(evidence, frame, replica)
                 } else {
-                    delivery::why_without(evidence, node, version, request, u64::MAX)
+                    delivery::why_missing(evidence, node, version, request, u64::MAX)
                 };
                 self.add(text, &entries, &[node]);
             }
         }
     }
 
-    fn failed(
+    fn explain_failure(
         &mut self,
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
@@ -259,19 +269,19 @@ impl Explanation {
             &[entry],
             &[],
         );
-        self.missing(evidence, frame);
+        self.explain_missing_votes(evidence, frame);
     }
 
-    fn open(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
+    fn explain_in_progress(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         self.title = text!("this operation is still in progress");
-        self.missing(evidence, frame);
+        self.explain_missing_votes(evidence, frame);
     }
 
     /// Adds a sentence for every replica that was asked but did not count towards the quorum.
-    fn missing(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
+    fn explain_missing_votes(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         for replica in &frame.replicas {
             if !matches!(replica.vote, Vote::Counted(_)) {
-                let (text, entries) = not_counted(evidence, frame, replica);
+                let (text, entries) = why_not_counted(evidence, frame, replica);
                 self.add(text, &entries, &[replica.node]);
             }
         }
@@ -279,7 +289,7 @@ impl Explanation {
 }
 
 /// Explains why a replica that was asked did not count towards the quorum.
-fn not_counted<'lab>(
+fn why_not_counted<'lab>(
     evidence: &OperationEvidence<'lab>,
     frame: &OperationFrame,
     replica: &ReplicaProgress,
@@ -293,27 +303,27 @@ fn not_counted<'lab>(
             );
             (text, Vec::new())
         }
-        _ => delivery::why_silent(evidence, node, frame),
+        _ => delivery::why_no_vote(evidence, node, frame),
     }
 }
 
 /// The title of the explanation of a stale read.
-const STALE: Label = label!("this read was stale");
+const STALE_TITLE: Label = label!("this read was stale");
 
 /// Whether an answer contains a write, or a version causally after it.
-fn contains(answer: &Siblings, write: &Version) -> bool {
+fn includes_write(answer: &Siblings, write: &Version) -> bool {
     answer.iter().any(|held| held.dot == write.dot || held.past.contains(write.dot))
 }
 
 /// Names a write by its value and its dot.
-fn name(version: &Version) -> String {
+fn version_name(version: &Version) -> String {
     match &version.value {
         Some(value) => format!("{value} ({})", version.dot),
         None => text!("the delete {dot}", dot = version.dot),
     }
 }
 
-fn answers(needed: u16) -> String {
+fn describe_answer_count(needed: u16) -> String {
     match needed {
         1 => text!("one answer").to_owned(),
         needed => text!("{needed} answers"),
@@ -321,6 +331,6 @@ fn answers(needed: u16) -> String {
 }
 
 /// Whether an operation changes the key.
-const fn writes(operation: Operation) -> bool {
+const fn is_write(operation: Operation) -> bool {
     !matches!(operation, Operation::Get)
 }

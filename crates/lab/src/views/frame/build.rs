@@ -7,8 +7,8 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, Node, NodeId, RequestId};
 
 use super::{
-    Frame, HintCaused, HintStage, KeyFrame, NodeFrame, OperationFrame, PlanFrame, ReplicaFrame,
-    TimeLimit, operation_frame, versions,
+    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, OperationFrame, PlanFrame, ReplicaFrame,
+    TimeLimit, operation_frame, version_frames,
 };
 use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
@@ -65,9 +65,9 @@ impl Lab {
                 .iter()
                 .map(|(link, impairment)| (*link, *impairment))
                 .collect(),
-            own_losses: self.own_losses(),
+            link_losses: self.link_losses(),
             plans: self.plans(),
-            planned: self.run.schedule.iter().len(),
+            plan_count: self.run.schedule.iter().len(),
             key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
             operation: self.operation_frame(focus.operation),
             totals: self.checker.summary.totals(self.checker.metrics.stale_reads()),
@@ -85,9 +85,9 @@ impl Lab {
         }
     }
 
-    fn own_losses(&self) -> Vec<((NodeId, NodeId), f64)> {
+    fn link_losses(&self) -> Vec<((NodeId, NodeId), f64)> {
         let links = self.run.cluster.channels().links.iter();
-        links.filter_map(|(link, own)| own.loss.map(|loss| (*link, loss))).collect()
+        links.filter_map(|(link, model)| model.loss.map(|loss| (*link, loss))).collect()
     }
 
     /// Returns the numbers of the scenario's events that are still to come.
@@ -97,7 +97,7 @@ impl Lab {
     }
 
     /// Whether the run changes without the user: it has a workload, scheduled commands or random faults.
-    pub fn acts_by_itself(&self) -> bool {
+    pub fn has_own_activity(&self) -> bool {
         self.run.workload.on
             || self.run.schedule.next_at().is_some()
             || self.run.cluster.chaos() > 0.0
@@ -112,7 +112,7 @@ impl Lab {
     fn plans(&self) -> Vec<PlanFrame> {
         let plan = |due: &Due| {
             let Due { number, at, command } = due;
-            PlanFrame { number: *number, at: *at, what: command.describe() }
+            PlanFrame { number: *number, at: *at, description: command.describe() }
         };
         self.run.schedule.iter().take(MAX_PLANS).map(plan).collect()
     }
@@ -121,8 +121,8 @@ impl Lab {
         let wall_us = view.clock.wall(self.now()).as_us().cast_signed();
         let members = view.node.into_iter().flat_map(Node::members);
         let suspected = members.filter(|member| {
-            let believed = view.node.is_some_and(|node| node.believes_up(member.node));
-            !member.status.is_gone() && !believed
+            let is_believed_up = view.node.is_some_and(|node| node.believes_up(member.node));
+            !member.status.is_gone() && !is_believed_up
         });
         let (placement, regions) =
             (self.run.cluster.placement(), self.run.cluster.channels().regions);
@@ -137,7 +137,7 @@ impl Lab {
             wipes: view.disk.generation(),
             paused: view.paused,
             slow_by: view.slow_by,
-            waiting: view.waiting,
+            queued_messages: view.waiting,
             skew_us: wall_us.saturating_sub_unsigned(self.now().as_us()),
             status: view.disk.status(),
             suspects: suspected.map(|member| member.node).collect(),
@@ -150,17 +150,17 @@ impl Lab {
 
     fn key_frame(&self, name: &str) -> KeyFrame {
         let key = self.key(name);
-        let list = self.run.cluster.preference_list(&key);
+        let preference_list = self.run.cluster.preference_list(&key);
         let nodes: Vec<_> = self.run.cluster.nodes().collect();
-        let held: Vec<Siblings> = list
+        let held: Vec<Siblings> = preference_list
             .iter()
             .map(|node| nodes[node.index()].disk.get(&key).cloned().unwrap_or_default())
             .collect();
         let agreed = held.windows(2).all(|pair| pair[0] == pair[1]);
-        let replicas = list
+        let replicas = preference_list
             .iter()
             .zip(&held)
-            .map(|(&node, held)| ReplicaFrame { node, versions: versions(held) });
+            .map(|(&node, held)| ReplicaFrame { node, versions: version_frames(held) });
         KeyFrame {
             key: name.to_owned(),
             position: key.position() as f64 / FULL_TURN,
@@ -178,23 +178,23 @@ impl Lab {
             operation_frame(entries.filter(|entry| entry.kind.request() == Some(request)))
         }?;
         frame.neighbours = self.neighbours(request);
-        frame.anomalies = self.checker.anomalies.of(request).to_vec();
+        frame.anomalies = self.checker.anomalies.for_request(request).to_vec();
         frame.time_limit = self.time_limit(request);
         let key = self.key(&frame.key);
         for hint in &mut frame.hints {
-            hint.stage = self.stage_now(&key, hint);
+            hint.stage = self.current_hint_stage(&key, hint);
         }
         Some(frame)
     }
 
     /// Returns the next time limit of an operation in progress.
     fn time_limit(&self, request: RequestId) -> Option<TimeLimit> {
-        let (waits, at) = self.run.cluster.deadline(request)?;
-        let span = match waits {
+        let (waiter, at) = self.run.cluster.deadline(request)?;
+        let span = match waiter {
             Endpoint::Node(_) => self.run.scenario.cluster.request_timeout,
             Endpoint::Client(_) => self.run.scenario.network.client_timeout,
         };
-        Some(TimeLimit { waits, at, span })
+        Some(TimeLimit { waiter, at, span })
     }
 
     /// Returns the previous and the next operation that can be shown.
@@ -202,32 +202,32 @@ impl Lab {
         if self.observers.user_operations.get(request).is_some() {
             return self.observers.user_operations.neighbours(request);
         }
-        let begun = || {
+        let invoked_requests = || {
             self.journal(0..u64::MAX).filter_map(|entry| match &entry.kind {
                 EntryKind::Invoked { request, .. } => Some(*request),
                 _ => None,
             })
         };
-        let after = begun().skip_while(|other| *other != request).nth(1);
-        let before = begun().rev().skip_while(|other| *other != request).nth(1);
+        let after = invoked_requests().skip_while(|other| *other != request).nth(1);
+        let before = invoked_requests().rev().skip_while(|other| *other != request).nth(1);
         [before, after]
     }
 
     /// Returns the current stage of a hint. The operation's own entries show only that the hint was kept, so this
     /// checks whether it has since been delivered or dropped.
-    fn stage_now(&self, key: &Key, hint: &HintCaused) -> HintStage {
+    fn current_hint_stage(&self, key: &Key, hint: &HintFrame) -> HintStage {
         let HintStage::Kept(since) = hint.stage else { return hint.stage };
         let view = self.run.cluster.nodes().find(|view| view.id == hint.holder);
-        let mut kept = view.iter().flat_map(|view| view.disk.hints().of_key(key));
-        if kept.any(|(target, ..)| target == hint.target) {
+        let mut held_hints = view.iter().flat_map(|view| view.disk.hints().of_key(key));
+        if held_hints.any(|(target, ..)| target == hint.target) {
             return hint.stage;
         }
-        let later = self.journal(0..u64::MAX).filter(|entry| entry.at >= since);
-        let handed_over = later.filter(|entry| match &entry.kind {
+        let later_entries = self.journal(0..u64::MAX).filter(|entry| entry.at >= since);
+        let handed_over = later_entries.filter(|entry| match &entry.kind {
             EntryKind::Node {
                 node,
-                event: Event::HandedOff { key: of, target, hint: true, .. },
-            } => *node == hint.holder && of == key && *target == hint.target,
+                event: Event::HandedOff { key: event_key, target, hint: true, .. },
+            } => *node == hint.holder && event_key == key && *target == hint.target,
             _ => false,
         });
         handed_over.map(|entry| HintStage::HandedOver(entry.at)).next().unwrap_or(HintStage::Gone)

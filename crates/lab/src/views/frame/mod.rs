@@ -7,13 +7,13 @@ mod reader;
 
 pub use crate::observers::metrics::{OutcomeCounts, Totals};
 pub use crate::observers::{
-    AskCounters, DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
-    RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
+    DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
+    ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
 pub(crate) use build::FULL_TURN;
 pub use build::Focus;
 pub use log::{LogLine, Tone};
-pub(crate) use operation::{operation_frame, versions};
+pub(crate) use operation::{operation_frame, version_frames};
 pub use reader::ClientReads;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
@@ -80,11 +80,11 @@ pub struct Frame {
     /// The links that were made slow or lossy, as pairs of sender and receiver.
     pub impairments: Vec<((NodeId, NodeId), LinkImpairment)>,
     /// The links for which the scenario sets a specific loss rate, as pairs of sender and receiver, with that rate.
-    pub own_losses: Vec<((NodeId, NodeId), f64)>,
+    pub link_losses: Vec<((NodeId, NodeId), f64)>,
     /// The next 20 planned commands, the earliest first.
     pub plans: Vec<PlanFrame>,
     /// The total number of planned commands.
-    pub planned: usize,
+    pub plan_count: usize,
     /// The selected key, or `None` if none is selected.
     pub key: Option<KeyFrame>,
     /// The selected operation, or `None` if there is none.
@@ -103,7 +103,7 @@ pub struct PlanFrame {
     /// The time at which the command is due.
     pub at: Instant,
     /// The description of the command, in the imperative: `crash A`.
-    pub what: String,
+    pub description: String,
 }
 
 /// The state of one node.
@@ -128,7 +128,7 @@ pub struct NodeFrame {
     /// The extra time that the node takes for each message.
     pub slow_by: Duration,
     /// The number of messages in the node's mailbox.
-    pub waiting: u32,
+    pub queued_messages: u32,
     /// How far the node's wall clock is ahead, in microseconds. Negative if the clock is behind.
     pub skew_us: i64,
     /// The node's own view of its membership status, as stored on its disk.
@@ -211,9 +211,9 @@ pub struct OperationFrame {
     /// The anomalies found in the answer so far. Empty if a single server could have given the answer.
     pub anomalies: Vec<Anomaly>,
     /// The hints that the write caused, in the order in which they were requested.
-    pub hints: Vec<HintCaused>,
+    pub hints: Vec<HintFrame>,
     /// The repairs that the read caused, in the order in which they were sent.
-    pub repairs: Vec<RepairCaused>,
+    pub repairs: Vec<ReadRepairFrame>,
     /// The previous and the next operation that can be shown. For a user's operation, these are the user's too.
     pub neighbours: [Option<RequestId>; 2],
     /// The next time limit of the operation, or `None` once it has ended.
@@ -224,7 +224,7 @@ pub struct OperationFrame {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeLimit {
     /// The coordinator or the client that is waiting.
-    pub waits: Endpoint,
+    pub waiter: Endpoint,
     /// The time of the deadline.
     pub at: Instant,
     /// The total length of the timeout.
@@ -233,7 +233,7 @@ pub struct TimeLimit {
 
 /// A hint that an operation caused.
 #[derive(Clone, Debug, PartialEq)]
-pub struct HintCaused {
+pub struct HintFrame {
     /// The replica that the write is for.
     pub target: NodeId,
     /// The node that was asked to keep the hint.
@@ -261,7 +261,7 @@ pub enum HintStage {
 
 /// A read repair of one replica.
 #[derive(Clone, Debug, PartialEq)]
-pub struct RepairCaused {
+pub struct ReadRepairFrame {
     /// The replica.
     pub replica: NodeId,
     /// The versions that the replica lacked.
@@ -271,7 +271,7 @@ pub struct RepairCaused {
     /// Whether the read waited for the repair before replying.
     pub before_reply: bool,
     /// The time at which the replica applied the repair, or `None` if it has not.
-    pub took: Option<Instant>,
+    pub applied_at: Option<Instant>,
     /// Whether the repair changed the replica.
     pub changed: bool,
     /// The reason why the repair was lost, or `None` if it was not lost.
@@ -297,20 +297,20 @@ pub struct ReplicaProgress {
     /// The state of the replica's vote.
     pub vote: Vote,
     /// The kind of request that the replica was sent.
-    pub ask: Ask,
+    pub request_kind: ReplicaRequest,
     /// The time of the first request to the replica, or `None` if none was sent, as for the coordinator itself.
-    pub asked: Option<Instant>,
+    pub asked_at: Option<Instant>,
     /// The time at which the replica's digest was counted, or `None` if it sent no digest.
-    pub digest: Option<Instant>,
+    pub digest_at: Option<Instant>,
     /// The versions in the replica's answer to a read.
     pub versions: Vec<VersionFrame>,
     /// The time at which the read repaired the replica, or `None` if it has not.
-    pub repaired: Option<Instant>,
+    pub repaired_at: Option<Instant>,
 }
 
 /// The kind of request that a coordinator sends to a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Ask {
+pub enum ReplicaRequest {
     /// A write.
     Write,
     /// A full read of all the replica's versions.
@@ -319,7 +319,7 @@ pub enum Ask {
     /// A read of only a digest of the versions.
     Digest,
     /// A digest read followed by a full read, because the digests differed.
-    Both,
+    DigestThenVersions,
     /// A hint: a write to be kept for another replica.
     Hint,
 }

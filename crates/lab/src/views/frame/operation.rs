@@ -11,21 +11,25 @@ use ringside_store::{
 };
 
 use super::{
-    Ask, CountedVote, HintCaused, HintStage, OperationFrame, OutcomeFrame, RepairCaused,
-    ReplicaProgress, VersionFrame, Vote,
+    CountedVote, HintFrame, HintStage, OperationFrame, OutcomeFrame, ReadRepairFrame,
+    ReplicaProgress, ReplicaRequest, VersionFrame, Vote,
 };
 use crate::format::{hint_refusal_reason, loss_reason};
 
-const fn progress(coordinator: NodeId, node: NodeId, ask: Ask) -> ReplicaProgress {
+const fn waiting_replica(
+    coordinator: NodeId,
+    node: NodeId,
+    request_kind: ReplicaRequest,
+) -> ReplicaProgress {
     ReplicaProgress {
         node,
         local: coordinator.0 == node.0,
         vote: Vote::Waiting,
-        ask,
-        asked: None,
-        digest: None,
+        request_kind,
+        asked_at: None,
+        digest_at: None,
         versions: Vec::new(),
-        repaired: None,
+        repaired_at: None,
     }
 }
 
@@ -60,22 +64,22 @@ pub(crate) fn operation_frame<'a>(
         time_limit: None,
     };
     // The messages in flight that can still lead to a vote, each with the replica that would vote.
-    let mut open: SortedMap<MessageId, NodeId> = SortedMap::new();
+    let mut in_flight: SortedMap<MessageId, NodeId> = SortedMap::new();
     for entry in entries {
         match &entry.kind {
             EntryKind::Sent { message, .. } => {
-                open.extend(voter(message).map(|replica| (message.id, replica)));
+                in_flight.extend(voter(message).map(|replica| (message.id, replica)));
             }
             EntryKind::Delivered { message } | EntryKind::Lost { message, .. } => {
-                open.remove(&message.id);
+                in_flight.remove(&message.id);
             }
             _ => {}
         }
         frame.observe(entry);
     }
     for replica in &mut frame.replicas {
-        let was_asked = replica.local || replica.asked.is_some();
-        let is_awaited = open.values().any(|node| *node == replica.node);
+        let was_asked = replica.local || replica.asked_at.is_some();
+        let is_awaited = in_flight.values().any(|node| *node == replica.node);
         if replica.vote == Vote::Waiting && was_asked && !is_awaited {
             replica.vote = Vote::Never;
         }
@@ -104,9 +108,9 @@ impl OperationFrame {
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Node { node, event } => self.observe_event(entry.at, *node, event),
-            EntryKind::Sent { message, .. } => self.sent(entry.at, message),
-            EntryKind::Lost { message, why } => self.lost(entry.at, message, *why),
-            EntryKind::Returned { outcome, .. } => self.end(entry.at, outcome),
+            EntryKind::Sent { message, .. } => self.record_sent(entry.at, message),
+            EntryKind::Lost { message, why } => self.record_lost(entry.at, message, *why),
+            EntryKind::Returned { outcome, .. } => self.record_outcome(entry.at, outcome),
             EntryKind::Invoked { .. }
             | EntryKind::Delivered { .. }
             | EntryKind::Queued { .. }
@@ -115,23 +119,23 @@ impl OperationFrame {
     }
 
     /// Records the kind of request that a replica was sent, and the time of its first request.
-    fn sent(&mut self, at: Instant, message: &Envelope) {
+    fn record_sent(&mut self, at: Instant, message: &Envelope) {
         let Endpoint::Node(to) = message.to else { return };
-        let Some(replica) = self.replica(to) else { return };
-        replica.ask = match (message.kind, replica.ask) {
-            (MessageKind::Write, _) => Ask::Write,
-            (MessageKind::Hint, _) => Ask::Hint,
-            (MessageKind::Digest, _) => Ask::Digest,
-            (MessageKind::Read, Ask::Digest) => Ask::Both,
-            (MessageKind::Read, ask) => ask,
+        let Some(replica) = self.replica_mut(to) else { return };
+        replica.request_kind = match (message.kind, replica.request_kind) {
+            (MessageKind::Write, _) => ReplicaRequest::Write,
+            (MessageKind::Hint, _) => ReplicaRequest::Hint,
+            (MessageKind::Digest, _) => ReplicaRequest::Digest,
+            (MessageKind::Read, ReplicaRequest::Digest) => ReplicaRequest::DigestThenVersions,
+            (MessageKind::Read, request_kind) => request_kind,
             _ => return,
         };
-        replica.asked.get_or_insert(at);
+        replica.asked_at.get_or_insert(at);
     }
 
-    fn lost(&mut self, at: Instant, message: &Envelope, why: Loss) {
+    fn record_lost(&mut self, at: Instant, message: &Envelope, why: Loss) {
         if let Some(replica) = voter(message) {
-            self.vote(replica, |vote| {
+            self.update_vote(replica, |vote| {
                 if *vote == Vote::Waiting {
                     *vote = Vote::Lost { at, why };
                 }
@@ -148,8 +152,8 @@ impl OperationFrame {
                 }
             }
             MessageKind::Repair => {
-                if let Some(repair) = self.repair(to) {
-                    repair.lost = repair.took.is_none().then_some(why);
+                if let Some(repair) = self.last_repair_mut(to) {
+                    repair.lost = repair.applied_at.is_none().then_some(why);
                 }
             }
             _ => {}
@@ -157,7 +161,7 @@ impl OperationFrame {
     }
 
     /// Returns the last repair that a replica was sent.
-    fn repair(&mut self, replica: NodeId) -> Option<&mut RepairCaused> {
+    fn last_repair_mut(&mut self, replica: NodeId) -> Option<&mut ReadRepairFrame> {
         self.repairs.iter_mut().rev().find(|repair| repair.replica == replica)
     }
 
@@ -170,28 +174,30 @@ impl OperationFrame {
                     HintCause::Silent => text!("it did not acknowledge in time"),
                 };
                 let stage = HintStage::Asked(at);
-                self.hints.push(HintCaused { target: *target, holder: *holder, why, stage });
+                self.hints.push(HintFrame { target: *target, holder: *holder, why, stage });
             }
-            Event::HintKept { target, .. } => self.hint(node, *target, HintStage::Kept(at)),
+            Event::HintKept { target, .. } => {
+                self.set_hint_stage(node, *target, HintStage::Kept(at))
+            }
             Event::HintRefused { target, why, .. } => {
                 let why = hint_refusal_reason(*why);
-                self.hint(node, *target, HintStage::Refused(why));
+                self.set_hint_stage(node, *target, HintStage::Refused(why));
             }
-            Event::Repairing { replica, siblings, .. } => self.repairs.push(RepairCaused {
+            Event::Repairing { replica, siblings, .. } => self.repairs.push(ReadRepairFrame {
                 replica: *replica,
-                versions: versions(siblings),
+                versions: version_frames(siblings),
                 sent: at,
                 before_reply: self.decided.is_none(),
-                took: None,
+                applied_at: None,
                 changed: false,
                 lost: None,
             }),
             Event::Repaired { changed, .. } => {
-                if let Some(repair) = self.repair(node) {
-                    (repair.took, repair.changed, repair.lost) = (Some(at), *changed, None);
+                if let Some(repair) = self.last_repair_mut(node) {
+                    (repair.applied_at, repair.changed, repair.lost) = (Some(at), *changed, None);
                 }
-                if let Some(replica) = self.replica(node) {
-                    replica.repaired = Some(at);
+                if let Some(replica) = self.replica_mut(node) {
+                    replica.repaired_at = Some(at);
                 }
             }
             _ => {}
@@ -199,11 +205,11 @@ impl OperationFrame {
     }
 
     /// Sets the stage of the hint that `holder` was asked to keep for `target`.
-    fn hint(&mut self, holder: NodeId, target: NodeId, stage: HintStage) {
-        let is_it = |hint: &&mut HintCaused| hint.holder == holder && hint.target == target;
-        match self.hints.iter_mut().rev().find(is_it) {
+    fn set_hint_stage(&mut self, holder: NodeId, target: NodeId, stage: HintStage) {
+        let is_same_hint = |hint: &&mut HintFrame| hint.holder == holder && hint.target == target;
+        match self.hints.iter_mut().rev().find(is_same_hint) {
             Some(hint) => hint.stage = stage,
-            None => self.hints.push(HintCaused { target, holder, why: "", stage }),
+            None => self.hints.push(HintFrame { target, holder, why: "", stage }),
         }
     }
 
@@ -214,34 +220,38 @@ impl OperationFrame {
                 (self.needed, self.level) = (*needed, *level);
                 // A write to a register has two rounds, a read and then a write. Each round has its own votes.
                 self.counted_votes.clear();
-                let ask = if dot.is_some() { Ask::Write } else { Ask::Versions };
-                let asked = asked.iter().map(|&replica| progress(node, replica, ask));
+                let request_kind =
+                    if dot.is_some() { ReplicaRequest::Write } else { ReplicaRequest::Versions };
+                let asked =
+                    asked.iter().map(|&replica| waiting_replica(node, replica, request_kind));
                 self.replicas = asked.collect();
             }
-            Event::Acknowledged { from, counts, .. } => self.count(at, *from, *counts),
+            Event::Acknowledged { from, counts, .. } => self.record_answer(at, *from, *counts),
             Event::DigestAnswered { from, counts, .. } => {
-                self.count(at, *from, *counts);
-                if let Some(replica) = self.replica(*from) {
-                    replica.digest = Some(at);
+                self.record_answer(at, *from, *counts);
+                if let Some(replica) = self.replica_mut(*from) {
+                    replica.digest_at = Some(at);
                 }
             }
             Event::DigestMismatch { asked, .. } => {
                 self.counted_votes.retain(|vote| !asked.contains(&vote.node));
-                asked.iter().for_each(|&node| self.vote(node, |vote| *vote = Vote::Waiting));
+                asked.iter().for_each(|&node| self.update_vote(node, |vote| *vote = Vote::Waiting));
             }
-            Event::Speculating { replica, .. } => self.ask(node, *replica, Ask::Versions),
+            Event::Speculating { replica, .. } => {
+                self.add_replica(node, *replica, ReplicaRequest::Versions)
+            }
             Event::Hinting { holder, .. } => {
-                self.ask(node, *holder, Ask::Hint);
+                self.add_replica(node, *holder, ReplicaRequest::Hint);
                 self.observe_side_effect(at, node, event);
             }
             Event::Answered { from, siblings, counts, .. } => {
-                self.count(at, *from, *counts);
-                if let Some(replica) = self.replica(*from) {
-                    replica.versions = versions(siblings);
+                self.record_answer(at, *from, *counts);
+                if let Some(replica) = self.replica_mut(*from) {
+                    replica.versions = version_frames(siblings);
                 }
             }
             Event::QuorumMet { .. } | Event::QuorumFailed { .. } => self.decided = Some(at),
-            Event::Ignored { from, .. } => self.vote(*from, |vote| {
+            Event::Ignored { from, .. } => self.update_vote(*from, |vote| {
                 if !matches!(vote, Vote::Counted(_)) {
                     *vote = Vote::Late(at);
                 }
@@ -252,39 +262,39 @@ impl OperationFrame {
     }
 
     /// Adds a node that the coordinator asks later on, unless the node is already listed.
-    fn ask(&mut self, coordinator: NodeId, node: NodeId, ask: Ask) {
-        if self.replica(node).is_none() {
-            self.replicas.push(progress(coordinator, node, ask));
+    fn add_replica(&mut self, coordinator: NodeId, node: NodeId, request_kind: ReplicaRequest) {
+        if self.replica_mut(node).is_none() {
+            self.replicas.push(waiting_replica(coordinator, node, request_kind));
         }
     }
 
     /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
-    fn count(&mut self, at: Instant, from: NodeId, counts: bool) {
-        let open = self.decided.is_none();
-        if open && counts && self.counted_votes.len() < usize::from(self.needed) {
+    fn record_answer(&mut self, at: Instant, from: NodeId, counts: bool) {
+        let is_undecided = self.decided.is_none();
+        if is_undecided && counts && self.counted_votes.len() < usize::from(self.needed) {
             self.counted_votes.push(CountedVote { node: from, at });
         }
-        let state = match (open, counts) {
+        let state = match (is_undecided, counts) {
             (true, true) => Vote::Counted(at),
             (true, false) => Vote::NotNeeded(at),
             (false, _) => Vote::Late(at),
         };
-        self.vote(from, |vote| *vote = state);
+        self.update_vote(from, |vote| *vote = state);
     }
 
-    fn vote(&mut self, node: NodeId, change: impl FnOnce(&mut Vote)) {
-        if let Some(replica) = self.replica(node) {
+    fn update_vote(&mut self, node: NodeId, change: impl FnOnce(&mut Vote)) {
+        if let Some(replica) = self.replica_mut(node) {
             change(&mut replica.vote);
         }
     }
 
-    fn replica(&mut self, node: NodeId) -> Option<&mut ReplicaProgress> {
+    fn replica_mut(&mut self, node: NodeId) -> Option<&mut ReplicaProgress> {
         self.replicas.iter_mut().find(|replica| replica.node == node)
     }
 
-    fn end(&mut self, at: Instant, outcome: &Outcome) {
+    fn record_outcome(&mut self, at: Instant, outcome: &Outcome) {
         let versions = match outcome {
-            Outcome::Answered(Response::Found { siblings, .. }) => versions(siblings),
+            Outcome::Answered(Response::Found { siblings, .. }) => version_frames(siblings),
             _ => Vec::new(),
         };
         let description = self.describe_outcome(outcome);
@@ -295,35 +305,43 @@ impl OperationFrame {
 
     /// Counts the fallbacks whose votes counted towards the quorum.
     fn counted_fallbacks(&self) -> usize {
-        let is_one = |vote: &&CountedVote| {
+        let is_fallback = |vote: &&CountedVote| {
             let mut replicas = self.replicas.iter();
-            replicas.any(|replica| replica.node == vote.node && replica.ask == Ask::Hint)
+            replicas.any(|replica| {
+                replica.node == vote.node && replica.request_kind == ReplicaRequest::Hint
+            })
         };
-        self.counted_votes.iter().filter(is_one).count()
+        self.counted_votes.iter().filter(is_fallback).count()
     }
 
     fn describe_outcome(&self, outcome: &Outcome) -> String {
         let asked = self.replicas.len();
-        let lit = self.counted_votes.len();
+        let counted = self.counted_votes.len();
         let needed = self.needed;
         let is_write = self.operation != Operation::Get;
         if let Some(level) = self.level.filter(|level| level.needs_centres())
             && let Outcome::Answered(response) = outcome
         {
-            return response_at_level(level, response, is_write);
+            return describe_response_at_level(level, response, is_write);
         }
         match outcome {
             Outcome::Answered(Response::Stored { .. }) => match self.counted_fallbacks() {
-                0 => text!("ok: {lit} of {asked} replicas acknowledged, {needed} needed"),
+                0 => text!(
+                    "ok: {lit} of {asked} replicas acknowledged, {needed} needed",
+                    lit = counted
+                ),
                 fallbacks => text!(
                     "ok: {replicas} and {stand_ins} acknowledged, {needed} needed",
-                    replicas = count!((lit - fallbacks) as u64, "# replica", "# replicas"),
+                    replicas = count!((counted - fallbacks) as u64, "# replica", "# replicas"),
                     stand_ins = count!(fallbacks as u64, "# fallback", "# fallbacks")
                 ),
             },
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                let found = found(siblings);
-                text!("ok: {lit} of {asked} replicas answered, {needed} needed; {found}")
+                let found = describe_read_result(siblings);
+                text!(
+                    "ok: {lit} of {asked} replicas answered, {needed} needed; {found}",
+                    lit = counted
+                )
             }
             Outcome::Answered(Response::Unavailable { cause, answered, needed, asked }) => {
                 match cause {
@@ -362,7 +380,7 @@ impl OperationFrame {
 }
 
 /// Describes the versions that a read returned, as a clause.
-fn found(siblings: &Siblings) -> String {
+fn describe_read_result(siblings: &Siblings) -> String {
     match siblings.values().count() {
         0 if siblings.is_empty() => text!("nothing was found").to_owned(),
         0 => text!("the key is deleted").to_owned(),
@@ -373,11 +391,14 @@ fn found(siblings: &Siblings) -> String {
 }
 
 /// Describes a response at a consistency level that counts answers by data centre.
-fn response_at_level(level: Level, response: &Response, is_write: bool) -> String {
+fn describe_response_at_level(level: Level, response: &Response, is_write: bool) -> String {
     match response {
         Response::Stored { .. } => text!("ok: enough replicas acknowledged for {level}"),
         Response::Found { siblings, .. } => {
-            text!("ok: enough replicas answered for {level}; {found}", found = found(siblings))
+            text!(
+                "ok: enough replicas answered for {level}; {found}",
+                found = describe_read_result(siblings)
+            )
         }
         Response::Unavailable { cause: UnavailableReason::WrongType, .. } => {
             text!("failed: the key has another type").to_owned()
@@ -404,11 +425,11 @@ fn response_at_level(level: Level, response: &Response, is_write: bool) -> Strin
 }
 
 /// Formats versions for display.
-pub(crate) fn versions(siblings: &Siblings) -> Vec<VersionFrame> {
-    let version = |version: &std::sync::Arc<ringside_store::version::Version>| VersionFrame {
+pub(crate) fn version_frames(siblings: &Siblings) -> Vec<VersionFrame> {
+    let to_frame = |version: &std::sync::Arc<ringside_store::version::Version>| VersionFrame {
         dot: version.dot.to_string(),
         past: version.past.to_string(),
         value: version.value.as_ref().map(|value| value.as_str().to_owned()),
     };
-    siblings.iter().map(version).collect()
+    siblings.iter().map(to_frame).collect()
 }

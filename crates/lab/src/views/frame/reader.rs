@@ -3,7 +3,7 @@
 use ringside_sim::ClientId;
 use ringside_store::version::Siblings;
 
-use super::{VersionFrame, versions};
+use super::{VersionFrame, version_frames};
 use crate::lab::Lab;
 
 /// The current versions of a key, split by whether one of the user's clients has read them.
@@ -24,7 +24,7 @@ pub struct ClientReads {
 
 impl Lab {
     /// Returns what one of the user's clients knows of a key.
-    pub fn reader(&self, key: &str, client: ClientId) -> ClientReads {
+    pub fn client_reads(&self, key: &str, client: ClientId) -> ClientReads {
         let key = self.key(key);
         let order = self.run.cluster.settings().versions.order;
         let mut present = Siblings::new();
@@ -37,7 +37,7 @@ impl Lab {
         let seen = self.run.cluster.informed_context(&key, client);
         let is_read: Vec<bool> = present.iter().map(|version| seen.contains(version.dot)).collect();
         let (mut read, mut unread) = (Vec::new(), Vec::new());
-        for (version, is_read) in versions(&present).into_iter().zip(is_read) {
+        for (version, is_read) in version_frames(&present).into_iter().zip(is_read) {
             if is_read { read.push(version) } else { unread.push(version) }
         }
         let is_writing = self.run.cluster.is_writing(&key, client);

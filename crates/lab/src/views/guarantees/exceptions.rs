@@ -18,9 +18,9 @@ impl Lab {
         if settings.quorum.sloppy && settings.gossip.on {
             found.push(Exception::Fallbacks(self.suspected()));
         }
-        let least = quorum.r().min(self.run.least_own_r) + quorum.w().min(self.run.least_own_w);
+        let least = quorum.r().min(self.run.min_request_r) + quorum.w().min(self.run.min_request_w);
         if least < quorum.r() + quorum.w() && least <= quorum.n() {
-            found.push(Exception::OwnQuorums);
+            found.push(Exception::PerRequestQuorums);
         }
         if self.rings_differ() {
             found.push(Exception::TwoRings);

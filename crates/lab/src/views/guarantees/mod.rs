@@ -18,14 +18,14 @@ use ringside_store::{Duration, Levels, Needed, NodeId, Operation, Quorum};
 
 pub use centres::CentresGuarantee;
 pub use invariants::{Finding, Invariant, InvariantStatus, Outcome, Violation};
-pub use needs::{Dependent, Need, needs};
+pub use needs::{DependentSetting, UnmetDependency, unmet_dependencies};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
 
-use crate::format::{list, span};
+use crate::format::{configured_duration, list};
 use crate::lab::Lab;
 
 /// The maximum number of nodes that a sentence lists by name.
-const NAMED: usize = 3;
+const MAX_LISTED: usize = 3;
 
 /// The guarantee for reads under one choice of N, R and W.
 #[derive(Clone, Debug, PartialEq)]
@@ -72,7 +72,7 @@ pub enum Exception {
     /// Tombstones are dropped after this time, so a replica that missed a delete can bring the value back.
     Tombstones(Duration),
     /// Individual requests have chosen quorums that are too small to overlap.
-    OwnQuorums,
+    PerRequestQuorums,
 }
 
 impl Exception {
@@ -82,7 +82,7 @@ impl Exception {
             Self::Fallbacks(down) if down.is_empty() => {
                 text!("Sloppy quorum: fallbacks vote in place of suspected nodes.").to_owned()
             }
-            Self::Fallbacks(down) if down.len() > NAMED => text!(
+            Self::Fallbacks(down) if down.len() > MAX_LISTED => text!(
                 "Sloppy quorum: fallbacks vote in place of {number} nodes.",
                 number = down.len()
             ),
@@ -94,34 +94,36 @@ impl Exception {
                 "# key has its last write on too few replicas.",
                 "# keys have their last write on too few replicas."
             ),
-            Self::OwnQuorums => text!("Some requests have chosen a smaller R or W.").to_owned(),
+            Self::PerRequestQuorums => {
+                text!("Some requests have chosen a smaller R or W.").to_owned()
+            }
             Self::TwoRings => {
                 text!("Nodes disagree about who is in the ring, so they ask different replicas.")
                     .to_owned()
             }
-            Self::Clocks(off) => text!(
+            Self::Clocks(nodes) => text!(
                 "The latest timestamp wins, and {clocks}: acknowledged writes can be lost.",
-                clocks = clocks_are_off(off)
+                clocks = describe_wrong_clocks(nodes)
             ),
-            Self::Expiry(off) => {
+            Self::Expiry(nodes) => {
                 text!(
                     "Values expire by wall clock time, and {clocks}.",
-                    clocks = clocks_are_off(off)
+                    clocks = describe_wrong_clocks(nodes)
                 )
             }
             Self::Tombstones(grace) => text!(
                 "Tombstones are dropped after {grace}: a replica that missed a delete brings the \
                  value back.",
-                grace = span(*grace)
+                grace = configured_duration(*grace)
             ),
         }
     }
 }
 
-fn clocks_are_off(nodes: &[NodeId]) -> String {
+fn describe_wrong_clocks(nodes: &[NodeId]) -> String {
     match nodes {
         [node] => text!("the clock of {node} is wrong"),
-        many if many.len() > NAMED => {
+        many if many.len() > MAX_LISTED => {
             text!("the clocks of {number} nodes are wrong", number = many.len())
         }
         all => text!("the clocks of {nodes} are wrong", nodes = list(all)),
@@ -140,9 +142,12 @@ impl ReadGuarantee {
 
     /// Like [`Self::strength`], but only for future writes: it ignores earlier writes that are on too few replicas.
     pub fn strength_for_new_writes(&self) -> Strength {
-        let is_of_the_past = |exception| matches!(exception, &Exception::UnderReplicated(_));
+        let concerns_earlier_writes =
+            |exception| matches!(exception, &Exception::UnderReplicated(_));
         match self.strength() {
-            Strength::Broken if self.exceptions.iter().all(is_of_the_past) => Strength::Kept,
+            Strength::Broken if self.exceptions.iter().all(concerns_earlier_writes) => {
+                Strength::Kept
+            }
             strength => strength,
         }
     }
@@ -150,13 +155,13 @@ impl ReadGuarantee {
     /// Returns a sentence with the main reason why the guarantee is broken, or why it holds although ranges are moving.
     /// Returns `None` if there is nothing to explain.
     pub fn reason(&self) -> Option<String> {
-        let moves = || {
+        let moving_reason = || {
             let is_kept = self.is_moving && self.strength() == Strength::Kept;
             is_kept.then(|| {
                 text!("While ranges move, writes go to their old and new owners.").to_owned()
             })
         };
-        self.exceptions.first().map(Exception::describe).or_else(moves)
+        self.exceptions.first().map(Exception::describe).or_else(moving_reason)
     }
 
     /// Describes the guarantee in a sentence without technical terms.

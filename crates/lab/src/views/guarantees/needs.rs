@@ -9,7 +9,7 @@ use crate::scenario::Command;
 
 /// A setting that can depend on another setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Dependent {
+pub enum DependentSetting {
     /// The sloppy quorum.
     Sloppy,
     /// Digest reads.
@@ -26,14 +26,14 @@ pub enum Dependent {
 
 /// A setting that does not have its intended effect, with the change that would fix this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Need {
+pub struct UnmetDependency {
     /// The ineffective setting.
-    pub of: Dependent,
+    pub setting: DependentSetting,
     /// The reason why the setting is ineffective, in a sentence.
     pub reason: &'static str,
     /// The description of the fix, in the imperative: `Switch gossip on`.
     pub remedy: &'static str,
-    change: SettingFix,
+    fix: SettingFix,
 }
 
 /// A change that gives a setting its intended effect.
@@ -50,11 +50,11 @@ enum SettingFix {
     Majorities,
 }
 
-impl Need {
+impl UnmetDependency {
     /// Returns the command that applies the fix to these settings, and changes nothing else.
     pub fn command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut changed = settings.clone();
-        match self.change {
+        match self.fix {
             SettingFix::Fallbacks => {
                 (changed.gossip.on, changed.hints.on) = (true, true);
                 (changed.hints.count, changed.hints.holder) = (true, Holder::StandIn);
@@ -76,20 +76,24 @@ impl Need {
 /// Lists the settings that are ineffective because another setting is missing, each at most once. `centres` is the
 /// guarantee across data centres, if there are any. It matters because consistency levels can make reads and writes
 /// overlap where R and W alone do not.
-pub fn needs(settings: &Settings, quorum: Quorum, centres: Option<CentresGuarantee>) -> Vec<Need> {
-    let found = [
-        sloppy(settings),
-        digests(settings, quorum),
-        speculation(settings),
-        register(settings, quorum, centres),
-        truncation(settings),
-        membership(settings),
+pub fn unmet_dependencies(
+    settings: &Settings,
+    quorum: Quorum,
+    centres: Option<CentresGuarantee>,
+) -> Vec<UnmetDependency> {
+    let candidates = [
+        check_sloppy(settings),
+        check_digests(settings, quorum),
+        check_speculation(settings),
+        check_register(settings, quorum, centres),
+        check_truncation(settings),
+        check_membership(settings),
     ];
-    found.into_iter().flatten().collect()
+    candidates.into_iter().flatten().collect()
 }
 
 /// Returns the most important setting that a sloppy quorum is missing.
-fn sloppy(settings: &Settings) -> Option<Need> {
+fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
     let gossip_off_reason = text!(
         "It has no effect while gossip is off: no node is suspected, so no fallback takes its \
          place."
@@ -118,43 +122,48 @@ fn sloppy(settings: &Settings) -> Option<Need> {
         ),
         () => return None,
     };
-    Some(Need { of: Dependent::Sloppy, reason, remedy, change: SettingFix::Fallbacks })
+    Some(UnmetDependency {
+        setting: DependentSetting::Sloppy,
+        reason,
+        remedy,
+        fix: SettingFix::Fallbacks,
+    })
 }
 
-fn digests(settings: &Settings, quorum: Quorum) -> Option<Need> {
-    let asked = if settings.quorum.ask == Ask::All { quorum.n() } else { quorum.r() };
-    (settings.quorum.digests && asked == 1 && quorum.n() > 1).then_some(Need {
-        of: Dependent::Digests,
+fn check_digests(settings: &Settings, quorum: Quorum) -> Option<UnmetDependency> {
+    let replicas_asked = if settings.quorum.ask == Ask::All { quorum.n() } else { quorum.r() };
+    (settings.quorum.digests && replicas_asked == 1 && quorum.n() > 1).then_some(UnmetDependency {
+        setting: DependentSetting::Digests,
         reason: text!(
             "It has no effect while a read asks only one replica, which must send its versions."
         ),
         remedy: text!("Ask all N replicas"),
-        change: SettingFix::AskAll,
+        fix: SettingFix::AskAll,
     })
 }
 
-fn speculation(settings: &Settings) -> Option<Need> {
+fn check_speculation(settings: &Settings) -> Option<UnmetDependency> {
     let rules = &settings.quorum;
-    (rules.speculation.is_some() && rules.ask == Ask::All).then_some(Need {
-        of: Dependent::Speculation,
+    (rules.speculation.is_some() && rules.ask == Ask::All).then_some(UnmetDependency {
+        setting: DependentSetting::Speculation,
         reason: text!(
             "It has no effect while a read asks all N replicas, because there is no other replica \
              to ask."
         ),
         remedy: text!("Ask R replicas only"),
-        change: SettingFix::AskQuorum,
+        fix: SettingFix::AskQuorum,
     })
 }
 
 /// Returns the setting that registers are missing in order to be linearizable.
-fn register(
+fn check_register(
     settings: &Settings,
     quorum: Quorum,
     centres: Option<CentresGuarantee>,
-) -> Option<Need> {
+) -> Option<UnmetDependency> {
     let rules = &settings.quorum;
     let shared = centres.map(|guarantee| guarantee.shared());
-    let (reason, remedy, change) = match () {
+    let (reason, remedy, fix) = match () {
         () if !rules.register => return None,
         () if shared.is_some_and(|shared| shared <= 0) => (
             text!("Keys are not linearizable: a read can miss the last write of a data centre."),
@@ -178,24 +187,26 @@ fn register(
         ),
         () => return None,
     };
-    Some(Need { of: Dependent::Register, reason, remedy, change })
+    Some(UnmetDependency { setting: DependentSetting::Register, reason, remedy, fix })
 }
 
-fn truncation(settings: &Settings) -> Option<Need> {
+fn check_truncation(settings: &Settings) -> Option<UnmetDependency> {
     let versions = &settings.versions;
-    (versions.truncation.is_some() && versions.order == Order::LastWriteWins).then_some(Need {
-        of: Dependent::Truncation,
-        reason: text!("It has no effect with last write wins, which does not compare vectors."),
-        remedy: text!("Use dotted vectors"),
-        change: SettingFix::DottedVectors,
-    })
+    (versions.truncation.is_some() && versions.order == Order::LastWriteWins).then_some(
+        UnmetDependency {
+            setting: DependentSetting::Truncation,
+            reason: text!("It has no effect with last write wins, which does not compare vectors."),
+            remedy: text!("Use dotted vectors"),
+            fix: SettingFix::DottedVectors,
+        },
+    )
 }
 
-fn membership(settings: &Settings) -> Option<Need> {
-    (!settings.gossip.on).then_some(Need {
-        of: Dependent::Membership,
+fn check_membership(settings: &Settings) -> Option<UnmetDependency> {
+    (!settings.gossip.on).then_some(UnmetDependency {
+        setting: DependentSetting::Membership,
         reason: text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
         remedy: text!("Switch gossip on"),
-        change: SettingFix::Gossip,
+        fix: SettingFix::Gossip,
     })
 }

@@ -6,7 +6,7 @@ use ringside_store::Quorum;
 use serde::{Deserialize, Serialize};
 
 use crate::scenario::ScenarioError;
-use crate::scenario::check::quorum;
+use crate::scenario::check::checked_quorum;
 use crate::scenario::{BuiltIn, Scenario};
 
 /// The fewest nodes of the run that shows an answer.
@@ -41,7 +41,7 @@ impl QuorumFacts {
     ///
     /// Names the one of the three that is impossible.
     pub fn new(n: u16, r: u16, w: u16) -> Result<Self, ScenarioError> {
-        let checked: Quorum = quorum(n, r, w)?;
+        let checked: Quorum = checked_quorum(n, r, w)?;
         let [n, r, w] = [checked.n(), checked.r(), checked.w()];
         Ok(Self {
             n,

@@ -20,7 +20,7 @@ pub struct HashRingData {
     /// then the most requested keys.
     pub keys: Vec<KeyPoint>,
     /// The number of keys that some replica holds.
-    pub held: u64,
+    pub key_count: u64,
     /// The number of keys whose replicas differ.
     pub disagreeing: u64,
     /// The share and the backlog of each node, in node order.
@@ -41,7 +41,7 @@ pub struct KeyPoint {
     /// The replicas that lack a version that another replica has, in ring order.
     pub lacking: Vec<NodeId>,
     /// The number of requests for the key.
-    pub asked: u32,
+    pub request_count: u32,
 }
 
 /// One node's share of the ring, and its repair backlog.
@@ -101,7 +101,7 @@ impl Lab {
     ///
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn hash_ring_data(&self, max_keys: usize) -> HashRingData {
-        let (mut held, mut disagreeing) = (0, 0);
+        let (mut key_count, mut disagreeing) = (0, 0);
         let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
         for status in self.checker.metrics.key_statuses() {
@@ -113,10 +113,10 @@ impl Lab {
             if !status.is_held() {
                 continue;
             }
-            let is_full = status.is_full();
-            held += 1;
-            disagreeing += u64::from(!is_full);
-            keys.push((is_full, Reverse(status.asked()), status.key().position(), status));
+            let is_agreed = status.is_full();
+            key_count += 1;
+            disagreeing += u64::from(!is_agreed);
+            keys.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
         }
         let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
             (candidate.0, candidate.1, candidate.2)
@@ -133,7 +133,7 @@ impl Lab {
         };
         HashRingData {
             keys: keys.iter().map(|candidate| key_point(&candidate.3)).collect(),
-            held,
+            key_count,
             disagreeing,
             nodes: self.run.cluster.nodes().map(|view| node(view.id)).collect(),
             fetches: self.fetches(),
@@ -143,10 +143,11 @@ impl Lab {
     fn fetches(&self) -> Vec<FetchFrame> {
         // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
         let ring = self.run.cluster.ring();
-        let takes_part = |view: &NodeView<'_>| {
+        let is_member_or_joining = |view: &NodeView<'_>| {
             ring.nodes().contains(&view.id) || view.disk.status() == Status::Joining
         };
-        let running = self.run.cluster.nodes().filter(takes_part).filter_map(|view| view.node);
+        let running =
+            self.run.cluster.nodes().filter(is_member_or_joining).filter_map(|view| view.node);
         running.flat_map(|node| node.fetches().map(|fetch| fetch_frame(node, fetch))).collect()
     }
 }
@@ -162,7 +163,7 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
         position: key.position() as f64 / FULL_TURN,
         agreement,
         lacking,
-        asked: status.asked(),
+        request_count: status.asked(),
     }
 }
 

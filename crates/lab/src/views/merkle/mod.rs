@@ -12,11 +12,11 @@ use ringside_store::{BucketSize, Instant, NodeId, PayloadSize, Range, RequestId}
 
 use crate::lab::Lab;
 use crate::observers::merkle::{ExchangeRecord, SentMessage};
-use crate::views::frame::{FULL_TURN, VersionFrame, versions};
+use crate::views::frame::{FULL_TURN, VersionFrame, version_frames};
 
 /// A summary of an exchange, for a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ExchangeLine {
+pub struct ExchangeSummary {
     /// The request ID of the exchange.
     pub exchange: RequestId,
     /// The initiator and its peer.
@@ -39,13 +39,13 @@ pub struct ExchangeLine {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExchangeFrame {
     /// The exchange, or `None` if this frame compares the current trees of two nodes.
-    pub exchange: Option<ExchangeLine>,
+    pub exchange: Option<ExchangeSummary>,
     /// The two nodes. In an exchange, the first node is the initiator.
     pub ends: [NodeId; 2],
     /// The depth of the trees.
     pub depth: u8,
     /// The ranges that both nodes hold.
-    pub ranges: Vec<RangeLine>,
+    pub ranges: Vec<RangeSummary>,
     /// The trees of the selected range, or `None` if there are no ranges.
     pub trees: Option<TreesFrame>,
     /// The messages, in the order in which they were sent.
@@ -55,12 +55,12 @@ pub struct ExchangeFrame {
     /// The bytes that the exchange moved, and the bytes that a full comparison would move.
     pub bytes: BytesFrame,
     /// The number of keys that the throttle left for a later exchange.
-    pub left: u32,
+    pub deferred_keys: u32,
 }
 
 /// A range that two nodes compare.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct RangeLine {
+pub struct RangeSummary {
     /// The last position before the range and the last position in it, as fractions of a full turn.
     pub bounds: [f64; 2],
     /// The number of keys that each of the two nodes has in the range.
@@ -90,7 +90,7 @@ pub struct ExchangeMessage {
     pub payload: PayloadSize,
     /// How many hashes or keys the receiver found equal, and how many different. For a message with versions, how many
     /// keys were unchanged, and how many changed. `None` until the message arrives.
-    pub found: Option<[u32; 2]>,
+    pub match_counts: Option<[u32; 2]>,
 }
 
 /// A key whose versions differ between the two nodes.
@@ -109,7 +109,7 @@ pub struct DifferingFrame {
     /// The versions that each node holds now.
     pub held_now: [Vec<VersionFrame>; 2],
     /// Each delivery of versions by the exchange: the receiver, the time, and whether the receiver's versions changed.
-    pub brought: Vec<(NodeId, Instant, bool)>,
+    pub deliveries: Vec<(NodeId, Instant, bool)>,
 }
 
 /// The bytes that an exchange moved, and the bytes that a full comparison would move.
@@ -118,13 +118,13 @@ pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
     pub moved: u64,
     /// The size of all keys in the ranges with the digests of their versions, on the node where this is larger.
-    pub listed: u64,
+    pub digest_list: u64,
     /// The size of all keys in the ranges with their versions, on the node where this is larger.
     pub full: u64,
     /// The number of keys in the ranges, on the node that has more.
     pub keys: u64,
     /// The time at which the sizes were measured: the beginning of the exchange, or now.
-    pub counted: Instant,
+    pub measured_at: Instant,
 }
 
 /// The sizes of the buckets, by node and then by range.
@@ -133,8 +133,8 @@ type BucketSizesByNode = [Vec<Vec<BucketSize>>; 2];
 impl Lab {
     /// Lists the latest anti-entropy exchanges, newest first: the running exchanges, the last 24 that found a
     /// difference, and the last 24 that found none.
-    pub fn exchanges(&self) -> Vec<ExchangeLine> {
-        self.observers.exchanges.newest_first().into_iter().map(line).collect()
+    pub fn exchanges(&self) -> Vec<ExchangeSummary> {
+        self.observers.exchanges.newest_first().into_iter().map(exchange_summary).collect()
     }
 
     /// Returns an exchange with the trees of one of its ranges, or `None` if the exchange is no longer kept.
@@ -144,37 +144,37 @@ impl Lab {
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
         let begun = &record.begun;
-        let (holdings, counted) = match &begun.bucket_sizes {
-            Some(holdings) => (holdings.clone(), record.at),
-            None => (self.holdings(begun.ends, &begun.ranges, begun.depth), self.now()),
+        let (bucket_sizes, measured_at) = match &begun.bucket_sizes {
+            Some(bucket_sizes) => (bucket_sizes.clone(), record.at),
+            None => (self.bucket_sizes(begun.ends, &begun.ranges, begun.depth), self.now()),
         };
-        let keys = differing(self, record);
+        let keys = differing_keys(self, record);
         let ranges = begun.ranges.iter().enumerate().map(|(index, range)| {
-            let root = record.compared(*range).get(&1).map(|[a, b]| a != b);
-            range_line(*range, index, &holdings, root, &keys)
+            let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
+            range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
         });
-        let ranges: Vec<RangeLine> = ranges.collect();
-        let chosen = chosen(&ranges, range);
-        let trees = chosen.map(|index| {
+        let ranges: Vec<RangeSummary> = ranges.collect();
+        let selected = select_range(&ranges, range);
+        let trees = selected.map(|index| {
             let compared = record.compared(begun.ranges[index]);
-            let held = [&holdings[0][index][..], &holdings[1][index][..]];
+            let held = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
             let now = self.trees_at(begun.ends, begun.ranges[index], begun.depth);
             TreesFrame::new(index, begun.depth, &compared, held, [&now[0], &now[1]])
         });
         Some(ExchangeFrame {
-            exchange: Some(line(record)),
+            exchange: Some(exchange_summary(record)),
             ends: begun.ends,
             depth: begun.depth,
             trees,
             ranges,
             messages: messages(record),
             keys,
-            bytes: bytes(record.bytes, &holdings, counted),
-            left: record.left,
+            bytes: bytes_frame(record.bytes, &bucket_sizes, measured_at),
+            deferred_keys: record.left,
         })
     }
 
-    fn holdings(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByNode {
+    fn bucket_sizes(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByNode {
         let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
         ends.map(|end| {
             let disk = views[end.index()].disk;
@@ -183,8 +183,8 @@ impl Lab {
     }
 }
 
-fn line(record: &ExchangeRecord) -> ExchangeLine {
-    ExchangeLine {
+fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
+    ExchangeSummary {
         exchange: record.id(),
         ends: record.begun.ends,
         began: record.at,
@@ -197,47 +197,47 @@ fn line(record: &ExchangeRecord) -> ExchangeLine {
 }
 
 /// Selects the requested range, or else the first range that differs, or else the range with the most keys.
-fn chosen(ranges: &[RangeLine], wanted: Option<usize>) -> Option<usize> {
-    let first = || ranges.iter().position(|range| range.differs == Some(true));
+fn select_range(ranges: &[RangeSummary], requested: Option<usize>) -> Option<usize> {
+    let first_differing = || ranges.iter().position(|range| range.differs == Some(true));
     let fullest =
         || (0..ranges.len()).max_by_key(|&index| (ranges[index].keys, ranges.len() - index));
-    wanted.filter(|index| *index < ranges.len()).or_else(first).or_else(fullest)
+    requested.filter(|index| *index < ranges.len()).or_else(first_differing).or_else(fullest)
 }
 
-fn range_line(
+fn range_summary(
     range: Range,
     index: usize,
-    holdings: &BucketSizesByNode,
+    bucket_sizes: &BucketSizesByNode,
     differs: Option<bool>,
     keys: &[DifferingFrame],
-) -> RangeLine {
-    RangeLine {
+) -> RangeSummary {
+    RangeSummary {
         bounds: [range.start, range.end].map(|position| position as f64 / FULL_TURN),
-        keys: [0, 1].map(|end| holdings[end][index].iter().map(|bucket| bucket.keys).sum()),
+        keys: [0, 1].map(|end| bucket_sizes[end][index].iter().map(|bucket| bucket.keys).sum()),
         differs,
         differing: keys.iter().filter(|key| key.range == index).count() as u32,
     }
 }
 
-fn bytes(moved: u64, holdings: &BucketSizesByNode, counted: Instant) -> BytesFrame {
-    let all = |end: usize| holdings[end].iter().flatten();
-    let sum = |end: usize, of: fn(&BucketSize) -> u64| all(end).map(of).sum::<u64>();
-    let more = |of: fn(&BucketSize) -> u64| sum(0, of).max(sum(1, of));
+fn bytes_frame(moved: u64, bucket_sizes: &BucketSizesByNode, measured_at: Instant) -> BytesFrame {
+    let buckets = |end: usize| bucket_sizes[end].iter().flatten();
+    let sum = |end: usize, measure: fn(&BucketSize) -> u64| buckets(end).map(measure).sum::<u64>();
+    let larger_sum = |measure: fn(&BucketSize) -> u64| sum(0, measure).max(sum(1, measure));
     BytesFrame {
         moved,
-        listed: more(|bucket| bucket.listed_bytes),
-        full: more(|bucket| bucket.bytes),
-        keys: more(|bucket| u64::from(bucket.keys)),
-        counted,
+        digest_list: larger_sum(|bucket| bucket.listed_bytes),
+        full: larger_sum(|bucket| bucket.bytes),
+        keys: larger_sum(|bucket| u64::from(bucket.keys)),
+        measured_at,
     }
 }
 
-fn differing(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
+fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
     let begun = &record.begun;
     let keys = record.keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
         let range = begun.ranges.iter().position(|range| range.contains(position))?;
-        let mut held = [0, 1].map(|end| versions(&differing_key.held[end]));
+        let mut held = [0, 1].map(|end| version_frames(&differing_key.held[end]));
         if differing_key.by != begun.ends[0] {
             held.swap(0, 1);
         }
@@ -248,7 +248,7 @@ fn differing(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
             at: differing_key.at,
             held,
             held_now: lab.held_at(begun.ends, &differing_key.key),
-            brought: differing_key.brought.clone(),
+            deliveries: differing_key.brought.clone(),
         })
     });
     keys.collect()
@@ -258,47 +258,54 @@ fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     let mut level = 0;
     let messages = record.messages.iter().map(|message| {
         let SentMessage { kind, from, to, sent, fate, payload, .. } = *message;
-        let hashes = kind == MessageKind::TreeHashes && payload.hashes > 0;
-        let own_level = hashes.then_some(level);
-        level += u8::from(hashes);
-        let found = match fate {
-            Fate::Arrived(at) => Some(found(record, message, at)),
+        let has_hashes = kind == MessageKind::TreeHashes && payload.hashes > 0;
+        let message_level = has_hashes.then_some(level);
+        level += u8::from(has_hashes);
+        let counts = match fate {
+            Fate::Arrived(at) => Some(match_counts(record, message, at)),
             Fate::UnderWay | Fate::Lost(..) => None,
         };
-        ExchangeMessage { kind, level: own_level, from, to, sent, fate, payload, found }
+        ExchangeMessage {
+            kind,
+            level: message_level,
+            from,
+            to,
+            sent,
+            fate,
+            payload,
+            match_counts: counts,
+        }
     });
     messages.collect()
 }
 
 /// Counts the hashes or keys that the receiver of a message found equal and different. For a message with versions,
 /// counts the unchanged and the changed keys.
-fn found(record: &ExchangeRecord, message: &SentMessage, at: Instant) -> [u32; 2] {
+fn match_counts(record: &ExchangeRecord, message: &SentMessage, at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {
-            let looks = record
+            let comparisons = record
                 .comparisons
                 .iter()
                 .filter(|comparison| (comparison.at, comparison.by) == (at, message.to));
-            looks.fold([0, 0], |[same, differs], comparison| {
+            comparisons.fold([0, 0], |[same, differs], comparison| {
                 [same + comparison.all - comparison.different, differs + comparison.different]
             })
         }
         MessageKind::TreeKeys => {
-            let looks =
+            let buckets =
                 record.buckets.iter().filter(|bucket| (bucket.at, bucket.by) == (at, message.to));
-            looks.fold([0, 0], |[same, differs], bucket| {
+            buckets.fold([0, 0], |[same, differs], bucket| {
                 [same + bucket.same, differs + bucket.different]
             })
         }
         _ => {
-            let brought = record.keys.iter().flat_map(|key| &key.brought);
-            let here = brought.filter(|(to, when, _)| (*to, *when) == (message.to, at));
-            here.fold(
-                [0, 0],
-                |[same, changed], (_, _, has_changed)| {
-                    if *has_changed { [same, changed + 1] } else { [same + 1, changed] }
-                },
-            )
+            let deliveries = record.keys.iter().flat_map(|key| &key.brought);
+            let by_this_message =
+                deliveries.filter(|(to, when, _)| (*to, *when) == (message.to, at));
+            by_this_message.fold([0, 0], |[same, changed], (_, _, has_changed)| {
+                if *has_changed { [same, changed + 1] } else { [same + 1, changed] }
+            })
         }
     }
 }

@@ -8,10 +8,13 @@ use ringside_store::merkle::Tree;
 use ringside_store::{Key, NodeId, Range, RequestId};
 
 use super::trees::compare;
-use super::{DifferingFrame, ExchangeFrame, RangeLine, TreesFrame, bytes, chosen, range_line};
+use super::{
+    DifferingFrame, ExchangeFrame, RangeSummary, TreesFrame, bytes_frame, range_summary,
+    select_range,
+};
 use crate::lab::Lab;
 use crate::observers::merkle::ExchangeRecord;
-use crate::views::frame::{VersionFrame, versions};
+use crate::views::frame::{VersionFrame, version_frames};
 
 /// The maximum number of differing keys that are listed.
 const MAX_KEYS: usize = 128;
@@ -27,16 +30,16 @@ impl Lab {
         if shared.is_empty() {
             return None;
         }
-        let holdings = self.holdings(ends, &shared, depth);
+        let holdings = self.bucket_sizes(ends, &shared, depth);
         let mut keys = Vec::new();
-        let mut ranges: Vec<RangeLine> = Vec::new();
+        let mut ranges: Vec<RangeSummary> = Vec::new();
         for (index, range) in shared.iter().enumerate() {
             let [one, other] = self.trees_at(ends, *range, depth);
             self.find_differing_keys(ends, [&one, &other], index, &mut keys);
             let differs = Some(one.root() != other.root());
-            ranges.push(range_line(*range, index, &holdings, differs, &keys));
+            ranges.push(range_summary(*range, index, &holdings, differs, &keys));
         }
-        let trees = chosen(&ranges, range).map(|index| {
+        let trees = select_range(&ranges, range).map(|index| {
             let held = [&holdings[0][index][..], &holdings[1][index][..]];
             let [one, other] = self.trees_at(ends, shared[index], depth);
             let trees = [&*one, &*other];
@@ -50,8 +53,8 @@ impl Lab {
             trees,
             messages: Vec::new(),
             keys,
-            bytes: bytes(0, &holdings, self.now()),
-            left: 0,
+            bytes: bytes_frame(0, &holdings, self.now()),
+            deferred_keys: 0,
         })
     }
 
@@ -117,7 +120,7 @@ impl Lab {
 
     /// Returns the present versions of a key at two nodes.
     pub(super) fn held_at(&self, ends: [NodeId; 2], key: &Key) -> [Vec<VersionFrame>; 2] {
-        ends.map(|end| self.node_view(end).disk.get(key).map(versions).unwrap_or_default())
+        ends.map(|end| self.node_view(end).disk.get(key).map(version_frames).unwrap_or_default())
     }
 
     /// Adds the keys in which the trees of the range with this index differ.
@@ -147,7 +150,7 @@ impl Lab {
                         at: self.now(),
                         held_now: held.clone(),
                         held,
-                        brought: Vec::new(),
+                        deliveries: Vec::new(),
                     });
                 }
             }

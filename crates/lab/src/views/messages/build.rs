@@ -13,10 +13,10 @@ pub(crate) fn messages_data(operations: &[Vec<Entry>]) -> MessagesData {
     for entries in operations {
         let Some(frame) = operation_frame(entries) else { continue };
         data.operations.push(frame);
-        let steps = Steps { entries };
+        let operation_entries = OperationEntries { entries };
         for entry in entries {
-            data.messages.extend(steps.arrow(entry));
-            data.accesses.extend(steps.access(entry));
+            data.messages.extend(operation_entries.arrow(entry));
+            data.accesses.extend(operation_entries.access(entry));
         }
     }
     sort_by_key(&mut data.operations, |operation| operation.invoked);
@@ -27,11 +27,11 @@ pub(crate) fn messages_data(operations: &[Vec<Entry>]) -> MessagesData {
 
 /// The entries of one operation. The journal does not record a message's contents, so they are inferred from the
 /// surrounding events.
-struct Steps<'journal> {
+struct OperationEntries<'journal> {
     entries: &'journal [Entry],
 }
 
-impl Steps<'_> {
+impl OperationEntries<'_> {
     fn arrow(&self, entry: &Entry) -> Option<Arrow> {
         let EntryKind::Sent { message, arrives } = &entry.kind else { return None };
         let end = self.entries.iter().find_map(|later| match &later.kind {

@@ -3,8 +3,8 @@
 use ringside_language::text;
 use ringside_store::{NodeId, Operation, RequestId};
 
-use super::requests::Request;
-use crate::format::{Person, capital, length};
+use super::requests::RequestContext;
+use crate::format::{Person, capitalised, measured_duration};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
 
@@ -46,7 +46,7 @@ pub struct Votes {
     pub asked: usize,
 }
 
-impl Request<'_> {
+impl RequestContext<'_> {
     pub(super) fn answer(&self, lab: &Lab) -> AnswerFrame {
         let operation = self.operation;
         let is_read = operation.operation == Operation::Get;
@@ -57,7 +57,7 @@ impl Request<'_> {
             needed: usize::from(operation.needed),
             asked: operation.replicas.len(),
         };
-        let missed = self.missed();
+        let missed = self.missed_write();
         let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
         AnswerFrame {
             request: operation.request,
@@ -98,11 +98,16 @@ impl Request<'_> {
             parent: parent.map(|value| value.as_str().to_owned()),
             detail: match (outcome, operation.anomalies.as_slice()) {
                 (None, _) => String::new(),
-                (Some(outcome), []) => text!("It took {time}.", time = length(outcome.latency)),
-                (_, [Anomaly::Stale { age, .. }]) => {
-                    text!("A newer write was confirmed {time} earlier.", time = length(*age))
+                (Some(outcome), []) => {
+                    text!("It took {time}.", time = measured_duration(outcome.latency))
                 }
-                (_, anomalies) => format!("{}.", capital(&describe_anomalies(anomalies))),
+                (_, [Anomaly::Stale { age, .. }]) => {
+                    text!(
+                        "A newer write was confirmed {time} earlier.",
+                        time = measured_duration(*age)
+                    )
+                }
+                (_, anomalies) => format!("{}.", capitalised(&describe_anomalies(anomalies))),
             },
         }
     }

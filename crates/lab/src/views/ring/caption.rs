@@ -13,23 +13,23 @@ use crate::lab::Lab;
 use crate::views::frame::{Frame, OperationFrame};
 
 /// The maximum number of nodes or values that a caption lists by name.
-const NAMED: usize = 3;
+const MAX_LISTED: usize = 3;
 /// The maximum number of characters of a value or a key in a caption.
-const LETTERS_MAX: usize = 24;
+const MAX_CHARACTERS: usize = 24;
 
 /// A caption of two lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Caption {
     /// The first line, which says what happens.
-    pub point: String,
+    pub headline: String,
     /// The second line, which gives the reason or the consequence.
     pub detail: String,
 }
 
 impl Caption {
     /// Creates a caption from its two lines.
-    pub fn new(point: impl Into<String>, detail: impl Into<String>) -> Self {
-        Self { point: point.into(), detail: detail.into() }
+    pub fn new(headline: impl Into<String>, detail: impl Into<String>) -> Self {
+        Self { headline: headline.into(), detail: detail.into() }
     }
 }
 
@@ -66,7 +66,7 @@ pub(super) enum CaptionSubject<'run> {
     Join(Join),
     /// A change to the cluster, with its journal entry.
     Change(&'run Entry, &'run Intervention),
-    Rest,
+    Idle,
 }
 
 impl CaptionSubject<'_> {
@@ -88,7 +88,7 @@ impl CaptionSubject<'_> {
             {
                 Topic::UnnoticedFault
             }
-            Self::Change(..) | Self::Rest => Topic::Cluster,
+            Self::Change(..) | Self::Idle => Topic::Cluster,
         }
     }
 }
@@ -100,40 +100,40 @@ impl Lab {
     /// recent of the operation's outcome, a change to the cluster, and a repair of the key. A repair that the operation
     /// caused is described together with the operation's outcome. A repair that another client caused does not replace
     /// the outcome.
-    pub(super) fn subject<'run>(
+    pub(super) fn choose_subject<'run>(
         &'run self,
         holdings: &ReplicaVersions,
         operation: Option<&'run OperationFrame>,
         narration: Narration,
     ) -> CaptionSubject<'run> {
-        let ended = match operation {
-            Some(open @ OperationFrame { outcome: None, .. }) => {
-                return CaptionSubject::Request(open, None);
+        let ended_at = match operation {
+            Some(in_progress @ OperationFrame { outcome: None, .. }) => {
+                return CaptionSubject::Request(in_progress, None);
             }
             Some(OperationFrame { outcome: Some(outcome), .. }) => outcome.at,
             None => Instant::ZERO,
         };
-        let change = self.last_change(ended);
-        let leading = operation.filter(|_| change.is_none());
+        let change = self.last_change(ended_at);
+        let latest_operation = operation.filter(|_| change.is_none());
         let repair = if narration == Narration::Everything {
-            let is_relevant = |repair: &Repair| match leading {
+            let is_relevant = |repair: &Repair| match latest_operation {
                 Some(operation) => {
                     repair.task == operation.request || ClientId::of(repair.task).is_background()
                 }
                 None => true,
             };
-            let is_later = |entry: &Entry| match (change, operation) {
+            let is_recent = |entry: &Entry| match (change, operation) {
                 (Some((change, _)), _) => entry.number > change.number,
                 (None, Some(operation)) => entry.at >= operation.invoked,
                 (None, None) => true,
             };
             let under_way =
                 self.repairs_under_way(holdings, operation).into_iter().find(is_relevant);
-            under_way.or_else(|| self.last_repair(&holdings.key, &is_later, &is_relevant))
+            under_way.or_else(|| self.last_repair(&holdings.key, &is_recent, &is_relevant))
         } else {
             None
         };
-        match (leading, repair, change) {
+        match (latest_operation, repair, change) {
             (Some(operation), _, _)
                 if repair.is_none_or(|repair| repair.task == operation.request) =>
             {
@@ -144,7 +144,7 @@ impl Lab {
                 CaptionSubject::Join(join)
             }
             (_, _, Some((entry, change))) => CaptionSubject::Change(entry, change),
-            _ => CaptionSubject::Rest,
+            _ => CaptionSubject::Idle,
         }
     }
 
@@ -160,48 +160,48 @@ impl Lab {
     }
 
     /// Returns the caption for any subject other than a request.
-    pub(super) fn cluster_sentence(
+    pub(super) fn cluster_caption(
         &self,
         frame: &Frame,
         holdings: &ReplicaVersions,
         subject: &CaptionSubject<'_>,
     ) -> Caption {
         match subject {
-            CaptionSubject::Repair(repair) => repair.sentence(self, &holdings.key),
-            CaptionSubject::Join(join) => join.sentence(frame.settings.streaming.on),
+            CaptionSubject::Repair(repair) => repair.caption(self, &holdings.key),
+            CaptionSubject::Join(join) => join.caption(frame.settings.streaming.on),
             CaptionSubject::Change(entry, change) => {
-                self.change_sentence(frame, holdings, entry, change)
+                self.change_caption(frame, holdings, entry, change)
             }
-            CaptionSubject::Rest | CaptionSubject::Request(..) => self.rest_sentence(holdings),
+            CaptionSubject::Idle | CaptionSubject::Request(..) => self.idle_caption(holdings),
         }
     }
 }
 
 /// Lists nodes by name, such as `A, B and C`. A long list is shortened.
-pub(super) fn names(nodes: &[NodeId]) -> String {
-    if nodes.len() > NAMED { first_few(nodes, NAMED) } else { list(nodes) }
+pub(super) fn list_nodes(nodes: &[NodeId]) -> String {
+    if nodes.len() > MAX_LISTED { first_few(nodes, MAX_LISTED) } else { list(nodes) }
 }
 
 /// Lists values, or gives only their number if there are many.
-pub(super) fn values<'value>(values: impl Iterator<Item = &'value str>) -> String {
-    let values: Vec<String> = values.map(short).collect();
+pub(super) fn list_values<'value>(values: impl Iterator<Item = &'value str>) -> String {
+    let values: Vec<String> = values.map(shorten).collect();
     match values.len() {
         0 => text!("nothing").to_owned(),
-        1..=NAMED => list(&values),
+        1..=MAX_LISTED => list(&values),
         number => text!("{number} values"),
     }
 }
 
 /// Lists the values of some versions. Returns "the delete" if all the versions are tombstones.
-pub(super) fn values_of(siblings: &Siblings) -> String {
+pub(super) fn list_sibling_values(siblings: &Siblings) -> String {
     if siblings.is_live() || siblings.is_empty() {
-        values(siblings.values().map(ringside_store::Value::as_str))
+        list_values(siblings.values().map(ringside_store::Value::as_str))
     } else {
         text!("the delete").to_owned()
     }
 }
 
 /// Shortens a value or a key for a caption.
-pub(super) fn short(text: &str) -> String {
-    shortened(&client_text(text), LETTERS_MAX)
+pub(super) fn shorten(text: &str) -> String {
+    shortened(&client_text(text), MAX_CHARACTERS)
 }

@@ -5,7 +5,7 @@ use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::settings::ReadRepair;
 use ringside_store::{NodeId, Settings};
 
-use super::caption::{Caption, names, short, values_of};
+use super::caption::{Caption, list_nodes, list_sibling_values, shorten};
 use super::holdings::ReplicaVersions;
 use crate::format::Person;
 use crate::lab::Lab;
@@ -14,7 +14,7 @@ use crate::views::frame::Frame;
 impl Lab {
     pub(super) fn has_caption(&self, entry: &Entry, change: &Intervention) -> bool {
         match change {
-            Intervention::Settings(settings) => self.switch_sentence(entry, settings).is_some(),
+            Intervention::Settings(settings) => self.settings_caption(entry, settings).is_some(),
             Intervention::Quorum(_)
             | Intervention::Crash(_)
             | Intervention::Wipe(_)
@@ -26,14 +26,14 @@ impl Lab {
         }
     }
 
-    pub(super) fn change_sentence(
+    pub(super) fn change_caption(
         &self,
         frame: &Frame,
         holdings: &ReplicaVersions,
         entry: &Entry,
         change: &Intervention,
     ) -> Caption {
-        let shortage = || shortage(frame, holdings);
+        let quorum_warning = || quorum_warning(frame, holdings);
         match change {
             Intervention::Quorum(_) => Caption::new(
                 text!(
@@ -42,48 +42,48 @@ impl Lab {
                     r = frame.quorum.r(),
                     w = frame.quorum.w()
                 ),
-                shortage().unwrap_or_else(|| frame.guarantee.describe_simply().to_owned()),
+                quorum_warning().unwrap_or_else(|| frame.guarantee.describe_simply().to_owned()),
             ),
             Intervention::Crash(node) => Caption::new(
                 text!("{node} is down. Its disk stays."),
-                shortage()
-                    .or_else(|| self.suspicion(*node))
+                quorum_warning()
+                    .or_else(|| self.describe_suspicion(*node))
                     .unwrap_or_else(|| holdings.describe_agreement()),
             ),
             Intervention::Wipe(node) => Caption::new(
                 text!("{node} is down, and its disk is empty."),
-                shortage().unwrap_or_else(|| holdings.describe_agreement()),
+                quorum_warning().unwrap_or_else(|| holdings.describe_agreement()),
             ),
             Intervention::Restart(node) => {
                 Caption::new(text!("{node} is back."), holdings.describe_agreement())
             }
-            Intervention::Cut(_) if !frame.cuts.is_empty() => self.partition_sentence(holdings),
+            Intervention::Cut(_) if !frame.cuts.is_empty() => self.partition_caption(holdings),
             Intervention::Heal => {
                 Caption::new(text!("The network is healed."), holdings.describe_agreement())
             }
             Intervention::Settings(settings)
-                if let Some(sentence) = self.switch_sentence(entry, settings) =>
+                if let Some(caption) = self.settings_caption(entry, settings) =>
             {
-                sentence
+                caption
             }
-            _ => self.rest_sentence(holdings),
+            _ => self.idle_caption(holdings),
         }
     }
 
     /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
-    pub(super) fn rest_sentence(&self, holdings: &ReplicaVersions) -> Caption {
+    pub(super) fn idle_caption(&self, holdings: &ReplicaVersions) -> Caption {
         let nodes = self.members().len();
-        let key = short(holdings.key.name());
-        let point = count!(
+        let key = shorten(holdings.key.name());
+        let headline = count!(
             holdings.replicas.len() as u64,
             "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
             "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}."
         );
-        Caption::new(point, holdings.describe_agreement())
+        Caption::new(headline, holdings.describe_agreement())
     }
 
     /// Describes whether the other nodes suspect a crashed node. Returns `None` if there is no failure detector.
-    fn suspicion(&self, node: NodeId) -> Option<String> {
+    fn describe_suspicion(&self, node: NodeId) -> Option<String> {
         if !self.cluster().settings().gossip.on {
             return None;
         }
@@ -95,27 +95,27 @@ impl Lab {
         })
     }
 
-    fn partition_sentence(&self, holdings: &ReplicaVersions) -> Caption {
+    fn partition_caption(&self, holdings: &ReplicaVersions) -> Caption {
         let sides = self.sides();
         let [first, second, ..] = sides.as_slice() else {
             return Caption::new(text!("Some links are cut."), holdings.describe_agreement());
         };
-        let reached = |side: &[NodeId]| {
+        let replicas_on = |side: &[NodeId]| {
             holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
         };
         let all = holdings.replicas.len();
         // If the scenario names its own people, they can be on either side, so the caption does not name Ann and Ben.
-        let point = if self.scenario().names.people.is_empty() {
+        let headline = if self.scenario().names.people.is_empty() {
             text!(
                 "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
-                first = reached(first),
-                second = reached(second)
+                first = replicas_on(first),
+                second = replicas_on(second)
             )
         } else {
             text!(
                 "A partition: one side has {first} of {all} replicas, and another {second}.",
-                first = reached(first),
-                second = reached(second)
+                first = replicas_on(first),
+                second = replicas_on(second)
             )
         };
         let cluster = self.cluster();
@@ -131,25 +131,25 @@ impl Lab {
             && holdings.newest.is_live()
             && Person::PLAYED.into_iter().all(has_read)
         {
-            text!("Both have read {value}.", value = values_of(&holdings.newest))
+            text!("Both have read {value}.", value = list_sibling_values(&holdings.newest))
         } else {
             holdings.describe_agreement()
         };
-        Caption::new(point, detail)
+        Caption::new(headline, detail)
     }
 
     /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
     /// repair on or off. Returns `None` for any other settings change.
-    fn switch_sentence(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
+    fn settings_caption(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
         let mut earlier =
             self.interventions().rev().skip_while(|other| other.number >= entry.number);
-        let before = earlier.find_map(|other| match &other.kind {
-            EntryKind::Intervention(Intervention::Settings(before)) => Some(&**before),
+        let previous = earlier.find_map(|other| match &other.kind {
+            EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
             _ => None,
         });
-        let before = before.unwrap_or(&self.scenario().store);
-        let repairs = |settings: &Settings| settings.read_repair != ReadRepair::Off;
-        let (point, detail) = if settings.quorum.sloppy != before.quorum.sloppy {
+        let previous = previous.unwrap_or(&self.scenario().store);
+        let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
+        let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
             if settings.quorum.sloppy {
                 (
                     text!("The quorum is sloppy."),
@@ -158,7 +158,7 @@ impl Lab {
             } else {
                 (text!("The quorum is strict."), text!("Only the replicas of a key can vote."))
             }
-        } else if settings.hints.on != before.hints.on {
+        } else if settings.hints.on != previous.hints.on {
             if settings.hints.on {
                 (
                     text!("Hinted handoff is on."),
@@ -167,7 +167,7 @@ impl Lab {
             } else {
                 (text!("Hinted handoff is off."), text!("No node delivers a write later."))
             }
-        } else if settings.anti_entropy.on != before.anti_entropy.on {
+        } else if settings.anti_entropy.on != previous.anti_entropy.on {
             if settings.anti_entropy.on {
                 (
                     text!("Anti-entropy is on."),
@@ -176,19 +176,19 @@ impl Lab {
             } else {
                 (text!("Anti-entropy is off."), text!("Replicas do not compare their keys."))
             }
-        } else if repairs(settings) == repairs(before) {
+        } else if has_read_repair(settings) == has_read_repair(previous) {
             return None;
-        } else if repairs(settings) {
+        } else if has_read_repair(settings) {
             (text!("Read repair is on."), text!("A read updates the stale replicas that it finds."))
         } else {
             (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
         };
-        Some(Caption::new(point, detail))
+        Some(Caption::new(headline, detail))
     }
 }
 
 /// Returns a warning if too few replicas are up for a strict quorum.
-fn shortage(frame: &Frame, holdings: &ReplicaVersions) -> Option<String> {
+fn quorum_warning(frame: &Frame, holdings: &ReplicaVersions) -> Option<String> {
     if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
         return None;
     }
@@ -197,9 +197,9 @@ fn shortage(frame: &Frame, holdings: &ReplicaVersions) -> Option<String> {
     if down.is_empty() {
         return None;
     }
-    let up = holdings.replicas.len() - down.len();
-    let nodes = names(&down);
-    match (up < usize::from(frame.quorum.w()), up < usize::from(frame.quorum.r())) {
+    let up_count = holdings.replicas.len() - down.len();
+    let nodes = list_nodes(&down);
+    match (up_count < usize::from(frame.quorum.w()), up_count < usize::from(frame.quorum.r())) {
         (true, true) => Some(text!("Without {nodes}, no write and no read can reach its quorum.")),
         (true, false) => Some(text!("Without {nodes}, no write can reach its quorum.")),
         (false, true) => Some(text!("Without {nodes}, no read can reach its quorum.")),

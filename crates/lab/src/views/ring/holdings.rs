@@ -5,7 +5,7 @@ use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId};
 
-use super::caption::{names, values_of};
+use super::caption::{list_nodes, list_sibling_values};
 use crate::lab::Lab;
 
 /// The versions of a key at each of its replicas.
@@ -19,7 +19,7 @@ pub(super) struct ReplicaVersions {
 }
 
 impl Lab {
-    pub(super) fn key_holdings(&self, key: &Key) -> ReplicaVersions {
+    pub(super) fn replica_versions(&self, key: &Key) -> ReplicaVersions {
         let cluster = self.cluster();
         let order = cluster.settings().versions.order;
         let preferred = cluster.preference_list(key);
@@ -54,7 +54,7 @@ impl ReplicaVersions {
     /// Describes whether the replicas agree, in a sentence.
     pub(super) fn describe_agreement(&self) -> String {
         let stale = self.stale();
-        let value = values_of(&self.newest);
+        let value = list_sibling_values(&self.newest);
         if stale.is_empty() && self.newest.is_live() {
             text!("Every replica has {value}.")
         } else if stale.is_empty() {
@@ -64,7 +64,7 @@ impl ReplicaVersions {
         } else if self.newest.values().count() > 1 {
             text!("The replicas hold conflicting versions: {value}.")
         } else {
-            let nodes = names(&stale);
+            let nodes = list_nodes(&stale);
             count!(
                 stale.len() as u64,
                 "{nodes} is stale: it lacks the newest version.",

@@ -56,9 +56,9 @@ impl Lab {
 }
 
 impl Join {
-    pub(super) fn sentence(self, is_streaming_on: bool) -> Caption {
+    pub(super) fn caption(self, is_streaming_on: bool) -> Caption {
         let Self { node, keys, taken, arrived, is_complete } = self;
-        let point = count!(
+        let headline = count!(
             keys,
             "{node} takes over {taken} of # key.",
             "{node} takes over {taken} of # keys."
@@ -70,6 +70,6 @@ impl Join {
         } else {
             text!("Streaming from their old replicas: {arrived} of {taken} have arrived.")
         };
-        Caption::new(point, detail)
+        Caption::new(headline, detail)
     }
 }

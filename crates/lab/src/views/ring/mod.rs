@@ -20,13 +20,13 @@ use ringside_language::text;
 use ringside_sim::EntryKind;
 use ringside_store::{Event, Instant, NodeId, Operation, RequestId};
 
-use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, versions};
+use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, version_frames};
 use super::guarantees::Strength;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
 use history::EarlierOperations;
 use holdings::ReplicaVersions;
-use requests::Request;
+use requests::RequestContext;
 
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -44,7 +44,7 @@ pub struct RingFrame {
     /// The topic of the caption.
     pub topic: Topic,
     /// The two lines of text that explain what the view shows.
-    pub sentence: Caption,
+    pub caption: Caption,
 }
 
 /// A node that holds the key: a replica, or a fallback with a hint.
@@ -64,7 +64,7 @@ pub struct HolderFrame {
 
 impl HolderFrame {
     /// Whether the node is a replica that both has the write and answered the read.
-    pub const fn is_shared(&self) -> bool {
+    pub const fn is_in_both_quorums(&self) -> bool {
         self.is_written && self.is_read && self.fallback_for.is_none()
     }
 }
@@ -73,28 +73,28 @@ impl Lab {
     /// Returns the data for the Ring view of the key that `frame` has selected. The frame must be the current frame.
     pub fn ring_frame(&self, frame: &Frame, narration: Narration) -> RingFrame {
         let Some(key) = &frame.key else {
-            let sentence = Caption::new(text!("No key is selected."), "");
-            return RingFrame { is_forecast: true, sentence, ..RingFrame::default() };
+            let caption = Caption::new(text!("No key is selected."), "");
+            return RingFrame { is_forecast: true, caption, ..RingFrame::default() };
         };
-        let holdings = self.key_holdings(&self.key(&key.key));
+        let holdings = self.replica_versions(&self.key(&key.key));
         // The marks and the caption come from the journal, which keeps only the latest entries.
-        let first = self.journal(0..u64::MAX).next();
+        let oldest_entry = self.journal(0..u64::MAX).next();
         let operation = frame.operation.as_ref().filter(|operation| {
-            let is_kept =
-                first.is_some_and(|first| first.number == 0 || first.at < operation.invoked);
-            is_kept && operation.key == key.key
+            let is_in_journal = oldest_entry
+                .is_some_and(|oldest| oldest.number == 0 || oldest.at < operation.invoked);
+            is_in_journal && operation.key == key.key
         });
-        let subject = self.subject(&holdings, operation, narration);
+        let subject = self.choose_subject(&holdings, operation, narration);
 
-        let mut holders = self.holders(key);
-        let (answer, sentence) = if let Some(operation) = subject.operation() {
+        let mut holders = self.key_holders(key);
+        let (answer, caption) = if let Some(operation) = subject.operation() {
             let history = self.history(operation, &holdings.key);
             self.mark_operation(operation, &history, &mut holders);
-            let request = Request { operation, history: &history, holders: &holders };
-            (Some(request.answer(self)), request.sentence(self, subject.repair().as_ref()))
+            let request = RequestContext { operation, history: &history, holders: &holders };
+            (Some(request.answer(self)), request.caption(self, subject.repair().as_ref()))
         } else {
-            Self::forecast(frame, &holdings, &mut holders);
-            (None, self.cluster_sentence(frame, &holdings, &subject))
+            Self::mark_worst_case(frame, &holdings, &mut holders);
+            (None, self.cluster_caption(frame, &holdings, &subject))
         };
         RingFrame {
             holders,
@@ -103,12 +103,12 @@ impl Lab {
             stale: holdings.stale(),
             has_conflict: holdings.newest.len() > 1,
             topic: subject.topic(self),
-            sentence,
+            caption,
         }
     }
 
     /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
-    fn holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
+    fn key_holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
         let name = self.key(&key.key);
         let (mut replicas, mut fallbacks) = (Vec::new(), Vec::new());
         for view in self.run.cluster.nodes() {
@@ -122,7 +122,7 @@ impl Lab {
             if let Some(replica) = key.replicas.iter().find(|replica| replica.node == view.id) {
                 replicas.push(new_holder(replica.versions.clone(), None));
             } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&name).next() {
-                fallbacks.push(new_holder(versions(siblings), Some(target)));
+                fallbacks.push(new_holder(version_frames(siblings), Some(target)));
             }
         }
         replicas.append(&mut fallbacks);
@@ -131,26 +131,26 @@ impl Lab {
 
     /// Marks the worst case among the running replicas: W written replicas and R read replicas that overlap as little
     /// as possible.
-    fn forecast(frame: &Frame, holdings: &ReplicaVersions, holders: &mut [HolderFrame]) {
+    fn mark_worst_case(frame: &Frame, holdings: &ReplicaVersions, holders: &mut [HolderFrame]) {
         // Consistency levels count answers per data centre, which R and W alone cannot express.
         if frame.guarantee.has_levels && frame.placement.is_some() {
             return;
         }
         let stale = holdings.stale();
-        let (behind, mut ranked): (Vec<usize>, Vec<usize>) =
+        let (stale_indices, mut ranked): (Vec<usize>, Vec<usize>) =
             (0..holdings.replicas.len()).partition(|index| stale.contains(&holders[*index].node));
         let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
         ranked.retain(is_up);
-        let mut written = usize::from(frame.quorum.w());
+        let mut written_count = usize::from(frame.quorum.w());
         if frame.guarantee.strength() == Strength::Broken {
             // Raising W does not bring a finished write to more replicas.
-            written = written.min(ranked.len());
+            written_count = written_count.min(ranked.len());
         }
-        ranked.extend(behind.into_iter().filter(is_up));
-        let answering = ranked.len();
+        ranked.extend(stale_indices.into_iter().filter(is_up));
+        let running_count = ranked.len();
         for (rank, index) in ranked.into_iter().enumerate() {
-            holders[index].is_written = rank < written;
-            holders[index].is_read = rank + usize::from(frame.quorum.r()) >= answering;
+            holders[index].is_written = rank < written_count;
+            holders[index].is_read = rank + usize::from(frame.quorum.r()) >= running_count;
         }
     }
 
@@ -164,10 +164,10 @@ impl Lab {
         if operation.operation == Operation::Get {
             return self.mark_read(operation, history, holders);
         }
-        let stored = self.stored(operation.request, operation.invoked, self.now());
+        let stored = self.nodes_that_stored(operation.request, operation.invoked, self.now());
         for holder in holders {
             holder.is_written =
-                stored.contains(&holder.node) || has_counted(operation, holder.node);
+                stored.contains(&holder.node) || has_counted_vote(operation, holder.node);
         }
     }
 
@@ -180,37 +180,39 @@ impl Lab {
         holders: &mut [HolderFrame],
     ) {
         let stored = match history.last_write {
-            Some((write, invoked)) => self.stored(write, invoked, read.invoked),
+            Some((write, invoked)) => self.nodes_that_stored(write, invoked, read.invoked),
             None => Vec::new(),
         };
         let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
         let returned = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
         for holder in holders {
-            holder.is_read = has_counted(read, holder.node);
+            holder.is_read = has_counted_vote(read, holder.node);
             let answer =
                 read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
-            let has_answer = answer.is_some_and(|replica| {
+            let has_returned_version = answer.is_some_and(|replica| {
                 replica.versions.iter().any(|version| returned.contains(version))
             });
-            holder.is_written =
-                !(is_stale && holder.is_read) && (has_answer || stored.contains(&holder.node));
+            holder.is_written = !(is_stale && holder.is_read)
+                && (has_returned_version || stored.contains(&holder.node));
         }
     }
 
     /// Lists the nodes that stored a write, or a hint for it, between two times.
-    fn stored(&self, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
+    fn nodes_that_stored(&self, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
         let entries = self.journal(0..u64::MAX).rev().take_while(|entry| entry.at >= from);
-        let own = entries.filter(|entry| entry.at <= until && entry.kind.request() == Some(write));
-        own.filter_map(|entry| match &entry.kind {
-            EntryKind::Node { node, event: Event::Stored { .. } | Event::HintKept { .. } } => {
-                Some(*node)
-            }
-            _ => None,
-        })
-        .collect()
+        let write_entries =
+            entries.filter(|entry| entry.at <= until && entry.kind.request() == Some(write));
+        write_entries
+            .filter_map(|entry| match &entry.kind {
+                EntryKind::Node { node, event: Event::Stored { .. } | Event::HintKept { .. } } => {
+                    Some(*node)
+                }
+                _ => None,
+            })
+            .collect()
     }
 }
 
-fn has_counted(operation: &OperationFrame, node: NodeId) -> bool {
+fn has_counted_vote(operation: &OperationFrame, node: NodeId) -> bool {
     operation.counted_votes.iter().any(|vote| vote.node == node)
 }

@@ -6,7 +6,7 @@ use ringside_sorted::sort_by_key;
 use ringside_store::settings::ReadRepair;
 use ringside_store::{Event, Key, NodeId, RequestId};
 
-use super::caption::{Caption, values_of};
+use super::caption::{Caption, list_sibling_values};
 use super::holdings::ReplicaVersions;
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
@@ -57,14 +57,14 @@ impl RepairKind {
 impl Lab {
     /// Returns the task of a repair of a key that has a message in flight, or `None` if there is no such repair.
     pub fn repair_task(&self, key: &str) -> Option<RequestId> {
-        let repairs = self.repairs_under_way(&self.key_holdings(&self.key(key)), None);
+        let repairs = self.repairs_under_way(&self.replica_versions(&self.key(key)), None);
         Some(repairs.first()?.task)
     }
 
     /// Whether a running node will repair a stale replica of a key in the background, with a hint or by anti-entropy.
     pub fn is_repair_expected(&self, key: &str) -> bool {
         let cluster = self.cluster();
-        let holdings = self.key_holdings(&self.key(key));
+        let holdings = self.replica_versions(&self.key(key));
         let can_deliver = || {
             cluster.nodes_and_people().any(|view| {
                 let mut hints = view.disk.hints().of_key(&holdings.key);
@@ -121,7 +121,7 @@ impl Lab {
                     if repairs_reads
                         && read.is_some_and(|read| read.request == task)
                         && holdings.lacks(to, from)
-                        && holdings.is_news(to, &contents) =>
+                        && holdings.carries_new_value(to, &contents) =>
                 {
                     RepairKind::ReadRepairSent
                 }
@@ -154,34 +154,36 @@ impl Lab {
     }
 
     /// Returns the latest completed repair step that `is_relevant` accepts. Searches the journal backwards for as long as
-    /// `is_later` accepts the entries.
+    /// `is_recent` accepts the entries.
     pub(super) fn last_repair(
         &self,
         key: &Key,
-        is_later: &dyn Fn(&Entry) -> bool,
+        is_recent: &dyn Fn(&Entry) -> bool,
         is_relevant: &dyn Fn(&Repair) -> bool,
     ) -> Option<Repair> {
-        for entry in self.journal(0..u64::MAX).rev().take_while(|entry| is_later(entry)) {
+        for entry in self.journal(0..u64::MAX).rev().take_while(|entry| is_recent(entry)) {
             let EntryKind::Node { node, event } = &entry.kind else { continue };
             let (kind, from, to) = match event {
-                Event::Repaired { key: its, changed: true, .. } if its == key => {
+                Event::Repaired { key: event_key, changed: true, .. } if event_key == key => {
                     (RepairKind::ReadRepaired, *node, *node)
                 }
-                Event::HintKept { key: its, target, .. }
-                    if its == key && self.keeps_hint(*node, *target, key) =>
+                Event::HintKept { key: event_key, target, .. }
+                    if event_key == key && self.keeps_hint(*node, *target, key) =>
                 {
                     (RepairKind::HintKept, *node, *target)
                 }
                 // The holder drops its hint only when the acknowledgement has come back.
-                Event::AcceptedHandoff { key: its, from, .. }
-                    if its == key && self.keeps_hint(*from, *node, key) =>
+                Event::AcceptedHandoff { key: event_key, from, .. }
+                    if event_key == key && self.keeps_hint(*from, *node, key) =>
                 {
                     (RepairKind::HandedOff, *from, *node)
                 }
-                Event::HandedOff { key: its, target, hint: true, .. } if its == key => {
+                Event::HandedOff { key: event_key, target, hint: true, .. } if event_key == key => {
                     (RepairKind::HandedOff, *node, *target)
                 }
-                Event::Exchanged { key: its, peer, changed: true, .. } if its == key => {
+                Event::Exchanged { key: event_key, peer, changed: true, .. }
+                    if event_key == key =>
+                {
                     (RepairKind::Reconciled, *peer, *node)
                 }
                 _ => continue,
@@ -197,8 +199,10 @@ impl Lab {
 
 impl ReplicaVersions {
     /// Whether a message carries a value that a replica does not hold.
-    fn is_news(&self, node: NodeId, contents: &Contents) -> bool {
-        let holds = |value| self.at(node).is_some_and(|held| held.values().any(|own| own == value));
+    fn carries_new_value(&self, node: NodeId, contents: &Contents) -> bool {
+        let holds = |value| {
+            self.at(node).is_some_and(|held| held.values().any(|held_value| held_value == value))
+        };
         match contents {
             Contents::Value(value) => !holds(value),
             Contents::Siblings(one, other) => !holds(one) || !holds(other),
@@ -212,8 +216,9 @@ impl Repair {
     pub(super) fn describe(self, lab: &Lab, key: &Key) -> String {
         let Self { from, to, .. } = self;
         let receiver = lab.cluster().node(to);
-        let value =
-            values_of(&receiver.and_then(|view| view.disk.get(key).cloned()).unwrap_or_default());
+        let value = list_sibling_values(
+            &receiver.and_then(|view| view.disk.get(key).cloned()).unwrap_or_default(),
+        );
         match self.kind {
             RepairKind::ReadRepairSent => {
                 text!("Read repair: {from} sends {to} the version that it lacks.")
@@ -244,7 +249,7 @@ impl Repair {
     }
 
     /// Returns the caption for the step: what happens, and why.
-    pub(super) fn sentence(self, lab: &Lab, key: &Key) -> Caption {
+    pub(super) fn caption(self, lab: &Lab, key: &Key) -> Caption {
         let Self { from, to, .. } = self;
         let detail = match self.kind {
             RepairKind::ReadRepairSent | RepairKind::ReadRepaired => {

@@ -5,8 +5,8 @@ mod model;
 pub mod runbook;
 
 pub use crate::observers::metrics::{
-    Buckets, COMPRESSION, Messages, Metrics, Operations, Quantiles, QuorumFigures, Report,
-    RingReport, SECOND_US, Summary, Updates,
+    AlertMetrics, Buckets, COMPRESSION, MessageReport, OperationReport, Quantiles, QuorumFigures,
+    RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
 pub use changes::{ClusterChange, PartitionSpan};
 pub use model::ModelParameters;
@@ -83,12 +83,12 @@ impl Lab {
     }
 
     /// Starts counting the metrics that an instrumented store would export.
-    pub fn export_metrics(&mut self, metrics: Metrics) {
+    pub fn export_metrics(&mut self, metrics: AlertMetrics) {
         self.checker.metrics.export(metrics);
     }
 
     /// Returns the exported metrics, or `None` if the run has none.
-    pub const fn metrics(&self) -> Option<&Metrics> {
+    pub const fn metrics(&self) -> Option<&AlertMetrics> {
         self.checker.metrics.metrics()
     }
 

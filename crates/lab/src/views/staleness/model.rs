@@ -13,9 +13,9 @@ use crate::lab::Lab;
 use crate::scenario::{Distribution, Workload};
 
 /// A caveat mentions timeouts if more than this share of round trips exceed the timeout.
-const RARE: f64 = 0.001;
+const TIMEOUT_SHARE_THRESHOLD: f64 = 0.001;
 /// Writes of a key rarely overlap if the time between them is at least this many times the duration of a write.
-const FAR_BETWEEN: f64 = 20.0;
+const MIN_WRITE_GAP_FACTOR: f64 = 20.0;
 /// A layout keeps the ring order of at least this many nodes after a key.
 const MIN_ORDERED_NODES: usize = 8;
 /// The maximum number of workload keys that are considered individually.
@@ -42,10 +42,10 @@ impl Lab {
     /// Returns a message if the model cannot represent the run's parameters.
     pub fn model_parameters(&self) -> Result<ModelParameters, String> {
         let wars = self.model(self.run.cluster.quorum())?;
-        let mut caveats = network(self.run.cluster.channels());
-        caveats.extend(self.clients(&wars));
-        caveats.extend(store(self.run.cluster.settings()));
-        caveats.extend(self.present_faults());
+        let mut caveats = network_caveats(self.run.cluster.channels());
+        caveats.extend(self.client_caveats(&wars));
+        caveats.extend(store_caveats(self.run.cluster.settings()));
+        caveats.extend(self.fault_caveats());
         Ok(ModelParameters { wars, caveats })
     }
 
@@ -78,31 +78,32 @@ impl Lab {
     /// Returns the delays of the four legs, and the layouts of regions if there are several.
     pub(crate) fn legs(&self) -> Legs {
         let channels = self.run.cluster.channels();
-        let of = |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
+        let delay_of =
+            |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
         let ringside_sim::Legs { w, a, r, s } = &channels.legs;
         let levels = self.run.cluster.levels();
         let has_centres =
             [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
-        let several = |regions: &Regions| {
+        let are_relevant = |regions: &Regions| {
             regions.count > 1 && (has_centres || regions.apart > Duration::ZERO)
         };
-        let regions = channels.regions.filter(several);
+        let regions = channels.regions.filter(are_relevant);
         let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
         let layouts = regions.map_or_else(Vec::new, |regions| self.layouts(regions));
-        Legs { w: of(w), a: of(a), r: of(r), s: of(s), remote_ms, layouts }
+        Legs { w: delay_of(w), a: delay_of(a), r: delay_of(r), s: delay_of(s), remote_ms, layouts }
     }
 
     /// Lists the sequences of regions that follow keys on the ring, each with its weight. Only the order of the first
     /// nodes matters, because no key has more replicas. Sorting the remaining nodes merges equivalent layouts.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
-        let distinct = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
+        let ordered_count = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
-        for (weight, nodes) in self.around_keys() {
-            let mut around: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
-            if let Some(others) = around.get_mut(distinct..) {
-                ringside_sorted::sort_few(others);
+        for (weight, nodes) in self.weighted_preference_lists() {
+            let mut node_regions: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
+            if let Some(unordered) = node_regions.get_mut(ordered_count..) {
+                ringside_sorted::sort_few(unordered);
             }
-            *weights.entry(around).or_default() += weight;
+            *weights.entry(node_regions).or_default() += weight;
         }
         let weights = weights.into_iter().filter(|(_, weight)| *weight > 0.0);
         weights.map(|(regions, weight)| Layout { weight, regions }).collect()
@@ -110,20 +111,21 @@ impl Lab {
 
     /// Lists preference lists that extend over all nodes, each with a weight. There is one list for each key of the
     /// workload if it has few keys, and otherwise one for each arc of the ring.
-    fn around_keys(&self) -> Vec<(f64, PreferenceList)> {
+    fn weighted_preference_lists(&self) -> Vec<(f64, PreferenceList)> {
         let (ring, workload) = (self.run.cluster.ring(), &self.run.workload);
         let nodes = ring.nodes().len() as u16;
         if workload.on && workload.keys <= MAX_RANKED_KEYS {
-            let around = |number| ring.preference_list(SimLoad::key(number).position(), nodes);
-            return shares(workload).into_iter().zip((0..).map(around)).collect();
+            let preference_list =
+                |number| ring.preference_list(SimLoad::key(number).position(), nodes);
+            return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
         }
         let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
         ring.arcs(nodes).into_iter().map(|(range, list)| (length(range), list)).collect()
     }
 
     /// Returns the caveats for client behaviour that the model ignores.
-    fn clients(&self, wars: &Wars) -> Vec<String> {
-        let of_coordinator = match self.run.cluster.coordinator() {
+    fn client_caveats(&self, wars: &Wars) -> Vec<String> {
+        let coordinator_caveat = match self.run.cluster.coordinator() {
             CoordinatorChoice::Replica | CoordinatorChoice::Any | CoordinatorChoice::Apart => None,
             CoordinatorChoice::Fixed => Some(text!(
                 "Each client always uses the same node, but the model picks a random node for each \
@@ -134,33 +136,33 @@ impl Lab {
                  operation."
             )),
         };
-        let mut caveats: Vec<String> = of_coordinator.map(str::to_owned).into_iter().collect();
+        let mut caveats: Vec<String> = coordinator_caveat.map(str::to_owned).into_iter().collect();
         let workload = &self.run.workload;
         let legs = wars.legs();
         let write_ms = legs.w.mean_ms() + legs.a.mean_ms() + 2.0 * legs.remote_ms;
-        let busiest = shares(workload).first().copied().unwrap_or(1.0);
-        let writes = workload.rate * (1.0 - workload.read_share) * busiest;
-        if workload.on && writes * write_ms * FAR_BETWEEN > 1e3 {
+        let busiest_key_share = key_shares(workload).first().copied().unwrap_or(1.0);
+        let writes_per_second = workload.rate * (1.0 - workload.read_share) * busiest_key_share;
+        if workload.on && writes_per_second * write_ms * MIN_WRITE_GAP_FACTOR > 1e3 {
             caveats.push(text!(
                 "The busiest key is written about every {gap:.0} ms, so writes overlap. The model \
                  assumes a single write.",
-                gap = 1e3 / writes
+                gap = 1e3 / writes_per_second
             ));
         }
         let timeout = self.run.scenario.cluster.request_timeout;
-        let late = chance_above(legs, timeout);
-        if late > RARE {
+        let timeout_chance = round_trip_chance_above(legs, timeout);
+        if timeout_chance > TIMEOUT_SHARE_THRESHOLD {
             caveats.push(text!(
                 "About one round trip in {trips:.0} takes longer than the coordinator\u{2019}s \
                  timeout of {timeout}.",
-                trips = 1.0 / late
+                trips = 1.0 / timeout_chance
             ));
         }
         caveats
     }
 
     /// Returns a caveat for each kind of fault that is active now.
-    fn present_faults(&self) -> Vec<String> {
+    fn fault_caveats(&self) -> Vec<String> {
         let cluster = &self.run.cluster;
         let mut caveats = Vec::new();
         let mut add = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
@@ -168,38 +170,43 @@ impl Lab {
                 caveats.push(describe(joined(&nodes)));
             }
         };
-        let which = |is: &dyn Fn(&NodeView<'_>) -> bool| {
-            cluster.nodes().filter(|view| is(view)).map(|view| view.id).collect::<Vec<_>>()
+        let nodes_where = |predicate: &dyn Fn(&NodeView<'_>) -> bool| {
+            cluster.nodes().filter(|view| predicate(view)).map(|view| view.id).collect::<Vec<_>>()
         };
         let is_member = |view: &NodeView<'_>| !view.disk.status().is_gone();
-        add(which(&|view| is_member(view) && !view.up), |nodes| text!("Nodes are down: {nodes}."));
-        add(which(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
-        add(which(&|view| view.slow_by > Duration::ZERO), |nodes| {
+        add(nodes_where(&|view| is_member(view) && !view.up), |nodes| {
+            text!("Nodes are down: {nodes}.")
+        });
+        add(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
+        add(nodes_where(&|view| view.slow_by > Duration::ZERO), |nodes| {
             text!("Nodes are slow: {nodes}.")
         });
-        let moves = |view: &NodeView<'_>| {
+        let is_moving_ranges = |view: &NodeView<'_>| {
             let fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
             is_member(view) && (view.disk.status() != Status::Normal || fetching)
         };
-        add(which(&moves), |nodes| text!("Ranges are moving to or from these nodes: {nodes}."));
-        let is_off = |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
+        add(nodes_where(&is_moving_ranges), |nodes| {
+            text!("Ranges are moving to or from these nodes: {nodes}.")
+        });
+        let has_wrong_clock =
+            |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
         if cluster.settings().versions.order == Order::LastWriteWins {
-            add(which(&is_off), |nodes| {
+            add(nodes_where(&has_wrong_clock), |nodes| {
                 text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
             });
         }
-        let cut = cluster.cuts().len() + cluster.clogs().len();
-        if cut > 0 {
+        let blocked_links = cluster.cuts().len() + cluster.clogs().len();
+        if blocked_links > 0 {
             caveats.push(count!(
-                cut as u64,
+                blocked_links as u64,
                 "# link is cut or clogged.",
                 "# links are cut or clogged."
             ));
         }
-        let strained = cluster.impairments().len();
-        if strained > 0 {
+        let impaired_links = cluster.impairments().len();
+        if impaired_links > 0 {
             caveats.push(count!(
-                strained as u64,
+                impaired_links as u64,
                 "# link is slow or lossy.",
                 "# links are slow or lossy."
             ));
@@ -216,7 +223,7 @@ impl Lab {
 }
 
 /// Returns the caveats for network behaviour that the model ignores.
-fn network(channels: &Channels) -> Vec<String> {
+fn network_caveats(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
     let mut add = |share: f64, describe: fn(f64) -> String| {
         if share > 0.0 {
@@ -228,8 +235,9 @@ fn network(channels: &Channels) -> Vec<String> {
     add(channels.reordering, |share| {
         text!("{share:.1}% of messages between nodes are delayed a second time.")
     });
-    let own = |link: &&ringside_sim::LinkModel| link.latency.is_some() || link.loss.is_some();
-    let links = channels.links.values().filter(own).count();
+    let has_own_settings =
+        |link: &&ringside_sim::LinkModel| link.latency.is_some() || link.loss.is_some();
+    let links = channels.links.values().filter(has_own_settings).count();
     if links > 0 {
         caveats.push(count!(
             links as u64,
@@ -241,7 +249,7 @@ fn network(channels: &Channels) -> Vec<String> {
 }
 
 /// Returns the caveats for store features that the model ignores.
-fn store(settings: &Settings) -> Vec<String> {
+fn store_caveats(settings: &Settings) -> Vec<String> {
     let quorum = &settings.quorum;
     let caveats = [
         (
@@ -265,12 +273,16 @@ fn store(settings: &Settings) -> Vec<String> {
             text!("Slow reads ask one more replica."),
         ),
     ];
-    caveats.into_iter().filter(|(is, _)| *is).map(|(_, caveat)| caveat.to_owned()).collect()
+    caveats
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, caveat)| caveat.to_owned())
+        .collect()
 }
 
 /// Returns the share of a workload's operations that goes to each of its most popular keys. If a skewed workload has
 /// more than [`MAX_RANKED_KEYS`] keys, the shares are upper bounds.
-fn shares(workload: &Workload) -> Vec<f64> {
+fn key_shares(workload: &Workload) -> Vec<f64> {
     let keys = workload.keys.clamp(1, MAX_RANKED_KEYS);
     let popularity = match workload.distribution {
         Distribution::Uniform => Popularity::uniform(workload.keys.max(1)),
@@ -290,8 +302,8 @@ fn shares(workload: &Workload) -> Vec<f64> {
 
 /// Estimates the probability that a round trip takes longer than `time`, for writes or for reads, whichever is higher.
 /// It adds up the probabilities that a single leg takes that long, which is accurate far out in the tail.
-fn chance_above(legs: &Legs, time: Duration) -> f64 {
-    let left_ms = time.as_ms() - 2.0 * legs.remote_ms;
-    let above = |delay: &Delay| delay.chance_above(left_ms);
+fn round_trip_chance_above(legs: &Legs, time: Duration) -> f64 {
+    let remaining_ms = time.as_ms() - 2.0 * legs.remote_ms;
+    let above = |delay: &Delay| delay.chance_above(remaining_ms);
     f64::max(above(&legs.w) + above(&legs.a), above(&legs.r) + above(&legs.s)).min(1.0)
 }

@@ -5,18 +5,20 @@ use ringside_staleness::Measured;
 use ringside_staleness::slo::RunbookEntry;
 use ringside_store::{Duration, NodeId};
 
-use crate::format::{bytes, duration, fixed, length, list, percent, rounded, span};
+use crate::format::{
+    bytes, configured_duration, duration, fixed, list, measured_duration, percent, rounded,
+};
 use crate::views::frame::{Frame, NodeFrame};
 
 /// The maximum number of nodes or links that an entry lists by name.
-const NAMED: usize = 4;
+const MAX_LISTED: usize = 4;
 
 /// Returns the live figures for a runbook entry as text, such as `C and D are down`.
 ///
 /// The frame and the measurements must come from the same moment of the same run. The text has no full stop, because it
 /// is shown in a table cell.
-pub fn figures(look: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
-    match look {
+pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
+    match entry {
         RunbookEntry::LaggingReplicas => lagging_replicas(frame, measured),
         RunbookEntry::Network => network(frame),
         RunbookEntry::AntiEntropyBacklog => anti_entropy_backlog(frame, measured),
@@ -41,9 +43,16 @@ pub fn figures(look: RunbookEntry, frame: &Frame, measured: &Measured) -> String
 fn clocks(frame: &Frame) -> String {
     let skews =
         || frame.nodes.iter().filter(|node| !node.status.is_gone()).map(|node| node.skew_us);
-    match skews().max().zip(skews().min()).map_or(0, |(max_skew, least)| max_skew.abs_diff(least)) {
+    match skews()
+        .max()
+        .zip(skews().min())
+        .map_or(0, |(max_skew, min_skew)| max_skew.abs_diff(min_skew))
+    {
         0 => text!("all clocks agree").to_owned(),
-        us => text!("clocks differ by up to {time}", time = length(Duration::from_us(us))),
+        spread_us => text!(
+            "clocks differ by up to {time}",
+            time = measured_duration(Duration::from_us(spread_us))
+        ),
     }
 }
 
@@ -61,7 +70,9 @@ fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
 
 fn network(frame: &Frame) -> String {
     let delay = match frame.latency.mean_ms() {
-        Some(mean_ms) => text!("delays of {mean} on average", mean = length(duration(mean_ms))),
+        Some(mean_ms) => {
+            text!("delays of {mean} on average", mean = measured_duration(duration(mean_ms)))
+        }
         None => text!("delays whose tail is so long that they have no mean").to_owned(),
     };
     let lost = text!("{share} of messages lost", share = percent(frame.loss));
@@ -72,22 +83,22 @@ fn network(frame: &Frame) -> String {
 }
 
 fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
-    let (pairs, rule) = (measured.debt.pairs, frame.settings.anti_entropy);
-    if !rule.on {
+    let (pairs, anti_entropy) = (measured.debt.pairs, frame.settings.anti_entropy);
+    if !anti_entropy.on {
         return count!(
             pairs,
             "# replica to repair, and anti-entropy is off",
             "# replicas to repair, and anti-entropy is off"
         );
     }
-    let done = &frame.mechanisms.anti_entropy;
+    let counters = &frame.mechanisms.anti_entropy;
     count!(
         pairs,
         "# replica to repair; an exchange every {period}, {completed} of {begun} completed",
         "# replicas to repair; an exchange every {period}, {completed} of {begun} completed",
-        period = span(rule.period),
-        completed = done.completed,
-        begun = done.begun
+        period = configured_duration(anti_entropy.period),
+        completed = counters.completed,
+        begun = counters.begun
     )
 }
 
@@ -97,13 +108,13 @@ fn load(frame: &Frame) -> String {
     } else {
         text!("no requests except yours").to_owned()
     };
-    let waiting: u64 = frame.nodes.iter().map(|node| u64::from(node.waiting)).sum();
+    let waiting: u64 = frame.nodes.iter().map(|node| u64::from(node.queued_messages)).sum();
     let waiting = count!(waiting, "# message is queued at nodes", "# messages are queued at nodes");
-    let longest = frame.nodes.iter().max_by_key(|node| node.waiting);
-    match longest.filter(|node| node.waiting > 0) {
+    let longest = frame.nodes.iter().max_by_key(|node| node.queued_messages);
+    match longest.filter(|node| node.queued_messages > 0) {
         Some(node) => {
             let longest_queue =
-                text!("{most} of them at {node}", most = node.waiting, node = node.id);
+                text!("{most} of them at {node}", most = node.queued_messages, node = node.id);
             format!("{offered}; {waiting}, {longest_queue}")
         }
         None => format!("{offered}; {waiting}"),
@@ -113,9 +124,9 @@ fn load(frame: &Frame) -> String {
 fn nodes_down(frame: &Frame) -> String {
     let down = |node: &&NodeFrame| !node.up && !node.status.is_gone();
     let paused = |node: &&NodeFrame| node.up && node.paused;
-    let down = named(frame.nodes.iter().filter(down))
+    let down = count_and_name(frame.nodes.iter().filter(down))
         .map(|(number, nodes)| count!(number, "{nodes} is down", "{nodes} are down"));
-    let paused = named(frame.nodes.iter().filter(paused))
+    let paused = count_and_name(frame.nodes.iter().filter(paused))
         .map(|(number, nodes)| count!(number, "{nodes} is paused", "{nodes} are paused"));
     let parts: Vec<String> = down.into_iter().chain(paused).collect();
     if parts.is_empty() { text!("no node is down").to_owned() } else { parts.join("; ") }
@@ -140,8 +151,11 @@ fn hint_queues(frame: &Frame, measured: &Measured) -> String {
     let size = bytes(queue.bytes);
     let mut summary = count!(queue.held, "# hint held ({size})", "# hints held ({size})");
     if let Some(age_ms) = queue.oldest_ms {
-        summary =
-            text!("{words}, the oldest for {age}", age = length(duration(age_ms)), words = summary);
+        summary = text!(
+            "{words}, the oldest for {age}",
+            age = measured_duration(duration(age_ms)),
+            words = summary
+        );
     }
     if frame.settings.hints.on {
         summary
@@ -176,14 +190,14 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     } else {
         text!("handoff is off").to_owned()
     };
-    let held_back = frame.mechanisms.anti_entropy.throttled;
-    let held_back = count!(held_back, "throttled # time", "throttled # times");
+    let throttled = frame.mechanisms.anti_entropy.throttled;
+    let throttled = count!(throttled, "throttled # time", "throttled # times");
     let backlog = text!(
         "each second, {accrual} replicas become stale and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
-    format!("{exchanges}, {handoff}, {held_back}; {backlog}")
+    format!("{exchanges}, {handoff}, {throttled}; {backlog}")
 }
 
 fn partitions(frame: &Frame) -> String {
@@ -191,8 +205,8 @@ fn partitions(frame: &Frame) -> String {
     if cuts.is_empty() {
         return text!("no link is cut").to_owned();
     }
-    let links = cuts.iter().take(NAMED).map(|(from, to)| format!("{from} \u{2192} {to}"));
-    let more = (cuts.len() > NAMED).then(|| "\u{2026}".to_owned());
+    let links = cuts.iter().take(MAX_LISTED).map(|(from, to)| format!("{from} \u{2192} {to}"));
+    let more = (cuts.len() > MAX_LISTED).then(|| "\u{2026}".to_owned());
     let links = links.chain(more).collect::<Vec<_>>().join(", ");
     count!(cuts.len() as u64, "# link is cut ({links})", "# links are cut ({links})")
 }
@@ -202,7 +216,7 @@ fn stuck_replica(frame: &Frame) -> String {
         !node.status.is_gone()
             && (!node.up || node.paused || node.slow_by > Duration::ZERO || is_cut_off(frame, node))
     });
-    match named(suspects) {
+    match count_and_name(suspects) {
         Some((number, nodes)) => {
             count!(number, "{nodes} is not working normally", "{nodes} are not working normally")
         }
@@ -219,12 +233,12 @@ fn is_cut_off(frame: &Frame, node: &NodeFrame) -> bool {
 
 /// Returns the number of nodes and their names, such as `C and D`. Many nodes are described by their number instead.
 /// Returns `None` if there are no nodes.
-fn named<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64, String)> {
+fn count_and_name<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64, String)> {
     let nodes: Vec<NodeId> = nodes.map(|node| node.id).collect();
     let number = nodes.len() as u64;
     match nodes.len() {
         0 => None,
-        1..=NAMED => Some((number, list(&nodes))),
+        1..=MAX_LISTED => Some((number, list(&nodes))),
         _ => Some((number, count!(number, "# node", "# nodes"))),
     }
 }
@@ -242,8 +256,8 @@ mod tests {
         Lab::open(built_in.scenario().expect("a scenario")).expect("a run")
     }
 
-    fn line(lab: &Lab, look: RunbookEntry, measured: &Measured) -> String {
-        figures(look, &lab.frame(&Focus::default()), measured)
+    fn line(lab: &Lab, entry: RunbookEntry, measured: &Measured) -> String {
+        figures(entry, &lab.frame(&Focus::default()), measured)
     }
 
     #[test]

@@ -38,7 +38,7 @@ impl From<Breach> for Mark {
 /// A violation is reported for the shortest prefix of the history that shows it, together with the answer that ends
 /// that prefix. So the verdict stays the same while the history grows.
 pub(super) fn check(history: &KeyHistory) -> (RegisterVerdict, Option<Breach>) {
-    let (mut sound, mut broken) = (0, history.happenings.len());
+    let (mut sound, mut broken) = (0, history.events.len());
     let mut verdict = register::check(history, broken);
     if verdict.linearizable != Some(false) {
         return (verdict, None);
@@ -72,12 +72,12 @@ fn witness_end(history: &KeyHistory, verdict: &RegisterVerdict, until: usize) ->
         HistoryEvent::Over(number) => requests.contains(&history.operations[*number].request),
         HistoryEvent::Asked(_) => false,
     };
-    history.happenings[..until].iter().rposition(is_answer).map_or(until, |index| index + 1)
+    history.events[..until].iter().rposition(is_answer).map_or(until, |index| index + 1)
 }
 
 /// Returns the last answer in the first `until` events.
 fn last_answer(history: &KeyHistory, until: usize) -> Option<Breach> {
-    history.happenings[..until].iter().rev().find_map(|event| match event {
+    history.events[..until].iter().rev().find_map(|event| match event {
         HistoryEvent::Over(number) => Breach::of(&history.operations[*number]),
         HistoryEvent::Asked(_) => None,
     })

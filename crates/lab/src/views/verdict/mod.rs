@@ -61,12 +61,12 @@ pub struct Verdict {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clients: Option<&'static str>,
     /// The first read that returned siblings which were not concurrent, or `None` if there was none.
-    pub related: Option<RelatedSiblings>,
+    pub related: Option<FalseSiblings>,
 }
 
 /// A read that returned two siblings, although the writer of one sibling had seen the other.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct RelatedSiblings {
+pub struct FalseSiblings {
     /// The read's answer.
     pub read: Breach,
     /// A sentence that describes the two versions.
@@ -123,12 +123,14 @@ impl Lab {
                 "this checker is for ordinary values, and {key} is a counter or a set",
                 key = client_text(key)
             );
-            return Some(unknown(key, why));
+            return Some(unknown_verdict(key, why));
         }
         let verdict =
             self.observers.histories.show(&self.key(key), |history| check_history(key, history));
         let why = || text!("there were too many keys to record the history of each").to_owned();
-        verdict.or_else(|| self.observers.histories.overlooked().then(|| unknown(key, why())))
+        verdict.or_else(|| {
+            self.observers.histories.has_skipped_keys().then(|| unknown_verdict(key, why()))
+        })
     }
 
     /// Checks the history of every key so far, in the order of the keys' first use. The cost grows with the total
@@ -157,23 +159,25 @@ fn check_history(key: &str, history: &KeyHistory) -> Verdict {
         witness: register_verdict.witness,
         broken_by,
         sessions: sessions::check(history, register_verdict.linearizable, broken_by),
-        clients: clients(history),
-        related: siblings::related(history),
+        clients: session_note(history),
+        related: siblings::find_false_siblings(history),
     }
 }
 
 /// Returns a note on how sessions are counted, if the user's requests went through several nodes without naming a
 /// client.
-fn clients(history: &KeyHistory) -> Option<&'static str> {
+fn session_note(history: &KeyHistory) -> Option<&'static str> {
     let clients = history.operations.iter().map(KeyOperation::client);
     // The user counts as one client at each node, and as one more client for requests that name no node.
-    let mut own = clients.filter(|client| client.node().is_some() || *client == ClientId::USER);
-    let is_several = own.next().is_some_and(|first| own.any(|client| client != first));
+    let mut user_clients =
+        clients.filter(|client| client.node().is_some() || *client == ClientId::USER);
+    let is_several =
+        user_clients.next().is_some_and(|first| user_clients.any(|client| client != first));
     is_several.then(|| text!("Requests through different nodes count as different clients here."))
 }
 
 /// Returns the verdict on a key that cannot be checked, with the reason `why`.
-fn unknown(key: &str, why: String) -> Verdict {
+fn unknown_verdict(key: &str, why: String) -> Verdict {
     Verdict {
         key: key.to_owned(),
         operations: 0,
@@ -189,13 +193,14 @@ fn unknown(key: &str, why: String) -> Verdict {
 }
 
 /// Builds a witness from the operations with the given numbers and the explanation `why`.
-fn witness(history: &KeyHistory, numbers: &[usize], why: &str) -> WitnessFrame {
-    let show = |key_operation: &KeyOperation| WitnessOperation {
+fn witness_frame(history: &KeyHistory, numbers: &[usize], why: &str) -> WitnessFrame {
+    let to_witness_operation = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,
         description: descriptions::name(key_operation),
         invoked: key_operation.invoked,
         returned: key_operation.returned,
     };
-    let operations = numbers.iter().map(|&number| show(&history.operations[number])).collect();
+    let operations =
+        numbers.iter().map(|&number| to_witness_operation(&history.operations[number])).collect();
     WitnessFrame { why: descriptions::sentence(why), operations }
 }

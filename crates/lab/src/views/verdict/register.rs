@@ -19,7 +19,7 @@ use crate::observers::verdict::{
 const LIMITS: SearchLimits = SearchLimits { steps: 200_000, memory_bytes: 16 << 20 };
 
 /// The number of the imaginary process that expires values. No client has this number.
-const STORE: u64 = 1 << 16;
+const EXPIRY_PROCESS: u64 = 1 << 16;
 
 /// The result of checking a key for linearizability.
 pub(super) struct RegisterVerdict {
@@ -35,25 +35,25 @@ enum Value<'log> {
     Nothing,
     /// The value of a put. The write's dot distinguishes it from other puts of the same text. A put without a dot was
     /// never read, and is identified by its request instead.
-    Put { name: Result<Dot, RequestId>, text: &'log str },
+    Put { id: Result<Dot, RequestId>, text: &'log str },
 }
 
 impl fmt::Display for Value<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nothing => f.write_str(text!("nothing")),
-            Self::Put { name: Ok(dot), text } => write!(f, "{text} ({dot})"),
-            Self::Put { name: Err(_), text } => f.write_str(text),
+            Self::Put { id: Ok(dot), text } => write!(f, "{text} ({dot})"),
+            Self::Put { id: Err(_), text } => f.write_str(text),
         }
     }
 }
 
 impl<'log> Value<'log> {
     /// Returns the value that a write leaves.
-    fn written(key_operation: &KeyOperation<'log>) -> Self {
+    fn from_write(key_operation: &KeyOperation<'log>) -> Self {
         match key_operation.value {
             Some(value) => Self::Put {
-                name: key_operation.dot.ok_or(key_operation.request),
+                id: key_operation.dot.ok_or(key_operation.request),
                 text: value.as_str(),
             },
             None => Self::Nothing,
@@ -61,10 +61,10 @@ impl<'log> Value<'log> {
     }
 
     /// Returns the value that a read returned, or `None` if it returned siblings.
-    fn found(versions: Versions<'log>) -> Option<Self> {
+    fn from_read(versions: Versions<'log>) -> Option<Self> {
         let value = |version: &'log Version| {
             let text = version.value.as_ref().map_or("", |value| value.as_str());
-            Self::Put { name: Ok(version.dot), text }
+            Self::Put { id: Ok(version.dot), text }
         };
         let mut live = versions.live();
         match (live.next(), live.next()) {
@@ -77,9 +77,9 @@ impl<'log> Value<'log> {
 
 /// The event in the run that an operation in the register's history stands for.
 #[derive(Clone, Copy)]
-enum Origin {
+enum OperationSource {
     /// The client operation with this number.
-    Asked(usize),
+    Client(usize),
     /// The expiry of the value that the client operation with this number wrote.
     Expiry(usize),
 }
@@ -88,9 +88,9 @@ enum Origin {
 struct Translation<'log> {
     register: Register<(), Value<'log>>,
     /// The source of each operation in the register's history.
-    origins: Vec<Origin>,
+    sources: Vec<OperationSource>,
     /// The number of the read that returned siblings, if there is one.
-    siblings: Option<usize>,
+    siblings_read: Option<usize>,
 }
 
 /// Checks whether a key was a linearizable register in the first `until` events of its history.
@@ -100,14 +100,14 @@ struct Translation<'log> {
 pub(super) fn check(history: &KeyHistory, until: usize) -> RegisterVerdict {
     let translation = translate(history, until);
     let report = register::check(&translation.register, &Value::Nothing, LIMITS);
-    match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings) {
+    match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings_read) {
         (Some(Verdict::Violated(witness)), _) => {
             let explainer = WitnessExplainer { history, translation: &translation };
-            let why = explainer.why(&witness.contradiction, witness.operations.len());
+            let why = explainer.explain(&witness.contradiction, witness.operations.len());
             let operations = witness.operations.iter().map(|id| explainer.operation(*id)).collect();
             violated(WitnessFrame { why: descriptions::sentence(&why), operations })
         }
-        (_, Some(read)) => violated(siblings(history, read)),
+        (_, Some(read)) => violated(siblings_witness(history, read)),
         (Some(Verdict::Unknown(exhausted)), None) => {
             let unknown = Some(exhausted.reason());
             RegisterVerdict { linearizable: None, unknown, witness: None }
@@ -122,7 +122,7 @@ const fn violated(witness: WitnessFrame) -> RegisterVerdict {
     RegisterVerdict { linearizable: Some(false), unknown: None, witness: Some(witness) }
 }
 
-fn siblings(history: &KeyHistory, read: usize) -> WitnessFrame {
+fn siblings_witness(history: &KeyHistory, read: usize) -> WitnessFrame {
     let key_operation = &history.operations[read];
     let count = match key_operation.answer {
         OperationResult::Found(versions) => versions.live().count(),
@@ -133,28 +133,28 @@ fn siblings(history: &KeyHistory, read: usize) -> WitnessFrame {
         name = descriptions::name(key_operation),
         count = descriptions::number(count)
     );
-    super::witness(history, &[read], &why)
+    super::witness_frame(history, &[read], &why)
 }
 
 fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log> {
     let mut register = Register::new();
-    let mut origins = Vec::new();
+    let mut sources = Vec::new();
     // For each client operation, its ID in the register's history, and the ID of its value's expiry.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
-    let mut siblings = None;
-    for happening in &history.happenings[..until] {
-        match *happening {
+    let mut siblings_read = None;
+    for event in &history.events[..until] {
+        match *event {
             HistoryEvent::Asked(number) => {
                 let key_operation = &history.operations[number];
                 let call = match key_operation.operation {
                     Operation::Get => Call::Read(None),
-                    _ => Call::Write(Value::written(key_operation)),
+                    _ => Call::Write(Value::from_write(key_operation)),
                 };
                 let id = register.invoke(u64::from(key_operation.client().0), (), call);
-                origins.push(Origin::Asked(number));
-                let expiry = key_operation.lives.then(|| {
-                    origins.push(Origin::Expiry(number));
-                    register.invoke(STORE, (), Call::Write(Value::Nothing))
+                sources.push(OperationSource::Client(number));
+                let expiry = key_operation.has_ttl.then(|| {
+                    sources.push(OperationSource::Expiry(number));
+                    register.invoke(EXPIRY_PROCESS, (), Call::Write(Value::Nothing))
                 });
                 ids[number] = (id, expiry);
             }
@@ -162,8 +162,8 @@ fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log
                 let (id, expiry) = ids[number];
                 match history.operations[number].answer {
                     OperationResult::Found(versions) => {
-                        let Some(value) = Value::found(versions) else {
-                            siblings = Some(number);
+                        let Some(value) = Value::from_read(versions) else {
+                            siblings_read = Some(number);
                             break;
                         };
                         register.ok_read(id, value);
@@ -178,7 +178,7 @@ fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log
             }
         }
     }
-    Translation { register, origins, siblings }
+    Translation { register, sources, siblings_read }
 }
 
 /// The data needed to describe a witness.
@@ -189,21 +189,21 @@ struct WitnessExplainer<'checked, 'log> {
 
 impl WitnessExplainer<'_, '_> {
     fn operation(&self, id: OperationId) -> WitnessOperation {
-        let origin = self.translation.origins[id.0 as usize];
-        let (Origin::Asked(number) | Origin::Expiry(number)) = origin;
+        let source = self.translation.sources[id.0 as usize];
+        let (OperationSource::Client(number) | OperationSource::Expiry(number)) = source;
         let key_operation = &self.history.operations[number];
-        let returned = match origin {
-            Origin::Asked(_) => key_operation.returned,
-            Origin::Expiry(_) => None,
+        let returned = match source {
+            OperationSource::Client(_) => key_operation.returned,
+            OperationSource::Expiry(_) => None,
         };
         let (request, invoked) = (key_operation.request, key_operation.invoked);
         WitnessOperation { request, description: self.name(id), invoked, returned }
     }
 
     fn name(&self, id: OperationId) -> String {
-        match self.translation.origins[id.0 as usize] {
-            Origin::Asked(number) => descriptions::name(&self.history.operations[number]),
-            Origin::Expiry(number) => {
+        match self.translation.sources[id.0 as usize] {
+            OperationSource::Client(number) => descriptions::name(&self.history.operations[number]),
+            OperationSource::Expiry(number) => {
                 let value = descriptions::written(&self.history.operations[number]);
                 text!("the expiry of {value}")
             }
@@ -217,7 +217,7 @@ impl WitnessExplainer<'_, '_> {
         value.map_or_else(String::new, ToString::to_string)
     }
 
-    fn why(&self, contradiction: &Contradiction, count: usize) -> String {
+    fn explain(&self, contradiction: &Contradiction, count: usize) -> String {
         let name = |id: &OperationId| self.name(*id);
         match contradiction {
             Contradiction::NeverWritten { read, failed: None } => {
@@ -249,7 +249,7 @@ impl WitnessExplainer<'_, '_> {
             }
             Contradiction::NoOrder { order, stuck } => {
                 let names: Vec<String> = order.iter().map(name).collect();
-                let last = order.iter().rev().find_map(|id| {
+                let last_written = order.iter().rev().find_map(|id| {
                     self.translation.register.get(*id)?.call.written().map(ToString::to_string)
                 });
                 let next = stuck.as_ref().map_or_else(String::new, name);
@@ -261,7 +261,7 @@ impl WitnessExplainer<'_, '_> {
                      {order}, which leaves {value}, and {next} cannot come next",
                     count = descriptions::number(count),
                     order = names.join(", "),
-                    value = last.unwrap_or_else(|| text!("nothing").to_owned())
+                    value = last_written.unwrap_or_else(|| text!("nothing").to_owned())
                 )
             }
         }

@@ -14,25 +14,25 @@ use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult, Versi
 
 /// The versions that an operation returned or wrote, which are its value for the session checker.
 #[derive(Clone, Copy, Debug)]
-struct Had<'log> {
+struct OperationVersions<'log> {
     versions: Option<Versions<'log>>,
     /// The rank of the latest of these versions under last write wins.
-    standing: Option<Standing>,
+    latest_rank: Option<Standing>,
     /// Whether last write wins was in use for the operation.
     latest_wins: bool,
 }
 
-impl fmt::Display for Had<'_> {
+impl fmt::Display for OperationVersions<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.versions.map_or_else(|| "nothing".to_owned(), descriptions::found))
     }
 }
 
-impl<'log> Had<'log> {
+impl<'log> OperationVersions<'log> {
     fn new(versions: Option<Versions<'log>>, latest_wins: bool, seen: &SeenVersions) -> Self {
         let all = versions.into_iter().flat_map(Versions::iter);
-        let standing = all.map(|version| seen.standing(version)).max();
-        Self { versions, standing, latest_wins }
+        let latest_rank = all.map(|version| seen.standing(version)).max();
+        Self { versions, latest_rank, latest_wins }
     }
 
     fn iter(self) -> impl Iterator<Item = &'log Version> {
@@ -42,7 +42,7 @@ impl<'log> Had<'log> {
     /// Whether each of the `other` versions is included in one of these versions.
     fn includes(self, other: Self, seen: &SeenVersions) -> bool {
         if self.latest_wins || other.latest_wins {
-            return self.standing >= other.standing;
+            return self.latest_rank >= other.latest_rank;
         }
         other.iter().all(|older| self.iter().any(|newer| seen.includes(newer, older, false)))
     }
@@ -52,43 +52,43 @@ impl<'log> Had<'log> {
 /// use the order of the versions.
 ///
 /// A linearizable register keeps all four guarantees, even where the store has not ordered two writes. So no guarantee
-/// counts as broken before `stopped`, the answer that first made the history non-linearizable.
+/// counts as broken before `register_breach`, the answer that first made the history non-linearizable.
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
-    stopped: Option<Breach>,
+    register_breach: Option<Breach>,
 ) -> Vec<SessionVerdict> {
     let seen = SeenVersions::new(history);
     let sessions = translate(history, &seen);
     let report = check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen));
-    let verdict = |(guarantee, checked)| {
-        let unkept = match guarantee {
-            Guarantee::ReadYourWrites => Some(history.unkept.missed_own),
-            Guarantee::MonotonicReads => Some(history.unkept.went_back),
+    let to_session_verdict = |(guarantee, checked)| {
+        let first_violation = match guarantee {
+            Guarantee::ReadYourWrites => Some(history.violations.missed_own),
+            Guarantee::MonotonicReads => Some(history.violations.went_back),
             Guarantee::MonotonicWrites | Guarantee::WritesFollowReads => None,
         };
-        if let Some(read) = unkept {
-            return of_reads(history, &seen, guarantee, read);
+        if let Some(read) = first_violation {
+            return read_guarantee_verdict(history, &seen, guarantee, read);
         }
         let witness = match checked {
             GuaranteeVerdict::Broken(witness) if linearizable != Some(true) => witness,
             _ => {
-                let guarantee = name(guarantee);
+                let guarantee = guarantee_name(guarantee);
                 return SessionVerdict { guarantee, holds: true, witness: None, broken_by: None };
             }
         };
         let numbers: Vec<usize> = witness.operations.iter().map(|id| id.0 as usize).collect();
-        let why = why(history, guarantee, &numbers);
-        let proof = numbers.last().and_then(|later| proof(history, *later, &seen));
-        let broken_by = proof.into_iter().chain(stopped).max_by_key(|breach| breach.entry);
-        let witness = Some(super::witness(history, &numbers, &why));
-        SessionVerdict { guarantee: name(guarantee), holds: false, witness, broken_by }
+        let why = explain_violation(history, guarantee, &numbers);
+        let proof = numbers.last().and_then(|later| first_answer_showing(history, *later, &seen));
+        let broken_by = proof.into_iter().chain(register_breach).max_by_key(|breach| breach.entry);
+        let witness = Some(super::witness_frame(history, &numbers, &why));
+        SessionVerdict { guarantee: guarantee_name(guarantee), holds: false, witness, broken_by }
     };
-    report.judgements.into_iter().map(verdict).collect()
+    report.judgements.into_iter().map(to_session_verdict).collect()
 }
 
 /// Returns the verdict on a read guarantee. `read` is the first read that broke it, or `None` if it has held.
-fn of_reads(
+fn read_guarantee_verdict(
     history: &KeyHistory,
     seen: &SeenVersions,
     guarantee: Guarantee,
@@ -96,16 +96,21 @@ fn of_reads(
 ) -> SessionVerdict {
     let later = history.operations.iter().position(|operation| Some(operation.request) == read);
     let witness = later.map(|later| {
-        let earlier = missed(history, seen, guarantee, later);
+        let earlier = missed_operation(history, seen, guarantee, later);
         let numbers: Vec<usize> = earlier.into_iter().chain([later]).collect();
-        super::witness(history, &numbers, &why(history, guarantee, &numbers))
+        super::witness_frame(history, &numbers, &explain_violation(history, guarantee, &numbers))
     });
     let broken_by = later.and_then(|later| Breach::of(&history.operations[later]));
-    SessionVerdict { guarantee: name(guarantee), holds: later.is_none(), witness, broken_by }
+    SessionVerdict {
+        guarantee: guarantee_name(guarantee),
+        holds: later.is_none(),
+        witness,
+        broken_by,
+    }
 }
 
 /// Returns the same client's latest operation whose result a read should have included but did not.
-fn missed(
+fn missed_operation(
     history: &KeyHistory,
     seen: &SeenVersions,
     guarantee: Guarantee,
@@ -120,7 +125,7 @@ fn missed(
         operation.client() == read.client()
             && operation.returned.is_some_and(|at| at <= read.invoked)
     };
-    let of_guarantee = |number: &usize| match history.operations[*number].answer {
+    let is_relevant = |number: &usize| match history.operations[*number].answer {
         OperationResult::Found(_) => guarantee == Guarantee::MonotonicReads,
         OperationResult::Stored(_) => guarantee == Guarantee::ReadYourWrites,
         OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => false,
@@ -130,12 +135,12 @@ fn missed(
         OperationResult::Stored(version) => lacks(version),
         OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => false,
     };
-    let candidates = || (0..later).rev().filter(is_earlier).filter(of_guarantee);
+    let candidates = || (0..later).rev().filter(is_earlier).filter(is_relevant);
     candidates().find(is_missed).or_else(|| candidates().next())
 }
 
 /// Returns the English name of a guarantee, and marks the name for translation.
-const fn name(guarantee: Guarantee) -> &'static str {
+const fn guarantee_name(guarantee: Guarantee) -> &'static str {
     let name = match guarantee {
         Guarantee::ReadYourWrites => label!("read your writes"),
         Guarantee::MonotonicReads => label!("monotonic reads"),
@@ -147,13 +152,13 @@ const fn name(guarantee: Guarantee) -> &'static str {
 
 /// Returns the first answer that shows the result of an operation: its own answer, or the answer of a read that
 /// returned what it wrote.
-fn proof<'log>(
+fn first_answer_showing<'log>(
     history: &KeyHistory<'log>,
     later: usize,
     seen: &SeenVersions<'log>,
 ) -> Option<Breach> {
     let written = seen.written(&history.operations[later]);
-    let shows = |number: usize| match history.operations[number].answer {
+    let shows_result = |number: usize| match history.operations[number].answer {
         OperationResult::Found(_) | OperationResult::Stored(_) if number == later => true,
         OperationResult::Found(versions) => written.is_some_and(|written| {
             let latest_wins = history.operations[number].latest_wins;
@@ -161,14 +166,16 @@ fn proof<'log>(
         }),
         _ => false,
     };
-    history.happenings.iter().find_map(|event| match event {
-        HistoryEvent::Over(number) if shows(*number) => Breach::of(&history.operations[*number]),
+    history.events.iter().find_map(|event| match event {
+        HistoryEvent::Over(number) if shows_result(*number) => {
+            Breach::of(&history.operations[*number])
+        }
         _ => None,
     })
 }
 
 /// Explains how operations violate a guarantee.
-fn why(history: &KeyHistory, guarantee: Guarantee, numbers: &[usize]) -> String {
+fn explain_violation(history: &KeyHistory, guarantee: Guarantee, numbers: &[usize]) -> String {
     let name = |number: Option<&usize>| {
         number.map_or_else(String::new, |number| descriptions::name(&history.operations[*number]))
     };
@@ -195,17 +202,17 @@ fn why(history: &KeyHistory, guarantee: Guarantee, numbers: &[usize]) -> String 
 fn translate<'log>(
     history: &KeyHistory<'log>,
     seen: &SeenVersions<'log>,
-) -> Sessions<(), Had<'log>> {
+) -> Sessions<(), OperationVersions<'log>> {
     let mut sessions = Sessions::new();
-    for happening in &history.happenings {
-        match *happening {
+    for event in &history.events {
+        match *event {
             HistoryEvent::Asked(number) => {
                 let key_operation = &history.operations[number];
                 let call = if key_operation.operation == Operation::Get {
                     Call::Read(None)
                 } else {
                     let versions = seen.written(key_operation).map(Versions::One);
-                    Call::Write(Had::new(versions, key_operation.latest_wins, seen))
+                    Call::Write(OperationVersions::new(versions, key_operation.latest_wins, seen))
                 };
                 let id = sessions.invoke(u64::from(key_operation.client().0), (), call);
                 debug_assert_eq!(
@@ -223,8 +230,9 @@ fn translate<'log>(
                 let (key_operation, id) = (&history.operations[number], OperationId(number as u32));
                 match key_operation.answer {
                     OperationResult::Found(versions) => {
-                        let had = Had::new(Some(versions), key_operation.latest_wins, seen);
-                        sessions.ok_read(id, had);
+                        let returned =
+                            OperationVersions::new(Some(versions), key_operation.latest_wins, seen);
+                        sessions.ok_read(id, returned);
                     }
                     OperationResult::Stored(_) => sessions.ok(id),
                     OperationResult::Failed => sessions.fail(id),

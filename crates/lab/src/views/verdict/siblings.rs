@@ -7,7 +7,7 @@ use ringside_sim::ClientId;
 use ringside_store::Operation;
 use ringside_store::version::{Dot, Version};
 
-use super::{Breach, RelatedSiblings, descriptions};
+use super::{Breach, FalseSiblings, descriptions};
 use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult};
 
 /// The versions that clients had received and written, by the positions of the events.
@@ -28,9 +28,9 @@ impl Received {
 }
 
 /// Finds the first read that returned a version beside one that its writer had received before.
-pub(super) fn related(history: &KeyHistory) -> Option<RelatedSiblings> {
+pub(super) fn find_false_siblings(history: &KeyHistory) -> Option<FalseSiblings> {
     let mut received = Received::default();
-    for (position, event) in history.happenings.iter().enumerate() {
+    for (position, event) in history.events.iter().enumerate() {
         let (HistoryEvent::Asked(number) | HistoryEvent::Over(number)) = *event;
         let operation = &history.operations[number];
         let client = operation.client();
@@ -60,7 +60,7 @@ pub(super) fn related(history: &KeyHistory) -> Option<RelatedSiblings> {
                         newer = descriptions::version(newer),
                         older = descriptions::version(older)
                     );
-                    return Some(RelatedSiblings {
+                    return Some(FalseSiblings {
                         read: Breach::of(operation)?,
                         why: descriptions::sentence(&why),
                     });

@@ -30,66 +30,66 @@ pub(super) struct VersionFacts {
     writer: Option<VersionWriter>,
     pub(super) ending: WriteEnding,
     /// Whether some node stores the version now, as a replica or in a hint.
-    pub(super) held: bool,
+    pub(super) is_stored: bool,
     /// Whether some node stores the version as a tombstone.
-    dead: bool,
+    is_tombstone: bool,
 }
 
 /// All known versions of a key.
 #[derive(Debug, Default)]
-pub(super) struct All {
-    pub(super) known: BTreeMap<Dot, VersionFacts>,
+pub(super) struct VersionCatalog {
+    pub(super) facts: BTreeMap<Dot, VersionFacts>,
     /// The dot that each write request was given.
     requests: BTreeMap<RequestId, Dot>,
     /// The sets of versions that were siblings at some time.
-    pub(super) sets: BTreeSet<Vec<Dot>>,
+    pub(super) sibling_sets: BTreeSet<Vec<Dot>>,
 }
 
-impl All {
-    fn get(&mut self, dot: Dot) -> &mut VersionFacts {
-        let ordinal = self.known.len();
-        self.known.entry(dot).or_insert_with(|| VersionFacts { ordinal, ..VersionFacts::default() })
+impl VersionCatalog {
+    fn facts_mut(&mut self, dot: Dot) -> &mut VersionFacts {
+        let ordinal = self.facts.len();
+        self.facts.entry(dot).or_insert_with(|| VersionFacts { ordinal, ..VersionFacts::default() })
     }
 
     /// Records the versions in a sibling set. The flag says whether a node stores them now.
-    fn see(&mut self, siblings: &Siblings, held: bool) {
+    fn record_siblings(&mut self, siblings: &Siblings, is_stored: bool) {
         for version in siblings.iter() {
-            let known = self.get(version.dot);
-            known.version.get_or_insert_with(|| Arc::clone(version));
-            known.held |= held;
-            known.dead |= held && version.is_tombstone();
-            if known.value.is_none() {
-                known.value = version.value.as_ref().map(|value| value.as_str().to_owned());
+            let facts = self.facts_mut(version.dot);
+            facts.version.get_or_insert_with(|| Arc::clone(version));
+            facts.is_stored |= is_stored;
+            facts.is_tombstone |= is_stored && version.is_tombstone();
+            if facts.value.is_none() {
+                facts.value = version.value.as_ref().map(|value| value.as_str().to_owned());
             }
         }
         if siblings.len() > 1 {
-            self.sets.insert(siblings.iter().map(|version| version.dot).collect());
+            self.sibling_sets.insert(siblings.iter().map(|version| version.dot).collect());
         }
     }
 
-    fn take(&mut self, happened: &TimedEvent) {
-        match &happened.what {
-            VersionEvent::Named { node, dot, request, value } => {
-                let (client, at) = (ClientId::of(*request), happened.at);
+    fn record_event(&mut self, event: &TimedEvent) {
+        match &event.kind {
+            VersionEvent::DotAssigned { node, dot, request, value } => {
+                let (client, at) = (ClientId::of(*request), event.at);
                 let writer = VersionWriter { request: *request, client, node: *node, at };
                 self.requests.insert(*request, *dot);
-                let known = self.get(*dot);
-                known.writer.get_or_insert(writer);
-                known.value = value.as_ref().map(|value| value.as_str().to_owned());
+                let facts = self.facts_mut(*dot);
+                facts.writer.get_or_insert(writer);
+                facts.value = value.as_ref().map(|value| value.as_str().to_owned());
             }
             VersionEvent::Held(_, siblings) | VersionEvent::Found(siblings) => {
-                self.see(siblings, false);
+                self.record_siblings(siblings, false);
             }
-            VersionEvent::Unmoved(_, dot) => _ = self.get(*dot),
+            VersionEvent::Unchanged(_, dot) => _ = self.facts_mut(*dot),
             VersionEvent::Acknowledged(version) => {
-                let known = self.get(version.dot);
-                known.version = Some(Arc::clone(version));
-                known.ending = WriteEnding::Acknowledged;
-                known.value = version.value.as_ref().map(|value| value.as_str().to_owned());
+                let facts = self.facts_mut(version.dot);
+                facts.version = Some(Arc::clone(version));
+                facts.ending = WriteEnding::Acknowledged;
+                facts.value = version.value.as_ref().map(|value| value.as_str().to_owned());
             }
             VersionEvent::Failed(request) => {
                 if let Some(&dot) = self.requests.get(request) {
-                    self.get(dot).ending = WriteEnding::Failed;
+                    self.facts_mut(dot).ending = WriteEnding::Failed;
                 }
             }
             VersionEvent::Wiped(_) => {}
@@ -98,30 +98,30 @@ impl All {
 }
 
 /// The present state of a key at one node.
-struct Has<'lab> {
+struct NodeKeyState<'lab> {
     node: NodeId,
     /// The node's position in the key's preference list, or `None` if the node is not on the list.
     rank: Option<usize>,
     up: bool,
-    held: Siblings,
+    versions: Siblings,
     hints: Vec<(NodeId, &'lab Siblings, Instant)>,
 }
 
 /// Lists the nodes of a key's preference list, followed by the other nodes that store the key or a hint for it.
-fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<Has<'lab>> {
-    let list = lab.run.cluster.preference_list(key);
+fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab>> {
+    let preference_list = lab.run.cluster.preference_list(key);
     let views = lab.run.cluster.nodes();
-    let mut holders: Vec<Has<'lab>> = views
-        .map(|view| Has {
+    let mut holders: Vec<NodeKeyState<'lab>> = views
+        .map(|view| NodeKeyState {
             node: view.id,
-            rank: list.iter().position(|node| *node == view.id),
+            rank: preference_list.iter().position(|node| *node == view.id),
             up: view.up,
-            held: view.disk.get(key).cloned().unwrap_or_default(),
+            versions: view.disk.get(key).cloned().unwrap_or_default(),
             hints: view.disk.hints().of_key(key).collect(),
         })
         .collect();
     holders.retain(|holder| {
-        holder.rank.is_some() || !holder.held.is_empty() || !holder.hints.is_empty()
+        holder.rank.is_some() || !holder.versions.is_empty() || !holder.hints.is_empty()
     });
     sort_by_key(&mut holders, |holder| (holder.rank.is_none(), holder.rank, holder.node));
     holders
@@ -129,39 +129,40 @@ fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<Has<'lab>> {
 
 pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let order = lab.run.cluster.settings().versions.order;
-    let (since, happened) = lab.observers.lineages.of(key);
-    let mut all = All::default();
-    happened.iter().for_each(|event| all.take(event));
-    let has = holders(lab, key);
+    let (since, events) = lab.observers.lineages.history_of(key);
+    let mut catalog = VersionCatalog::default();
+    events.iter().for_each(|event| catalog.record_event(event));
+    let node_states = holders(lab, key);
     let mut merged = Siblings::new();
-    for holder in &has {
-        let kept = holder.hints.iter().map(|(_, siblings, _)| *siblings);
-        for siblings in [&holder.held].into_iter().chain(kept) {
-            all.see(siblings, true);
+    for holder in &node_states {
+        let hinted = holder.hints.iter().map(|(_, siblings, _)| *siblings);
+        for siblings in [&holder.versions].into_iter().chain(hinted) {
+            catalog.record_siblings(siblings, true);
             merged.merge(siblings, order);
         }
     }
     if merged.len() > 1 {
-        all.sets.insert(merged.iter().map(|version| version.dot).collect());
+        catalog.sibling_sets.insert(merged.iter().map(|version| version.dot).collect());
     }
-    let latest = LatestWins::new(&all, &happened, order);
-    let (mut dots, left_out) = choose(&all);
-    let (graph, generations) = arrange(&all, &mut dots);
+    let last_write_wins = LatestWins::new(&catalog, &events, order);
+    let (mut dots, left_out) = select_versions(&catalog);
+    let (graph, generations) = sort_by_generation(&catalog, &mut dots);
     let index_of = |dot: Dot| dots.iter().position(|other| *other == dot);
     let indices_of = |siblings: &Siblings| -> Vec<usize> {
         siblings.iter().filter_map(|version| index_of(version.dot)).collect()
     };
-    let actors = actors(&all, &dots);
+    let actors = actors(&catalog, &dots);
     let seen = lab.run.cluster.informed_context(key, client);
     let current = indices_of(&merged);
     let unseen = current.iter().copied().filter(|index| !seen.contains(dots[*index])).collect();
-    let held: Vec<usize> = (0..dots.len()).filter(|index| all.known[&dots[*index]].held).collect();
-    let holders = has.iter().map(|holder| Holder {
+    let stored: Vec<usize> =
+        (0..dots.len()).filter(|index| catalog.facts[&dots[*index]].is_stored).collect();
+    let holders = node_states.iter().map(|holder| Holder {
         node: holder.node,
         rank: holder.rank,
         up: holder.up,
-        count: holder.held.len(),
-        holds: indices_of(&holder.held),
+        count: holder.versions.len(),
+        holds: indices_of(&holder.versions),
         hints: holder
             .hints
             .iter()
@@ -180,59 +181,61 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         left_out,
         actors: actors.iter().map(ToString::to_string).collect(),
         versions: versions
-            .map(|(dot, &of)| describe_version(*dot, &all.known[dot], of, &actors, order))
+            .map(|(dot, &generation)| {
+                describe_version(*dot, &catalog.facts[dot], generation, &actors, order)
+            })
             .collect(),
         edges: graph.edges(),
         holders: holders.collect(),
         current,
-        foremost: graph.foremost(&held),
+        heads: graph.heads(&stored),
         seen: seen.to_string(),
         unseen,
-        latest,
+        last_write_wins,
         graph,
     }
 }
 
 /// Selects the versions to list, preferring stored versions and then the most recent versions. Also returns the number
 /// of versions that are left out.
-fn choose(all: &All) -> (Vec<Dot>, usize) {
-    let mut dots: Vec<(&Dot, &VersionFacts)> = all.known.iter().collect();
-    sort_by_key(&mut dots, |(_, known)| (!known.held, usize::MAX - known.ordinal));
+fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
+    let mut dots: Vec<(&Dot, &VersionFacts)> = catalog.facts.iter().collect();
+    sort_by_key(&mut dots, |(_, facts)| (!facts.is_stored, usize::MAX - facts.ordinal));
     let left_out = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
     dots.truncate(MAX_LISTED_VERSIONS);
-    sort_by_key(&mut dots, |(_, known)| known.ordinal);
+    sort_by_key(&mut dots, |(_, facts)| facts.ordinal);
     (dots.into_iter().map(|(dot, _)| *dot).collect(), left_out)
 }
 
 /// Sorts versions by generation, and returns their graph and their generations in that order.
-fn arrange(all: &All, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
-    let generations = Graph::new(&nodes(all, dots)).generations();
+fn sort_by_generation(catalog: &VersionCatalog, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
+    let generations = Graph::new(&graph_nodes(catalog, dots)).generations();
     let mut ranked: Vec<(u16, Dot)> = generations.into_iter().zip(dots.iter().copied()).collect();
     // The sort is stable, so versions of one generation stay in the order in which they were discovered.
     sort_by_key(&mut ranked, |(generation, _)| *generation);
     *dots = ranked.iter().map(|(_, dot)| *dot).collect();
     let generations = ranked.into_iter().map(|(generation, _)| generation).collect();
-    (Graph::new(&nodes(all, dots)), generations)
+    (Graph::new(&graph_nodes(catalog, dots)), generations)
 }
 
-fn nodes(all: &All, dots: &[Dot]) -> Vec<graph::Node> {
-    let mut beside = vec![0; dots.len()];
-    for set in &all.sets {
+fn graph_nodes(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<graph::Node> {
+    let mut siblings = vec![0; dots.len()];
+    for set in &catalog.sibling_sets {
         let indices = || set.iter().filter_map(|dot| dots.iter().position(|other| other == dot));
         let mask = indices().fold(0, |mask, index| mask | bit(index));
-        indices().for_each(|index| beside[index] |= mask);
+        indices().for_each(|index| siblings[index] |= mask);
     }
-    let node = |(dot, beside): (&Dot, u64)| {
-        let version = all.known[dot].version.as_ref();
-        graph::Node { dot: *dot, past: version.map(|version| version.past.clone()), beside }
+    let node = |(dot, siblings): (&Dot, u64)| {
+        let version = catalog.facts[dot].version.as_ref();
+        graph::Node { dot: *dot, past: version.map(|version| version.past.clone()), siblings }
     };
-    dots.iter().zip(beside).map(node).collect()
+    dots.iter().zip(siblings).map(node).collect()
 }
 
 /// Lists the actors that appear in the clocks of the versions, in sorted order.
-fn actors(all: &All, dots: &[Dot]) -> Vec<Actor> {
+fn actors(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<Actor> {
     let mut actors: SortedSet<Actor> = dots.iter().map(|dot| dot.actor).collect();
-    for version in dots.iter().filter_map(|dot| all.known[dot].version.as_ref()) {
+    for version in dots.iter().filter_map(|dot| catalog.facts[dot].version.as_ref()) {
         actors.extend(version.past.actors());
     }
     actors.into_iter().collect()
@@ -240,27 +243,27 @@ fn actors(all: &All, dots: &[Dot]) -> Vec<Actor> {
 
 fn describe_version(
     dot: Dot,
-    known: &VersionFacts,
+    facts: &VersionFacts,
     generation: u16,
     actors: &[Actor],
     order: Order,
 ) -> LineageVersion {
-    let version = known.version.as_ref();
-    let mut all = version.map(|version| version.past.clone()).unwrap_or_default();
-    all.insert(dot);
+    let version = facts.version.as_ref();
+    let mut clock = version.map(|version| version.past.clone()).unwrap_or_default();
+    clock.insert(dot);
     if order == Order::Plain {
         // A plain vector has no gaps: it claims all writes up to its counters.
-        all = Context::from_vector(all.to_vector());
+        clock = Context::from_vector(clock.to_vector());
     }
     LineageVersion {
         dot,
-        value: known.value.clone(),
-        expired: known.dead && known.value.is_some(),
+        value: facts.value.clone(),
+        expired: facts.is_tombstone && facts.value.is_some(),
         past: version.map(|version| version.past.to_string()),
-        cells: cells(&all, actors),
+        cells: cells(&clock, actors),
         generation,
-        writer: known.writer,
+        writer: facts.writer,
         written: version.map(|version| version.written),
-        ending: known.ending,
+        ending: facts.ending,
     }
 }

@@ -14,92 +14,94 @@ pub(super) struct Node {
     /// The context of the write, or `None` if it is not known.
     pub(super) past: Option<Context>,
     /// The versions that were siblings of this version, as a bit set.
-    pub(super) beside: u64,
+    pub(super) siblings: u64,
 }
 
 /// The happened-before relation among versions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Graph {
     /// For each version, its ancestors as a bit set.
-    below: Vec<u64>,
+    ancestors: Vec<u64>,
 }
 
 impl Graph {
     /// Finds the ancestors of each version. Versions beyond the first [`MAX_VERSIONS`] are left out.
     pub(super) fn new(nodes: &[Node]) -> Self {
         let nodes = &nodes[..nodes.len().min(MAX_VERSIONS)];
-        let mut below: Vec<u64> = nodes.iter().map(|node| knows(node, nodes)).collect();
-        close(&mut below);
+        let mut ancestors: Vec<u64> =
+            nodes.iter().map(|node| seen_by_writer(node, nodes)).collect();
+        close_transitively(&mut ancestors);
         // The clocks of sibling sets that were seen at different times may each claim to contain the other.
-        for a in 0..below.len() {
+        for a in 0..ancestors.len() {
             for b in 0..a {
-                if below[a] & bit(b) != 0 && below[b] & bit(a) != 0 {
-                    below[a] &= !bit(b);
-                    below[b] &= !bit(a);
+                if ancestors[a] & bit(b) != 0 && ancestors[b] & bit(a) != 0 {
+                    ancestors[a] &= !bit(b);
+                    ancestors[b] &= !bit(a);
                 }
             }
         }
-        for (index, set) in below.iter_mut().enumerate() {
+        for (index, set) in ancestors.iter_mut().enumerate() {
             *set &= !bit(index);
         }
-        close(&mut below);
-        Self { below }
+        close_transitively(&mut ancestors);
+        Self { ancestors }
     }
 
     /// Whether a version descends from another.
     pub(super) fn descends(&self, newer: usize, older: usize) -> bool {
-        self.below.get(newer).is_some_and(|set| older < MAX_VERSIONS && set & bit(older) != 0)
+        self.ancestors.get(newer).is_some_and(|set| older < MAX_VERSIONS && set & bit(older) != 0)
     }
 
     /// Lists the pairs of an older and a newer version without another version between them: the transitive
     /// reduction.
     pub(super) fn edges(&self) -> Vec<(usize, usize)> {
         let mut edges = Vec::new();
-        for (newer, &set) in self.below.iter().enumerate() {
-            let implied = bits(set).fold(0, |implied, between| implied | self.below[between]);
-            edges.extend(bits(set & !implied).map(|older| (older, newer)));
+        for (newer, &set) in self.ancestors.iter().enumerate() {
+            let implied =
+                set_bits(set).fold(0, |implied, between| implied | self.ancestors[between]);
+            edges.extend(set_bits(set & !implied).map(|older| (older, newer)));
         }
         edges
     }
 
     /// Returns, for each version, the length of its longest chain of ancestors.
     pub(super) fn generations(&self) -> Vec<u16> {
-        let mut order: Vec<usize> = (0..self.below.len()).collect();
+        let mut order: Vec<usize> = (0..self.ancestors.len()).collect();
         // An ancestor has fewer ancestors than its descendants.
-        sort_by_key(&mut order, |&index| self.below[index].count_ones());
-        let mut generations = vec![0; self.below.len()];
+        sort_by_key(&mut order, |&index| self.ancestors[index].count_ones());
+        let mut generations = vec![0; self.ancestors.len()];
         for index in order {
-            let before = bits(self.below[index]).map(|older| generations[older] + 1);
-            generations[index] = before.max().unwrap_or(0);
+            let chain_lengths = set_bits(self.ancestors[index]).map(|older| generations[older] + 1);
+            generations[index] = chain_lengths.max().unwrap_or(0);
         }
         generations
     }
 
     /// Lists the versions in a set that have no descendant in the set.
-    pub(super) fn foremost(&self, set: &[usize]) -> Vec<usize> {
-        let replaced = |&older: &usize| set.iter().any(|&newer| self.descends(newer, older));
-        set.iter().copied().filter(|index| !replaced(index)).collect()
+    pub(super) fn heads(&self, set: &[usize]) -> Vec<usize> {
+        let has_descendant = |&older: &usize| set.iter().any(|&newer| self.descends(newer, older));
+        set.iter().copied().filter(|index| !has_descendant(index)).collect()
     }
 }
 
 /// Returns the set of versions that a version's writer had seen.
-fn knows(node: &Node, nodes: &[Node]) -> u64 {
+fn seen_by_writer(node: &Node, nodes: &[Node]) -> u64 {
     let Some(past) = &node.past else { return 0 };
     // The clock of a sibling set contains the version itself and also its siblings, although the version's writer had
     // not seen those siblings.
-    let is_of_set = past.contains(node.dot);
-    let set = nodes.iter().enumerate().filter(|(_, other)| past.contains(other.dot));
-    let known = set.fold(0, |known, (index, _)| known | bit(index));
-    if is_of_set { known & !node.beside } else { known }
+    let is_sibling_set_clock = past.contains(node.dot);
+    let in_past = nodes.iter().enumerate().filter(|(_, other)| past.contains(other.dot));
+    let seen = in_past.fold(0, |seen, (index, _)| seen | bit(index));
+    if is_sibling_set_clock { seen & !node.siblings } else { seen }
 }
 
 /// Adds the ancestors of ancestors: the transitive closure.
-fn close(below: &mut [u64]) {
-    for between in 0..below.len() {
-        let through = below[between];
-        for set in below.iter_mut() {
+fn close_transitively(ancestors: &mut [u64]) {
+    for between in 0..ancestors.len() {
+        let inherited = ancestors[between];
+        for set in ancestors.iter_mut() {
             if *set & bit(between) != 0 {
-                *set |= through;
+                *set |= inherited;
             }
         }
     }
@@ -109,7 +111,7 @@ pub(super) const fn bit(index: usize) -> u64 {
     1 << index
 }
 
-fn bits(set: u64) -> impl Iterator<Item = usize> {
+fn set_bits(set: u64) -> impl Iterator<Item = usize> {
     (0..MAX_VERSIONS).filter(move |&index| set & bit(index) != 0)
 }
 
@@ -165,7 +167,7 @@ mod tests {
                     let before = if *blind { BTreeSet::new() } else { model.seen[*client].clone() };
                     model.seen[*client].insert(model.before.len());
                     model.before.push(before);
-                    nodes.push(Node { dot, past: Some(past), beside: 0 });
+                    nodes.push(Node { dot, past: Some(past), siblings: 0 });
                 }
                 Step::See { client, write } if !nodes.is_empty() => {
                     let write = write.index(nodes.len());
@@ -248,7 +250,7 @@ mod tests {
             let followed = |write: &usize| set.iter().any(|other| model.before[*other].contains(write));
             let expected: Vec<usize> = set.iter().copied().filter(|write| !followed(write)).collect();
             let indices: Vec<usize> = set.iter().copied().collect();
-            prop_assert_eq!(Graph::new(&nodes).foremost(&indices), expected);
+            prop_assert_eq!(Graph::new(&nodes).heads(&indices), expected);
         }
     }
 
@@ -258,7 +260,7 @@ mod tests {
         let mut clock = Context::new();
         clock.insert(dot(0));
         clock.insert(dot(1));
-        let node = |of, beside| Node { dot: dot(of), past: Some(clock.clone()), beside };
+        let node = |of, siblings| Node { dot: dot(of), past: Some(clock.clone()), siblings };
         let graph = Graph::new(&[node(0, bit(1)), node(1, bit(0))]);
         assert_eq!(graph.edges(), []);
         // If they were seen separately, each would claim to come after the other, so neither does.

@@ -8,7 +8,7 @@ use ringside_store::version::{Dot, Siblings};
 use ringside_store::{Instant, NodeId};
 
 use super::WriteEnding;
-use super::collect::All;
+use super::collect::VersionCatalog;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 
 /// The conflicts and the dropped writes of last write wins on a key.
@@ -46,23 +46,23 @@ pub struct Dropped {
 }
 
 impl LatestWins {
-    pub(super) fn new(all: &All, happened: &[&TimedEvent], order: Order) -> Self {
-        let conflicts = conflicts(all);
+    pub(super) fn new(catalog: &VersionCatalog, events: &[&TimedEvent], order: Order) -> Self {
+        let conflicts = conflicts(catalog);
         let would_drop = conflicts.iter().flat_map(|conflict| &conflict.dropped);
-        let would_drop = would_drop.filter_map(|(dot, by)| dropped(all, *dot, *by)).collect();
-        let unseen = replaced_unseen(all, happened);
+        let would_drop = would_drop.filter_map(|(dot, by)| dropped(catalog, *dot, *by)).collect();
+        let unseen = replaced_unseen(catalog, events);
         Self {
             in_force: order == Order::LastWriteWins,
             conflicts: conflicts.len(),
             writes: conflicts.iter().map(|conflict| conflict.writes.len()).sum(),
             would_drop,
-            did_drop: unseen.iter().filter_map(|(dot, by)| dropped(all, *dot, *by)).collect(),
+            did_drop: unseen.iter().filter_map(|(dot, by)| dropped(catalog, *dot, *by)).collect(),
         }
     }
 }
 
-fn dropped(all: &All, dot: Dot, by: Dot) -> Option<Dropped> {
-    let known = all.known.get(&dot)?;
+fn dropped(catalog: &VersionCatalog, dot: Dot, by: Dot) -> Option<Dropped> {
+    let known = catalog.facts.get(&dot)?;
     Some(Dropped {
         dot,
         value: known.value.clone(),
@@ -81,12 +81,12 @@ struct Conflict {
 }
 
 /// Joins the sets of siblings that share a version into conflicts.
-fn conflicts(all: &All) -> Vec<Conflict> {
+fn conflicts(catalog: &VersionCatalog) -> Vec<Conflict> {
     let mut conflicts: Vec<Conflict> = Vec::new();
-    for set in &all.sets {
+    for set in &catalog.sibling_sets {
         let mut joined = Conflict::default();
         joined.writes.extend(set);
-        let versions = || set.iter().filter_map(|dot| all.known.get(dot)?.version.as_deref());
+        let versions = || set.iter().filter_map(|dot| catalog.facts.get(dot)?.version.as_deref());
         if let Some(latest) = versions().max_by_key(|version| version.last_write_rank()) {
             let others = set.iter().filter(|dot| **dot != latest.dot);
             joined.dropped.extend(others.map(|dot| (*dot, latest.dot)));
@@ -107,17 +107,17 @@ fn conflicts(all: &All) -> Vec<Conflict> {
 ///
 /// A write is dropped if a copy of it was replaced by a write whose writer had not seen it, no node holds it
 /// any more, and no writer has seen it.
-fn replaced_unseen(all: &All, happened: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
+fn replaced_unseen(catalog: &VersionCatalog, events: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
     let mut held: SortedMap<NodeId, Siblings> = SortedMap::new();
     let mut replaced: BTreeMap<Dot, Dot> = BTreeMap::new();
     // A copy may have the clock of its sibling set. The version that its writer received has the context of
     // the write.
     let saw = |newer: Dot, older: Dot| {
-        let known = all.known.get(&newer).and_then(|known| known.version.as_ref());
+        let known = catalog.facts.get(&newer).and_then(|known| known.version.as_ref());
         newer == older || known.is_some_and(|version| version.past.contains(older))
     };
-    for event in happened {
-        match &event.what {
+    for event in events {
+        match &event.kind {
             VersionEvent::Held(node, now) => {
                 let before = held.insert(*node, now.clone()).unwrap_or_default();
                 for gone in
@@ -130,7 +130,7 @@ fn replaced_unseen(all: &All, happened: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
                     }
                 }
             }
-            VersionEvent::Unmoved(node, dot) => {
+            VersionEvent::Unchanged(node, dot) => {
                 let held = held.get(node);
                 let versions = || held.into_iter().flat_map(Siblings::iter);
                 if let Some(winner) = versions().max_by_key(|version| version.last_write_rank())
@@ -143,9 +143,9 @@ fn replaced_unseen(all: &All, happened: &[&TimedEvent]) -> BTreeMap<Dot, Dot> {
             _ => {}
         }
     }
-    let is_known = |dot: Dot| all.known.keys().any(|newer| *newer != dot && saw(*newer, dot));
+    let is_known = |dot: Dot| catalog.facts.keys().any(|newer| *newer != dot && saw(*newer, dot));
     replaced.retain(|dot, _| {
-        let is_held = all.known.get(dot).is_some_and(|known| known.held);
+        let is_held = catalog.facts.get(dot).is_some_and(|known| known.is_stored);
         !is_held && !is_known(*dot)
     });
     replaced

@@ -119,8 +119,8 @@ impl Lab {
         let result = describe(&merged, holders.map_or(&[], |(_, nodes)| nodes));
         let mut earlier = States::default();
         let mut recent_adds = SortedSet::new();
-        for event in self.observers.lineages.of(&key).1 {
-            let VersionEvent::Held(node, held) = &event.what else { continue };
+        for event in self.observers.lineages.history_of(&key).1 {
+            let VersionEvent::Held(node, held) = &event.kind else { continue };
             if let Some(State::Set(set)) = held.state() {
                 set.adds().iter().for_each(|add| _ = recent_adds.insert(add.clone()));
             }
@@ -138,7 +138,7 @@ impl Lab {
         }
         let inputs =
             inputs.0.into_iter().map(|(version, nodes)| describe(&Siblings::of(version), &nodes));
-        let truth = self.checker.metrics.truth.of(&key).cloned().unwrap_or_default();
+        let truth = self.checker.metrics.true_values.of(&key).cloned().unwrap_or_default();
         Some(Merge {
             key: key.name().to_owned(),
             data_type,

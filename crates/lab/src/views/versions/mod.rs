@@ -43,13 +43,13 @@ pub struct Lineage {
     pub current: Vec<usize>,
     /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
     /// if the store's merge rule keeps only one.
-    pub foremost: Vec<usize>,
+    pub heads: Vec<usize>,
     /// The user's context of the key as text, which covers the versions that the user has seen.
     pub seen: String,
     /// The current versions that the user has not seen. The user's next write would not replace them.
     pub unseen: Vec<usize>,
     /// The conflicts and the dropped writes of last write wins.
-    pub latest: LatestWins,
+    pub last_write_wins: LatestWins,
     graph: Graph,
 }
 
@@ -66,7 +66,7 @@ pub struct LineageVersion {
     /// recorded.
     pub past: Option<String>,
     /// The version's clock, including its own write, as one cell for each of the lineage's actors.
-    pub cells: Vec<Cell>,
+    pub cells: Vec<ClockCell>,
     /// The length of the version's longest chain of ancestors.
     pub generation: u16,
     /// The writer and the time of the write, or `None` if they are not known.
@@ -104,7 +104,7 @@ pub enum WriteEnding {
 
 /// One entry of a version's clock: the writes by one actor that the version includes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cell {
+pub struct ClockCell {
     /// The version includes all of the actor's writes up to this counter.
     pub upto: u64,
     /// The counters of the individual writes above `upto` that the version also includes.
@@ -162,7 +162,7 @@ impl LineageVersion {
     }
 }
 
-impl std::fmt::Display for Cell {
+impl std::fmt::Display for ClockCell {
     /// Writes `2` for the first two writes, or `2+5` for the first two writes and the fifth.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}", self.upto)?;
@@ -185,10 +185,10 @@ impl Lab {
 }
 
 /// Splits a context into one cell per actor.
-fn cells(all: &Context, actors: &[ringside_store::version::Actor]) -> Vec<Cell> {
-    let cell = |actor: &ringside_store::version::Actor| Cell {
-        upto: all.vector().get(*actor),
-        beyond: (all.beyond().iter().filter(|dot| dot.actor == *actor))
+fn cells(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockCell> {
+    let cell = |actor: &ringside_store::version::Actor| ClockCell {
+        upto: context.vector().get(*actor),
+        beyond: (context.beyond().iter().filter(|dot| dot.actor == *actor))
             .map(|dot| dot.counter)
             .collect(),
     };

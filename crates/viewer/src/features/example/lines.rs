@@ -1,7 +1,7 @@
 //! Playback of a typed example: which line is shown, which answers are hidden, and how a line is played.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
-use ringside_lab::format::capital;
+use ringside_lab::format::capitalised;
 use ringside_lab::ring::Caption;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
@@ -323,14 +323,14 @@ impl Lines {
         let is_counted = snapshot.ring.answer.as_ref().map(|counted| counted.request)
             == answer.request().map(|requested| requested.request);
         let votes = if is_counted && answer.request().is_some() {
-            snapshot.ring.sentence.detail.as_str()
+            snapshot.ring.caption.detail.as_str()
         } else {
             ""
         };
         if is_asking {
             Caption::new(question(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
-            Caption::new(format!("{}.", capital(&answer.question())), votes)
+            Caption::new(format!("{}.", capitalised(&answer.question())), votes)
         } else {
             Caption::new(
                 answer.sentence(),

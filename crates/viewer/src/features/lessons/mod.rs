@@ -6,7 +6,7 @@ mod quiz;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use ringside_lab::scenario::repeated_fields;
+use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{BuiltIn, Scenario, ScenarioError};
 use ringside_language::text;
 use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_mark};
@@ -109,7 +109,7 @@ impl Lessons {
                 self.known.retain(|known| known.name != lesson.name);
                 self.known.push(Arc::new(lesson));
                 self.go_to(session, Some(position));
-                let warnings = repeated_fields(text).join("; ");
+                let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {
                     session.notify(Notice::done(text!(
                         "{name} is open, with a warning: {warnings}.",

@@ -1,6 +1,6 @@
 //! The captions of the Merkle trees.
 
-use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ExchangeLine, TreesFrame};
+use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ExchangeSummary, TreesFrame};
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::AntiEntropy;
 use ringside_language::{count, text};
@@ -21,14 +21,14 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
     match &shown.exchange {
         None => present(frame, shown, settings),
         Some(line) if line.has_repaired => repaired(frame, shown, line),
-        Some(ExchangeLine {
+        Some(ExchangeSummary {
             ended: Some((_, ExchangeEnding::GivenUp | ExchangeEnding::BrokenOff)),
             ..
         }) => Caption::new(
             text!("The exchange between {a} and {b} was interrupted."),
             text!("It has repaired nothing."),
         ),
-        Some(line @ ExchangeLine { ended: Some(_), differing: 0, .. }) => Caption::new(
+        Some(line @ ExchangeSummary { ended: Some(_), differing: 0, .. }) => Caption::new(
             text!("{a} and {b} have compared their trees, and found no key that differs."),
             shared_ranges(line),
         ),
@@ -40,7 +40,7 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
     }
 }
 
-fn shared_ranges(line: &ExchangeLine) -> String {
+fn shared_ranges(line: &ExchangeSummary) -> String {
     count!(
         line.ranges,
         "They share # range of the ring.",
@@ -59,7 +59,7 @@ fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) ->
     let detail = if settings.on {
         text!(
             "Anti-entropy compares the trees every {period}.",
-            period = format::span(settings.period)
+            period = format::configured_duration(settings.period)
         )
     } else {
         text!("Anti-entropy is off, so the nodes do not compare them.").to_owned()
@@ -70,7 +70,7 @@ fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) ->
 fn descending(
     frame: &MerkleFrame,
     shown: &ExchangeFrame,
-    line: &ExchangeLine,
+    line: &ExchangeSummary,
     trees: &TreesFrame,
 ) -> Caption {
     let [a, b] = shown.ends;
@@ -109,8 +109,8 @@ fn descending(
     }
 }
 
-fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeLine) -> Caption {
-    let sent: Vec<_> = shown.keys.iter().filter(|key| !key.brought.is_empty()).collect();
+fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeSummary) -> Caption {
+    let sent: Vec<_> = shown.keys.iter().filter(|key| !key.deliveries.is_empty()).collect();
     let point = match sent[..] {
         [only] if line.differing == 1 => {
             text!("Only the key {key} was sent.", key = format::short_key(&only.key))

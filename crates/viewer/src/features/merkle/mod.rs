@@ -6,7 +6,7 @@ mod lost_write;
 use std::rc::Rc;
 
 use ringside_lab::frame::KeyFrame;
-use ringside_lab::merkle::{ExchangeFrame, ExchangeLine, RangeLine, TreeNode};
+use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNode};
 use ringside_lab::story::Moment;
 use ringside_lab::timeline::Landmark;
 use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
@@ -55,7 +55,7 @@ pub struct MerkleFrame {
     /// The exchange that the user has chosen in the details panel.
     pub chosen: Option<RequestId>,
     /// The latest exchanges, newest first.
-    pub lines: Vec<ExchangeLine>,
+    pub lines: Vec<ExchangeSummary>,
 }
 
 impl MerkleFrame {
@@ -96,7 +96,7 @@ impl Merkle {
         &self,
         session: &Session,
         key: Option<&KeyFrame>,
-        lines: &[ExchangeLine],
+        lines: &[ExchangeSummary],
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
         let is_kept = |exchange: &RequestId| lines.iter().any(|line| line.exchange == *exchange);
@@ -116,7 +116,7 @@ impl Merkle {
             None => present_trees(lab, key, range),
         };
         let shown = trees(self.range)?;
-        let has_key = |range: &RangeLine| {
+        let has_key = |range: &RangeSummary| {
             let [start, end] = range.bounds;
             key.is_some_and(|key| {
                 (key.position - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
@@ -164,7 +164,10 @@ impl Feature for Merkle {
             ),
             MerkleMessage::StepBack(exchange) => (
                 exchange,
-                Goal::Behind(Landmark::ExchangeStep(exchange), session.run.timeline.here()),
+                Goal::Behind(
+                    Landmark::ExchangeStep(exchange),
+                    session.run.timeline.current_entry(),
+                ),
             ),
             MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
         };

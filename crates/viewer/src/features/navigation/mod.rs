@@ -6,7 +6,7 @@ mod stories;
 
 use std::rc::Rc;
 
-use ringside_lab::model_checking::{Question, Shortest};
+use ringside_lab::model_checking::{Question, ShortestRun};
 use ringside_lab::story::opening;
 use ringside_lab::{BuiltIn, Lab, Scenario};
 use ringside_language::{text, translated};
@@ -43,7 +43,7 @@ pub enum RunMessage {
     /// Opens the run of a first visit again.
     OpenFirstVisit,
     /// Opens the shortest run that model checking found for a question, and tells its story.
-    OpenShortest(Question, Rc<Shortest>),
+    OpenShortest(Question, Rc<ShortestRun>),
     /// Restarts the scenario, and resets the form to the scenario's initial person, key and value.
     Reset,
     /// Opens the part of the tour with this index.
@@ -185,7 +185,7 @@ impl Session {
         }
     }
 
-    pub(crate) fn show_shortest(&mut self, question: Question, run: &Shortest) {
+    pub(crate) fn show_shortest(&mut self, question: Question, run: &ShortestRun) {
         match run.scenario(question) {
             Ok(scenario) => {
                 self.show_panel(None);

@@ -84,7 +84,7 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     // The scale is logarithmic above the target, so that a value far above the target still fits.
     let knee = target.max(1e-4);
     let top = if unit == Unit::Share { 1.0 } else { 100.0 * knee };
-    let name = format::capital(&indicator_name(indicator));
+    let name = format::capitalised(&indicator_name(indicator));
     let standing = status.standing();
     Some(Strip {
         present: status.value.map(|value| indicator_value(indicator, value)),
@@ -249,7 +249,7 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
 pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
     let detail = text!(
         "Dashed lines are the targets. The large figures cover the last {window}.",
-        window = format::span_ms(slo_status.window_ms)
+        window = format::configured_duration_ms(slo_status.window_ms)
     );
     let alerting: Vec<&TargetStatus> =
         slo_status.objectives.iter().filter(|status| status.state != Severity::Fine).collect();

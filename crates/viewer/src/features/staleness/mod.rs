@@ -248,7 +248,7 @@ fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
         ),
         text!(
             "After {time}, {share} see it.",
-            time = format::length_ms(settled.value_ms),
+            time = format::measured_duration_ms(settled.value_ms),
             share = format::percent(settled.quantile)
         ),
     ))

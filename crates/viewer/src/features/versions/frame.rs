@@ -30,13 +30,13 @@ impl VersionsFrame {
         let all = || 0..lineage.versions.len();
         let is_current = |index: &usize| lineage.current.contains(index);
         let is_dropped = |index: &usize| {
-            lineage.latest.did_drop.iter().any(|dropped| {
+            lineage.last_write_wins.did_drop.iter().any(|dropped| {
                 dropped.dot == lineage.versions[*index].dot
                     && lineage.find(dropped.by).as_ref().is_some_and(is_current)
             })
         };
         let is_lost = |index: &usize| {
-            !is_current(index) && (lineage.foremost.contains(index) || is_dropped(index))
+            !is_current(index) && (lineage.heads.contains(index) || is_dropped(index))
         };
         let lost: Vec<usize> = all().filter(is_lost).collect();
         let front: Vec<usize> = lost.iter().chain(&lineage.current).copied().collect();

@@ -175,7 +175,9 @@ fn describe_message(message: &Message, now: Instant) -> MessageDescription {
     let moment = |at: Instant| {
         let moment = format::moment(at);
         match message.sent {
-            Some(sent) => text!("{moment}, {took} later", took = format::length(at.since(sent))),
+            Some(sent) => {
+                text!("{moment}, {took} later", took = format::measured_duration(at.since(sent)))
+            }
             None => moment,
         }
     };
@@ -188,7 +190,10 @@ fn describe_message(message: &Message, now: Instant) -> MessageDescription {
         Fate::Open if message.is_held() => text!("held in flight").to_owned(),
         Fate::Open if message.queued.is_some() => text!("queued at its receiver").to_owned(),
         Fate::Open if message.due > now => {
-            text!("on its way, due in {time}", time = format::length(message.due.since(now)))
+            text!(
+                "on its way, due in {time}",
+                time = format::measured_duration(message.due.since(now))
+            )
         }
         Fate::Open => text!("on its way").to_owned(),
     };

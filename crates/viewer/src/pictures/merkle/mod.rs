@@ -157,7 +157,7 @@ impl Trees<'_> {
             scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
             return;
         };
-        let held = if key.brought.is_empty() { &key.held } else { &key.held_now };
+        let held = if key.deliveries.is_empty() { &key.held } else { &key.held_now };
         scene.values(marks, &values(&held[side]), at, 27.0);
         let name = Letters::Note.fit(&key.key, 80.0);
         let label = match self.keys_below(leaf.node).count() - 1 {
@@ -206,7 +206,7 @@ impl Trees<'_> {
                     to.moved(-inset, 6.0),
                 ])
             };
-            for (receiver, ..) in key.brought.iter().filter(|(.., changed)| *changed) {
+            for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
                 let way @ Way([_, bend, to]) = way(usize::from(*receiver == ends[0]));
                 scene.path(Paint::Strong, way.path());
                 scene.arrow_head(Paint::Strong, bend, to);
@@ -274,7 +274,7 @@ fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
         scene.text(
             Text::note(start.moved(length + 10.0, 0.0), format::bytes(bytes)).aligned(Align::Start),
         );
-        scene.describe(&format!("{}: {}.", format::capital(name), format::bytes(bytes)));
+        scene.describe(&format!("{}: {}.", format::capitalised(name), format::bytes(bytes)));
     }
 }
 

@@ -165,7 +165,7 @@ impl Diagram<'_> {
             scene.line(Paint::Dashed, Point::new(*x, MARGIN - 10.0), Point::new(*x, bottom - 12.0));
             scene.try_text(Text::note(
                 Point::new(*x, bottom),
-                format!("+{}", format::length(*wait)),
+                format!("+{}", format::measured_duration(*wait)),
             ));
         }
     }
@@ -266,7 +266,10 @@ impl Diagram<'_> {
             ),
         };
         let client = Endpoint::Client(operation.client);
-        scene.describe(&format!("{}: {label}.", format::capital(&format::endpoint_name(client))));
+        scene.describe(&format!(
+            "{}: {label}.",
+            format::capitalised(&format::endpoint_name(client))
+        ));
         let is_selected = Some(operation.request) == self.frame.selected;
         let is_bad =
             outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
@@ -295,7 +298,7 @@ fn describe(arrow: &Arrow, now: Instant) -> String {
         Contents::NoValue => text!("no value").to_owned(),
         _ => text!("an answer").to_owned(),
     };
-    let from = format::capital(&format::endpoint_name(arrow.from));
+    let from = format::capitalised(&format::endpoint_name(arrow.from));
     let to = format::endpoint_name(arrow.to);
     match arrow.ending {
         MessageEnding::Delivered if now >= arrow.ended => text!("{from} sent {to} {contents}."),

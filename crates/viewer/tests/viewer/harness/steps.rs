@@ -224,7 +224,7 @@ impl Tab {
     pub(crate) fn caption(&self) -> String {
         let model = self.model();
         let sentence = model.snapshot.sentence();
-        format!("{} {}", sentence.point, sentence.detail)
+        format!("{} {}", sentence.headline, sentence.detail)
     }
 
     /// Returns the text of the notice, which is empty if there is none.

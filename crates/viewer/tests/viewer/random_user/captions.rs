@@ -6,9 +6,10 @@ use ringside_viewer::{Mechanism, ViewModel};
 
 pub(super) fn every_caption_agrees_with_the_run(model: &ViewModel) {
     let snapshot = &model.snapshot;
-    let sentence = &snapshot.ring.sentence;
+    let sentence = &snapshot.ring.caption;
     let claims = Claims { frame: &snapshot.frame, sides: &snapshot.sides };
-    let point = claims.of_request(&sentence.point).or_else(|| claims.of_cluster(&sentence.point));
+    let point =
+        claims.of_request(&sentence.headline).or_else(|| claims.of_cluster(&sentence.headline));
     assert_eq!(point, Some(true), "{sentence:?} is unknown or untrue");
     let detail =
         claims.of_request(&sentence.detail).or_else(|| claims.of_cluster(&sentence.detail));

@@ -103,7 +103,7 @@ impl Laws {
         let causes: [(&str, &dyn Fn() -> bool); 10] = [
             ("The last write is still on its way", &is_writing),
             ("Type a key first", &|| model.form.key.is_empty()),
-            ("This is the start of the run", &|| lab.written() == 0),
+            ("This is the start of the run", &|| lab.entries_written() == 0),
             ("The scheduled command", &|| !lab.refusals().is_empty()),
             ("You started a new branch", &|| model.snapshot.position.shown > 0),
             ("No link is cut", &|| model.playing || lab.cluster().cuts().is_empty()),
@@ -122,7 +122,7 @@ impl Laws {
 }
 
 fn position(lab: &Lab) -> (Instant, u64) {
-    (lab.now(), lab.written())
+    (lab.now(), lab.entries_written())
 }
 
 /// Whether the view says that nothing moves the run.

@@ -35,7 +35,7 @@ pub(super) fn CommandButton(props: &CommandButtonProps) -> Html {
     let disabled = props.commands.is_empty();
     let title = match props.delay {
         _ if disabled => format!("{label}: {requires}"),
-        Some(delay) => text!("In {delay}: {effect}", delay = format::span(delay)),
+        Some(delay) => text!("In {delay}: {effect}", delay = format::configured_duration(delay)),
         None => effect.to_string(),
     };
     let (commands, delay) = (props.commands.clone(), props.delay);

@@ -27,7 +27,7 @@ pub(super) struct DelaySelectProps {
 pub(super) fn DelaySelect(props: &DelaySelectProps) -> Html {
     let choice = |ms: f64| {
         let delay = duration(ms);
-        let text = text!("In {delay} of virtual time", delay = format::span(delay));
+        let text = text!("In {delay} of virtual time", delay = format::configured_duration(delay));
         Choice::new(delay.to_string(), text)
     };
     let at_once = Choice::new(AT_ONCE, text!("At once"));

@@ -35,7 +35,7 @@ pub(super) fn ImpairedLinks(props: &ImpairedLinksProps) -> Html {
 
 fn described((from, to): (NodeId, NodeId), impairment: &LinkImpairment) -> String {
     let slower = (impairment.slower > Duration::ZERO)
-        .then(|| text!("{delay} slower", delay = format::span(impairment.slower)));
+        .then(|| text!("{delay} slower", delay = format::configured_duration(impairment.slower)));
     let loses = impairment.loss.map(|loss| text!("loses {share}", share = format::percent(loss)));
     let parts: Vec<String> = slower.into_iter().chain(loses).collect();
     format!("{from} \u{2192} {to}: {}", parts.join(", "))

@@ -129,6 +129,6 @@ fn impairment_of(frame: &Frame, link: (NodeId, NodeId)) -> LinkImpairment {
 
 /// Returns the share of messages that a link loses without an impairment.
 fn default_loss(frame: &Frame, link: (NodeId, NodeId)) -> f64 {
-    let own = frame.own_losses.iter().find(|(other, _)| *other == link);
+    let own = frame.link_losses.iter().find(|(other, _)| *other == link);
     own.map_or(frame.loss, |(_, loss)| *loss)
 }

@@ -1,6 +1,6 @@
 //! Controls that change the membership of the cluster.
 
-use ringside_lab::guarantees::Dependent;
+use ringside_lab::guarantees::DependentSetting;
 use ringside_lab::{Command, NodeId};
 use ringside_language::text;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(super) fn MemberFaults(props: &FaultScope) -> Html {
     let delay = props.delay;
     html! {
         <>
-            <NeedNote of={Dependent::Membership} settings={frame.settings.clone()} quorum={frame.quorum}
+            <NeedNote of={DependentSetting::Membership} settings={frame.settings.clone()} quorum={frame.quorum}
                 centres={frame.centres_guarantee} />
             <div class="act-row">
                 <CommandButton label={text!("Join {nodes}", nodes = format::first_few(&joining, 3))} {delay}

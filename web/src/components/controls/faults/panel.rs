@@ -67,7 +67,7 @@ pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
             { section(text!("Membership"), html! { <MemberFaults ..scope.clone() /> }) }
             <DelaySelect delay={*delay} on_set={on_delay} />
             <ImpairedLinks impairments={frame.impairments.clone()} />
-            <Plans plans={frame.plans.clone()} planned={frame.planned} now={frame.now} />
+            <Plans plans={frame.plans.clone()} planned={frame.plan_count} now={frame.now} />
             <div id="more-faults" class="more-faults">
                 if *more {
                     <MoreFaults ..scope />

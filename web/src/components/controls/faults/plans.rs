@@ -26,13 +26,13 @@ pub(super) fn Plans(props: &PlansProps) -> Html {
     let PlansProps { plans, planned, now } = props;
     let more = planned.saturating_sub(plans.len());
     let row = |plan: &PlanFrame| {
-        let PlanFrame { number, at, what } = plan.clone();
+        let PlanFrame { number, at, description: what } = plan.clone();
         let on_cancel = runtime.sends(Command::Cancel(number));
         html! {
             <li key={number} class="plan">
                 <span class="plan-at" title={format::moment(at)}>{ format::seconds(at) }</span>
-                <span class="plan-what">{ format::capital(&what) }</span>
-                <span class="plan-in">{ text!("in {delay}", delay = format::span(at.since(*now))) }</span>
+                <span class="plan-what">{ format::capitalised(&what) }</span>
+                <span class="plan-in">{ text!("in {delay}", delay = format::configured_duration(at.since(*now))) }</span>
                 <button type="button" aria-label={text!("Cancel: {what} at {at}", at = format::seconds(at))}
                     onclick={on_cancel}>
                     { text!("Cancel") }

@@ -57,7 +57,7 @@ fn describe_chaos(frame: &Frame) -> String {
         None => text!("Chaos is off. {what}. Setting it back to zero ends its faults."),
         Some(gap) => text!(
             "A fault strikes about every {gap}, and ends by itself. Active now: {faults}. {what}.",
-            gap = format::span(gap),
+            gap = format::configured_duration(gap),
             faults = count!(frame.chaos_faults as u64, "# fault", "# faults"),
         ),
     }

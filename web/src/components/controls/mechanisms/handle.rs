@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::guarantees::{CentresGuarantee, Dependent};
+use ringside_lab::guarantees::{CentresGuarantee, DependentSetting};
 use ringside_lab::scenario::Service;
 use ringside_lab::settings::Settings;
 use ringside_lab::{Command, CoordinatorChoice, Quorum};
@@ -61,7 +61,7 @@ impl SettingsHandle {
     }
 
     /// Renders what a setting lacks to have its effect, or nothing if it lacks nothing.
-    pub(super) fn need(&self, of: Dependent) -> Html {
+    pub(super) fn need(&self, of: DependentSetting) -> Html {
         html! {
             <NeedNote {of} settings={self.settings().clone()} quorum={self.in_force.quorum}
                 centres={self.in_force.centres} />

@@ -1,7 +1,7 @@
 //! The group of quorum rules.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::guarantees::Dependent;
+use ringside_lab::guarantees::DependentSetting;
 use ringside_lab::settings::Ask;
 use ringside_language::{count, label, text};
 use yew::prelude::*;
@@ -86,19 +86,19 @@ fn controls(handle: &SettingsHandle) -> Html {
                 { segments(label!("Quorum"), SLOPPY, rules.sloppy,
                     &handle.change(|settings, sloppy| settings.quorum.sloppy = sloppy)) }
             </div>
-            { handle.need(Dependent::Sloppy) }
+            { handle.need(DependentSetting::Sloppy) }
             { segments(label!("Reads ask"), ASK, rules.ask,
                 &handle.change(|settings, ask| settings.quorum.ask = ask)) }
             { switch(label!("Digest reads"),
                 label!("One replica sends its versions, and the others send only a hash."),
                 rules.digests, handle.change(|settings, on| settings.quorum.digests = on)) }
-            { handle.need(Dependent::Digests) }
+            { handle.need(DependentSetting::Digests) }
             { switch(label!("Speculative reads"),
                 label!("If only R replicas are asked, an unusually slow read asks one more."),
                 rules.speculation.is_some(), handle.change(|settings, on: bool| {
                     settings.quorum.speculation = on.then_some(DEFAULT_QUANTILE);
                 })) }
-            { handle.need(Dependent::Speculation) }
+            { handle.need(DependentSetting::Speculation) }
             if let Some(quantile) = rules.speculation {
                 { slider(label!("Slower than"), &QUANTILE, quantile, handle.change(|settings, quantile| {
                     settings.quorum.speculation = Some(quantile);
@@ -108,7 +108,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 label!("A read writes back what it returns, and a write reads first, so that no later read goes \
                     back in time."),
                 rules.register, handle.change(|settings, on| settings.quorum.register = on)) }
-            { handle.need(Dependent::Register) }
+            { handle.need(DependentSetting::Register) }
             { described_slider(label!("In progress"),
                 label!("A coordinator with this many operations in progress refuses new ones."),
                 &CAP, cap, handle.change(|settings, cap: f64| {

@@ -1,7 +1,7 @@
 //! The group of version ordering.
 
 use ringside_lab::frame::Frame;
-use ringside_lab::guarantees::Dependent;
+use ringside_lab::guarantees::DependentSetting;
 use ringside_lab::settings::{Order, Truncation};
 use ringside_language::{count, label, text};
 use yew::prelude::*;
@@ -82,7 +82,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 label!("Drops the oldest entries of a long clock. The clock stays short, but resolved \
                      conflicts can come back."),
                 versions.truncation.is_some(), on_truncate) }
-            { handle.need(Dependent::Truncation) }
+            { handle.need(DependentSetting::Truncation) }
             if let Some(truncation) = versions.truncation {
                 { slider(label!("Writers kept"), &NUMBER, f64::from(truncation.entries),
                     handle.change(move |settings, entries| {

@@ -8,11 +8,13 @@ use crate::format::{hint_refusal_reason, joined, operation_name, read_result};
 
 /// Describes what a node did and why. Returns `None` if the description would repeat another line.
 pub(crate) fn describe(node: NodeId, event: &Event) -> Option<(Tone, String)> {
-    vote(node, event).or_else(|| side_effect(node, event)).or_else(|| background(node, event))
+    describe_main_step(node, event)
+        .or_else(|| describe_extra_step(node, event))
+        .or_else(|| describe_background(node, event))
 }
 
 /// Describes the main steps of an operation: coordination, storage, votes and read repair.
-fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Coordinating { operation, key, asked, needed, dot, level, .. } => {
             let operation = operation_name(*operation);
@@ -43,12 +45,12 @@ fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
-            let (whose, votes) = (whose(node, *from), votes(*have, *needed));
+            let (whose, votes) = (voter_name(node, *from), describe_vote_count(*have, *needed));
             (Tone::Step, text!("{node} counts {whose}{votes}"))
         }
         Event::Answered { from, have, needed, siblings, .. } => {
-            let (whose, what) = (whose(node, *from), read_result(siblings));
-            let votes = votes(*have, *needed);
+            let (whose, what) = (voter_name(node, *from), read_result(siblings));
+            let votes = describe_vote_count(*have, *needed);
             (Tone::Step, text!("{node} counts {whose} ({what}){votes}"))
         }
         Event::Ignored { from, .. } => {
@@ -61,7 +63,8 @@ fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Failure, text!("{node}: no quorum, {have} of {needed} needed"))
         }
         Event::Repairing { key, replica, siblings, .. } => {
-            let dots: Vec<String> = siblings.iter().map(|v| v.dot.to_string()).collect();
+            let dots: Vec<String> =
+                siblings.iter().map(|version| version.dot.to_string()).collect();
             let dots = dots.join(", ");
             let text = if *replica == node {
                 text!("{node} repairs its own replica of {key}: {dots}")
@@ -78,7 +81,7 @@ fn vote(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 }
 
 /// Describes the less common steps of an operation, such as digests, speculation, write-backs and hints.
-fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Overloaded { in_progress, .. } => {
             let text = count!(
@@ -93,7 +96,7 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} truncated the clock of {key}: it dropped {dropped}"))
         }
         Event::DigestAnswered { from, have, needed, .. } => {
-            let votes = votes(*have, *needed);
+            let votes = describe_vote_count(*have, *needed);
             (Tone::Step, text!("{node} counts the digest of {from}{votes}"))
         }
         Event::DigestMismatch { asked, .. } => {
@@ -114,14 +117,15 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
         Event::WritingBack { asked, needed, .. } => {
-            let to = joined(&asked.iter().map(|replica| whose(node, *replica)).collect::<Vec<_>>());
+            let to =
+                joined(&asked.iter().map(|replica| voter_name(node, *replica)).collect::<Vec<_>>());
             let text = text!(
                 "{node} writes the value back to {to} before it replies: {needed} must hold it"
             );
             (Tone::Repair, text)
         }
         Event::WroteBack { from, have, needed, .. } => {
-            let votes = votes(*have, *needed);
+            let votes = describe_vote_count(*have, *needed);
             let text = if *from == node {
                 text!("{node} holds the value itself{votes}")
             } else {
@@ -129,12 +133,12 @@ fn side_effect(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             };
             (Tone::Repair, text)
         }
-        _ => return hint(node, event),
+        _ => return describe_hint(node, event),
     })
 }
 
 /// Describes the request to keep a hint, and whether the hint was kept or refused.
-fn hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+fn describe_hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Hinting { key, target, holder, why, .. } => {
             let why = match why {
@@ -160,7 +164,7 @@ fn hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 }
 
 /// Describes a node's background work.
-fn background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+fn describe_background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::HintsExpired { target, dropped, .. } => {
             let text = count!(
@@ -198,18 +202,18 @@ fn background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::Refuting { peer, incarnation } => {
             text!("{node} hears that {peer} suspects it, and begins incarnation {incarnation}")
         }
-        Event::MemberChanged { member, status } => membership(node, *member, *status),
+        Event::MemberChanged { member, status } => describe_membership(node, *member, *status),
         Event::Expired { key } => text!("{node}: the value of {key} expired"),
         Event::TombstoneCollected { key, .. } => {
             text!("{node} dropped the tombstone of {key}")
         }
-        _ => return exchange(node, event).or_else(|| stream(node, event)),
+        _ => return describe_exchange(node, event).or_else(|| describe_stream(node, event)),
     };
     Some((Tone::Background, text))
 }
 
 /// Describes what a node learned about the status of a member. The member may be the node itself.
-fn membership(node: NodeId, member: NodeId, status: Status) -> String {
+fn describe_membership(node: NodeId, member: NodeId, status: Status) -> String {
     let status_text = match status {
         Status::Removed if member == node => return text!("{node} hears that it was removed"),
         Status::Joining => text!("joining"),
@@ -226,7 +230,7 @@ fn membership(node: NodeId, member: NodeId, status: Status) -> String {
 }
 
 /// Describes the progress of an anti-entropy exchange.
-fn exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+fn describe_exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::ExchangeBegan { peer, ranges, .. } => count!(
             *ranges,
@@ -280,7 +284,7 @@ fn exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 }
 
 /// Describes the progress of a range stream.
-fn stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
+fn describe_stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::StreamBegan { source, resumed: false, .. } => {
             text!("{node} asks {source} for the keys of its new range")
@@ -300,12 +304,12 @@ fn stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 }
 
 /// Names the replica whose answer the coordinator counts.
-fn whose(coordinator: NodeId, from: NodeId) -> String {
+fn voter_name(coordinator: NodeId, from: NodeId) -> String {
     if coordinator == from { text!("its own vote").to_owned() } else { from.to_string() }
 }
 
 /// Describes the vote count, as the end of a log line. Votes that arrive after the quorum is met decide nothing.
-fn votes(have: u16, needed: u16) -> String {
+fn describe_vote_count(have: u16, needed: u16) -> String {
     if have > needed {
         text!(", after the quorum was met").to_owned()
     } else {

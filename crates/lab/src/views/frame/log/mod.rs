@@ -10,7 +10,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Operation, RequestId, Response, UnavailableReason};
 
 use crate::format::{
-    capital, client_name, endpoint_name, kind_name, loss_reason, read_result, update_order,
+    capitalised, client_name, endpoint_name, kind_name, loss_reason, read_result, update_order,
 };
 use crate::format::{describe_intervention, operation_name};
 use crate::lab::Lab;
@@ -55,24 +55,24 @@ pub enum Tone {
 impl Lab {
     /// Returns the last `count` lines of the event log, oldest first.
     pub fn log(&self, count: usize) -> Vec<LogLine> {
-        self.log_with(count, |_| None)
+        self.log_with_anomalies(count, |_| None)
     }
 
     /// Like [`Lab::log`], but the callback can supply one more anomaly for each operation.
-    pub(crate) fn log_with(
+    pub(crate) fn log_with_anomalies(
         &self,
         count: usize,
         extra_anomaly: impl Fn(RequestId) -> Option<Anomaly>,
     ) -> Vec<LogLine> {
         let lines = self.journal(0..u64::MAX).rev();
-        let lines = lines.filter_map(|entry| self.line_with(entry, &extra_anomaly));
+        let lines = lines.filter_map(|entry| self.line_with_anomalies(entry, &extra_anomaly));
         let mut lines: Vec<LogLine> = lines.take(count).collect();
         lines.reverse();
         lines
     }
 
     /// Returns the log line for an entry. The line for an operation's end also names the operation's anomalies.
-    fn line_with(
+    fn line_with_anomalies(
         &self,
         entry: &Entry,
         extra_anomaly: &impl Fn(RequestId) -> Option<Anomaly>,
@@ -87,7 +87,7 @@ impl Lab {
             outcome,
             Outcome::Answered(Response::Found { siblings, .. }) if siblings.values().count() > 1
         );
-        let mut anomalies = self.checker.anomalies.of(*request).to_vec();
+        let mut anomalies = self.checker.anomalies.for_request(*request).to_vec();
         if !anomalies.iter().any(Anomaly::is_stale) {
             anomalies.extend(extra_anomaly(*request));
         }
@@ -107,20 +107,20 @@ impl Lab {
         let entry = self.journal(number..number + 1).next()?;
         Some(match &entry.kind {
             EntryKind::Sent { message, .. } => {
-                let [kind, from, to] = names(message);
+                let [kind, from, to] = message_names(message);
                 text!("{kind} from {from} to {to} is sent")
             }
             EntryKind::Delivered { message } => {
-                let [kind, from, to] = names(message);
+                let [kind, from, to] = message_names(message);
                 text!("{kind} from {from} to {to} arrives")
             }
             EntryKind::Queued { message, .. } => {
-                let [kind, from, to] = names(message);
+                let [kind, from, to] = message_names(message);
                 text!("{kind} from {from} to {to} is queued")
             }
             EntryKind::Node { node, .. } => line(entry)
                 .map_or_else(|| text!("{node} takes a step that is not logged"), |line| line.text),
-            _ => self.line_with(entry, &|_| None)?.text,
+            _ => self.line_with_anomalies(entry, &|_| None)?.text,
         })
     }
 }
@@ -130,7 +130,7 @@ impl Lab {
 pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
     let (tone, text) = match &entry.kind {
         EntryKind::Invoked { request, operation, key, value, ttl } => {
-            let who = capital(&client_name(ClientId::of(*request)));
+            let who = capitalised(&client_name(ClientId::of(*request)));
             let text = match (operation, value) {
                 (Operation::Put, Some(value)) => match ttl {
                     Some(ttl) => text!("{who}: write {key} = {value}, expires after {ttl}"),
@@ -144,12 +144,14 @@ pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
             };
             (Tone::Step, text)
         }
-        EntryKind::Returned { request, outcome } => returned(ClientId::of(*request), outcome),
+        EntryKind::Returned { request, outcome } => {
+            describe_outcome(ClientId::of(*request), outcome)
+        }
         EntryKind::Sent { .. } | EntryKind::Delivered { .. } | EntryKind::Queued { .. } => {
             return None;
         }
         EntryKind::Lost { message, why } => {
-            let [kind, from, to] = names(message);
+            let [kind, from, to] = message_names(message);
             let why = match why {
                 Loss::Down => text!("{to} is stopped"),
                 Loss::Full => text!("{to} has a full mailbox"),
@@ -165,18 +167,18 @@ pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
         }
     };
     let request = entry.kind.request();
-    let values = values(&entry.kind);
+    let values = client_values(&entry.kind);
     Some(LogLine { number: entry.number, at: entry.at, tone, text, values, request })
 }
 
 /// Names the kind, the sender and the receiver of a message, for the beginning of a sentence.
-fn names(message: &Envelope) -> [String; 3] {
-    let kind = capital(kind_name(message.kind));
+fn message_names(message: &Envelope) -> [String; 3] {
+    let kind = capitalised(kind_name(message.kind));
     [kind, endpoint_name(message.from), endpoint_name(message.to)]
 }
 
 /// Returns the values that a client writes or receives.
-fn values(kind: &EntryKind) -> Vec<String> {
+fn client_values(kind: &EntryKind) -> Vec<String> {
     match kind {
         EntryKind::Invoked { value, .. } => {
             value.iter().map(|value| value.as_str().to_owned()).collect()
@@ -189,8 +191,8 @@ fn values(kind: &EntryKind) -> Vec<String> {
     }
 }
 
-fn returned(who: ClientId, outcome: &Outcome) -> (Tone, String) {
-    let who = capital(&client_name(who));
+fn describe_outcome(client: ClientId, outcome: &Outcome) -> (Tone, String) {
+    let who = capitalised(&client_name(client));
     match outcome {
         Outcome::Answered(Response::Stored { version }) => {
             let (dot, clock) = (version.dot, Siblings::of(Arc::clone(version)).clock());

@@ -63,7 +63,7 @@ impl Lab {
         let cluster = self.cluster();
         let mut keys = self.checker.metrics.key_statuses().map(|status| status.key());
         keys.find_map(|key| {
-            let truth = self.checker.metrics.truth.of(key)?;
+            let truth = self.checker.metrics.true_values.of(key)?;
             let replica = *cluster.preference_list(key).first()?;
             let state = cluster.nodes().find(|view| view.id == replica)?.disk.get(key)?.state()?;
             (!truth.admits(state)).then(|| Violation {

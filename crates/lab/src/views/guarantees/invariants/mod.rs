@@ -58,7 +58,7 @@ impl Invariant {
     ];
 
     /// Whether the invariant is checked on the history of a single key. The other invariants are measured on all keys.
-    pub const fn is_of_key(self) -> bool {
+    pub const fn is_per_key(self) -> bool {
         matches!(
             self,
             Self::MonotonicWrites | Self::WritesFollowReads | Self::Siblings | Self::Linearizable
@@ -164,7 +164,7 @@ pub enum Outcome {
     /// The invariant was broken, whether or not it is guaranteed.
     Broken,
     /// The invariant is not guaranteed, but has held anyway.
-    Unpromised,
+    HeldWithoutGuarantee,
     /// The replicas differ for now, or it is unknown whether the invariant has held.
     Open,
 }
@@ -174,7 +174,7 @@ impl InvariantStatus {
     pub const fn outcome(&self) -> Outcome {
         match (&self.finding, &self.exception) {
             (Finding::Holds, None) => Outcome::Kept,
-            (Finding::Holds, Some(_)) => Outcome::Unpromised,
+            (Finding::Holds, Some(_)) => Outcome::HeldWithoutGuarantee,
             (Finding::Broken(_), _) => Outcome::Broken,
             (Finding::Differs { .. } | Finding::Unknown(_), _) => Outcome::Open,
         }
@@ -187,8 +187,8 @@ impl InvariantStatus {
                 text!("All agree now.").to_owned()
             }
             Finding::Holds => text!("It has held so far.").to_owned(),
-            Finding::Broken(evidence) => {
-                text!("First broken at {at}. {why}", at = moment(evidence.at), why = evidence.why)
+            Finding::Broken(violation) => {
+                text!("First broken at {at}. {why}", at = moment(violation.at), why = violation.why)
             }
             Finding::Differs { keys, key } => {
                 let key = client_text(key);
@@ -227,24 +227,24 @@ impl Lab {
     /// The call visits every key once: a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
         let guarantee = self.guarantee();
-        let known = Invariant::ALL
+        let available = Invariant::ALL
             .into_iter()
-            .filter(|invariant| verdict.is_some() || !invariant.is_of_key());
+            .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
         let status = |invariant| InvariantStatus {
             invariant,
-            exception: self.exception(invariant, &guarantee),
+            exception: self.why_not_guaranteed(invariant, &guarantee),
             finding: self.finding(invariant, verdict),
         };
-        known.map(status).collect()
+        available.map(status).collect()
     }
 
     /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper, because it visits no keys.
     pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
-        let known = Invariant::ALL
+        let available = Invariant::ALL
             .into_iter()
-            .filter(|invariant| verdict.is_some() || !invariant.is_of_key());
-        let lasting = known.filter(|invariant| *invariant != Invariant::Agreement);
-        lasting
+            .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
+        let breakable = available.filter(|invariant| *invariant != Invariant::Agreement);
+        breakable
             .filter(|invariant| matches!(self.finding(*invariant, verdict), Finding::Broken(_)))
             .count()
     }
@@ -253,26 +253,26 @@ impl Lab {
     ///
     /// The cost grows with the total number of operations.
     pub fn invariants_of_all_keys(&self) -> Vec<InvariantStatus> {
-        self.invariants_by(&self.verdicts())
+        self.invariants_from_verdicts(&self.verdicts())
     }
 
     /// Like [`Lab::invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
-    pub fn invariants_by(&self, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
+    pub fn invariants_from_verdicts(&self, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
         let Some((first, others)) = verdicts.split_first() else { return self.invariants(None) };
-        let mut list = self.invariants(Some(first));
-        for status in &mut list {
+        let mut statuses = self.invariants(Some(first));
+        for status in &mut statuses {
             for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {
                 let finding = std::mem::replace(&mut status.finding, Finding::Holds);
-                status.finding = finding.and(self.finding(status.invariant, Some(verdict)));
+                status.finding = finding.combine(self.finding(status.invariant, Some(verdict)));
             }
         }
-        list
+        statuses
     }
 }
 
 impl Finding {
     /// Combines the findings on two keys. The earliest violation wins, and any other doubt wins over `Holds`.
-    fn and(self, other: Self) -> Self {
+    fn combine(self, other: Self) -> Self {
         match (self, other) {
             (Self::Broken(one), Self::Broken(other)) => {
                 let is_first = (one.at, one.entry) <= (other.at, other.entry);
@@ -280,7 +280,7 @@ impl Finding {
             }
             (broken @ Self::Broken(_), _) | (_, broken @ Self::Broken(_)) => broken,
             (Self::Holds, other) => other,
-            (open, _) => open,
+            (undecided, _) => undecided,
         }
     }
 }

@@ -12,88 +12,94 @@ use crate::views::guarantees::{Exception, ReadGuarantee, Strength};
 impl Lab {
     /// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. The second argument is
     /// the current guarantee for reads.
-    pub(super) fn exception(
+    pub(super) fn why_not_guaranteed(
         &self,
         invariant: Invariant,
         guarantee: &ReadGuarantee,
     ) -> Option<String> {
         match invariant {
-            Invariant::Durable => self.loses_writes(guarantee),
-            Invariant::Overlap | Invariant::ReadYourWrites => self.misses_writes(guarantee),
+            Invariant::Durable => self.why_writes_can_be_lost(guarantee),
+            Invariant::Overlap | Invariant::ReadYourWrites => {
+                self.why_reads_can_be_stale(guarantee)
+            }
             Invariant::Agreement => {
-                let off = !self.run.cluster.settings().anti_entropy.on;
-                off.then(|| {
+                let is_anti_entropy_off = !self.run.cluster.settings().anti_entropy.on;
+                is_anti_entropy_off.then(|| {
                     text!("Anti-entropy is off, so only reads and hints repair a replica.")
                         .to_owned()
                 })
             }
             Invariant::MonotonicReads => {
-                self.misses_writes(guarantee).or_else(|| self.shows_unfinished_writes())
+                self.why_reads_can_be_stale(guarantee).or_else(|| self.why_reads_can_go_back())
             }
             Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
                 // The writes of a register are ordered by what their coordinators have read.
-                let by_reads = self.run.cluster.settings().quorum.register;
-                let missed = || self.misses_writes(guarantee).filter(|_| by_reads);
-                let forgets = self.forgets_contexts().or_else(|| self.updates_at_once());
-                forgets.or_else(|| self.why_clocks_misorder()).or_else(missed)
+                let is_register = self.run.cluster.settings().quorum.register;
+                let stale_reason =
+                    || self.why_reads_can_be_stale(guarantee).filter(|_| is_register);
+                let context_reason = self
+                    .why_contexts_are_incomplete()
+                    .or_else(|| self.why_own_writes_can_be_missed());
+                context_reason.or_else(|| self.why_clocks_misorder()).or_else(stale_reason)
             }
             Invariant::Siblings => {
-                self.keeps_replaced_siblings().or_else(|| self.updates_at_once())
+                self.why_false_siblings_can_occur().or_else(|| self.why_own_writes_can_be_missed())
             }
             Invariant::Linearizable => {
                 let settings = self.run.cluster.settings();
-                let plain = || {
+                let not_a_register = || {
                     text!(
                         "The key is not a register, so clients can see concurrent operations in \
                          different orders."
                     )
                     .to_owned()
                 };
-                let not_ordered = (!settings.quorum.register).then(plain);
-                not_ordered.or_else(|| self.exception(Invariant::MonotonicReads, guarantee))
+                let register_reason = (!settings.quorum.register).then(not_a_register);
+                register_reason
+                    .or_else(|| self.why_not_guaranteed(Invariant::MonotonicReads, guarantee))
             }
         }
     }
 
     /// Returns the reason why an acknowledged write can be lost.
-    fn loses_writes(&self, guarantee: &ReadGuarantee) -> Option<String> {
+    fn why_writes_can_be_lost(&self, guarantee: &ReadGuarantee) -> Option<String> {
         let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
         if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
-            let dropped = text!(
+            let reason = text!(
                 "Last write wins drops one of two concurrent writes, although both were \
                  acknowledged."
             );
-            return Some(dropped.to_owned());
+            return Some(reason.to_owned());
         }
         if settings.versions.order == Order::Plain && !settings.quorum.register {
-            let replaced = text!(
+            let reason = text!(
                 "Plain vectors have one clock for all siblings, so a write can replace a version \
                  that its writer had not seen."
             );
-            return Some(replaced.to_owned());
+            return Some(reason.to_owned());
         }
         if settings.versions.truncation.is_some() {
-            return self.forgets_contexts();
+            return self.why_contexts_are_incomplete();
         }
         // If two writes to a register read the same version first, the register keeps only one of them.
         if settings.quorum.register
-            && let Some(reason) = self.misses_writes(guarantee)
+            && let Some(reason) = self.why_reads_can_be_stale(guarantee)
         {
             return Some(reason);
         }
         if settings.quorum.sloppy && settings.gossip.on {
-            let with_hints = text!(
+            let reason = text!(
                 "The quorum is sloppy: a write that only fallback nodes have is lost if their hints \
                  are lost."
             );
-            return Some(with_hints.to_owned());
+            return Some(reason.to_owned());
         }
         if let Some(grace) = settings.deletes.grace
             && quorum.w() < quorum.n()
         {
             return Some(Exception::Tombstones(grace).describe());
         }
-        let (disks, min_replicas) = (self.lost_disks(), u64::from(self.least_w()));
+        let (disks, min_replicas) = (self.lost_disks(), u64::from(self.min_w()));
         (disks >= min_replicas).then(|| {
             let lost = count!(disks, "# disk was lost", "# disks were lost");
             let sure = count!(
@@ -107,33 +113,34 @@ impl Lab {
 
     /// Counts the disks that have been lost so far, including the disks of removed nodes.
     fn lost_disks(&self) -> u64 {
-        let acts = self.observers.interventions.iter().filter(|entry| {
+        let losses = self.observers.interventions.iter().filter(|entry| {
             matches!(
                 entry.kind,
                 EntryKind::Intervention(Intervention::Wipe(_) | Intervention::Remove { .. })
             )
         });
-        acts.count() as u64
+        losses.count() as u64
     }
 
     /// Returns the smallest W that any write could have used so far.
-    fn least_w(&self) -> u16 {
-        let later = self.observers.interventions.iter().filter_map(|entry| match &entry.kind {
-            EntryKind::Intervention(
-                Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
-            ) => Some(quorum.w()),
-            _ => None,
-        });
-        let first = self.run.scenario.cluster.quorum_in_force().map(Quorum::w).ok();
-        later
-            .chain(first)
-            .chain([self.run.cluster.quorum().w(), self.run.least_own_w])
+    fn min_w(&self) -> u16 {
+        let changed_ws =
+            self.observers.interventions.iter().filter_map(|entry| match &entry.kind {
+                EntryKind::Intervention(
+                    Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
+                ) => Some(quorum.w()),
+                _ => None,
+            });
+        let initial_w = self.run.scenario.cluster.quorum_in_force().map(Quorum::w).ok();
+        changed_ws
+            .chain(initial_w)
+            .chain([self.run.cluster.quorum().w(), self.run.min_request_w])
             .min()
             .unwrap_or(1)
     }
 
     /// Returns the reason why a read can miss the last write.
-    fn misses_writes(&self, guarantee: &ReadGuarantee) -> Option<String> {
+    fn why_reads_can_be_stale(&self, guarantee: &ReadGuarantee) -> Option<String> {
         match guarantee.strength() {
             Strength::Kept => None,
             Strength::Broken => guarantee.reason(),
@@ -151,15 +158,19 @@ impl Lab {
     }
 
     /// Returns the reason why a read can return a write that a later read misses.
-    fn shows_unfinished_writes(&self) -> Option<String> {
+    fn why_reads_can_go_back(&self) -> Option<String> {
         let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
-        if self.run.least_own_r < quorum.r() {
-            return Some(Exception::OwnQuorums.describe());
+        if self.run.min_request_r < quorum.r() {
+            return Some(Exception::PerRequestQuorums.describe());
         }
-        let all = |quorum: Quorum| quorum.r() == quorum.n();
+        let reads_all_replicas = |quorum: Quorum| quorum.r() == quorum.n();
         // A blocking repair updates only the replicas that the read asked, so it helps only if any two reads overlap.
-        let waits = settings.read_repair == ReadRepair::Blocking && self.reads_meet(quorum);
-        let reason = if !settings.quorum.register && !waits && !all(quorum) {
+        let has_blocking_repair =
+            settings.read_repair == ReadRepair::Blocking && self.reads_overlap(quorum);
+        let reason = if !settings.quorum.register
+            && !has_blocking_repair
+            && !reads_all_replicas(quorum)
+        {
             text!(
                 "One read can see a write that is still in progress, and the next read can miss it."
             )
@@ -188,20 +199,20 @@ impl Lab {
     }
 
     /// Whether any two reads share a replica.
-    fn reads_meet(&self, quorum: Quorum) -> bool {
+    fn reads_overlap(&self, quorum: Quorum) -> bool {
         let Some(placement) = self.run.cluster.placement() else {
             return 2 * quorum.r() > quorum.n();
         };
         let reads = self.needed_by_centre(placement, Operation::Get);
-        let meets =
-            |one: &Needed| reads.iter().all(|other| one.overlap(other, &placement.replicas) > 0);
-        reads.iter().all(meets)
+        let overlaps_all =
+            |read: &Needed| reads.iter().all(|other| read.overlap(other, &placement.replicas) > 0);
+        reads.iter().all(overlaps_all)
     }
 
     /// Returns the reason why a client can replace a version without having seen its own last write.
-    fn updates_at_once(&self) -> Option<String> {
-        let modifies = self.run.workload.on && self.run.workload.modify_share > 0.0;
-        modifies.then(|| {
+    fn why_own_writes_can_be_missed(&self) -> Option<String> {
+        let has_read_modify_writes = self.run.workload.on && self.run.workload.modify_share > 0.0;
+        has_read_modify_writes.then(|| {
             text!(
                 "A workload client runs several read-modify-writes at once, so it can overwrite its own \
                  write with an older value."
@@ -211,7 +222,7 @@ impl Lab {
     }
 
     /// Returns the reason why the store may not know everything that the writer of a version had seen.
-    fn forgets_contexts(&self) -> Option<String> {
+    fn why_contexts_are_incomplete(&self) -> Option<String> {
         if let Some(rule) = self.run.cluster.settings().versions.truncation {
             return Some(count!(
                 rule.entries,
@@ -219,8 +230,8 @@ impl Lab {
                 "Clocks are truncated to # entries, so the store forgets what a writer had seen."
             ));
         }
-        let blind = self.run.workload.on && self.run.workload.blind > 0.0;
-        blind.then(|| {
+        let has_blind_writes = self.run.workload.on && self.run.workload.blind > 0.0;
+        has_blind_writes.then(|| {
             text!("Some of the workload\u{2019}s writes do not say what their writer had seen.")
                 .to_owned()
         })
@@ -228,20 +239,21 @@ impl Lab {
 
     /// Returns the reason why timestamps can put writes in the wrong order.
     fn why_clocks_misorder(&self) -> Option<String> {
-        let off = self.clocks_off();
-        let by_clocks = self.run.cluster.settings().versions.order == Order::LastWriteWins;
-        (by_clocks && !off.is_empty()).then(|| Exception::Clocks(off).describe())
+        let wrong_clocks = self.clocks_off();
+        let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
+        (is_last_write_wins && !wrong_clocks.is_empty())
+            .then(|| Exception::Clocks(wrong_clocks).describe())
     }
 
     /// Returns the reason why a version can become a sibling of a version that its writer had seen.
-    fn keeps_replaced_siblings(&self) -> Option<String> {
+    fn why_false_siblings_can_occur(&self) -> Option<String> {
         if self.run.cluster.settings().versions.order == Order::Plain {
-            let stays = text!(
+            let reason = text!(
                 "Plain vectors have one clock for all siblings, so a write can become a sibling of \
                  a version that its writer had seen."
             );
-            return Some(stays.to_owned());
+            return Some(reason.to_owned());
         }
-        self.forgets_contexts()
+        self.why_contexts_are_incomplete()
     }
 }

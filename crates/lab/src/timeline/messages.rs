@@ -10,7 +10,7 @@ use crate::views::messages::{MessagesData, build};
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
 const MAX_LOOKAHEAD_ENTRIES: u64 = 30_000;
 /// The virtual time by which that copy advances in each step.
-const STEP_AHEAD: Duration = Duration::from_ms(20);
+const LOOKAHEAD_STEP: Duration = Duration::from_ms(20);
 
 impl Timeline {
     /// Returns the sequence of some operations. It leaves out those whose beginnings the journal no longer has.
@@ -22,14 +22,18 @@ impl Timeline {
         let is_under_way = |lab: &Lab| requests.iter().any(|request| lab.is_under_way(*request));
         if is_under_way(self.lab()) {
             let mut ahead = self.snapshot();
-            let stop = ahead.written() + MAX_LOOKAHEAD_ENTRIES;
-            while is_under_way(&ahead) && ahead.written() < stop {
-                ahead.advance_with(ahead.now() + STEP_AHEAD, MAX_LOOKAHEAD_ENTRIES, &mut |entry| {
-                    let request = entry.kind.request();
-                    if let Some(index) = requests.iter().position(|own| Some(*own) == request) {
-                        entries[index].push(entry.clone());
-                    }
-                });
+            let stop = ahead.entries_written() + MAX_LOOKAHEAD_ENTRIES;
+            while is_under_way(&ahead) && ahead.entries_written() < stop {
+                ahead.advance_with(
+                    ahead.now() + LOOKAHEAD_STEP,
+                    MAX_LOOKAHEAD_ENTRIES,
+                    &mut |entry| {
+                        let request = entry.kind.request();
+                        if let Some(index) = requests.iter().position(|own| Some(*own) == request) {
+                            entries[index].push(entry.clone());
+                        }
+                    },
+                );
             }
         }
         build::messages_data(&entries)

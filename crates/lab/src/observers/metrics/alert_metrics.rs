@@ -7,7 +7,7 @@ use super::{MetricsObserver, SECOND_US};
 
 /// Counters of a run that never fall, as a monitoring system collects them.
 #[derive(Clone, Debug)]
-pub struct Metrics {
+pub struct AlertMetrics {
     /// The reads that met their quorum.
     pub reads: u64,
     /// The reads that missed an acknowledged write.
@@ -32,7 +32,7 @@ pub struct Buckets {
     pub count: u64,
 }
 
-impl Metrics {
+impl AlertMetrics {
     /// Creates the metrics of a run at time zero, with the limits of the buckets in milliseconds.
     pub fn new(ages_ms: Vec<f64>, convergence_ms: Vec<f64>) -> Self {
         let (ages, convergence) = (Buckets::new(ages_ms), Buckets::new(convergence_ms));
@@ -71,13 +71,13 @@ impl Buckets {
 
 impl MetricsObserver {
     /// Counts the findings from now on in these metrics too.
-    pub(crate) fn export(&mut self, metrics: Metrics) {
-        self.metrics = Some(metrics);
+    pub(crate) fn export(&mut self, metrics: AlertMetrics) {
+        self.alert_metrics = Some(metrics);
     }
 
     /// Returns the exported metrics, or `None` if the run has none.
-    pub(crate) const fn metrics(&self) -> Option<&Metrics> {
-        self.metrics.as_ref()
+    pub(crate) const fn metrics(&self) -> Option<&AlertMetrics> {
+        self.alert_metrics.as_ref()
     }
 
     /// Returns the number of acknowledged writes that have not converged.

@@ -4,17 +4,17 @@ use ringside_model_checker::{Explorer, Limits, Plan, Planned, Progress};
 use ringside_sim::ClientId;
 use ringside_store::{Key, Value};
 
-use super::setting::PATIENCE;
-use super::start::Start;
-use super::{Replay, Script, Setting};
+use super::setup::MAX_CLIENT_WAIT;
+use super::start::StartState;
+use super::{ModelSetup, Replay, Script};
 use crate::lab::Lab;
 
 /// The maximum number of states that the search from one starting state explores before the shared limits are checked.
-const SLICE: u32 = 2_000;
+const STATES_PER_SLICE: u32 = 2_000;
 
 /// The result of one slice of a search.
 #[derive(Debug)]
-pub enum Next {
+pub enum SearchProgress {
     /// The search has found nothing new yet.
     Searching,
     /// A shortest run to a new outcome.
@@ -31,24 +31,24 @@ pub enum Next {
 /// length. When the searches together reach a limit, only the first remaining search continues, up to the same limit.
 #[derive(Debug)]
 pub struct OutcomeSearch {
-    setting: Setting,
+    setup: ModelSetup,
     script: Script,
     limits: Limits,
     /// The starting states that are not set up yet, the next one last. `None` before the first slice.
-    waiting: Option<Vec<Start>>,
+    pending_starts: Option<Vec<StartState>>,
     searches: Vec<StartSearch>,
     /// If some searches were abandoned at a limit, the length up to which all runs had been checked.
-    given_up_at: Option<u32>,
+    abandoned_at_depth: Option<u32>,
     /// The number of states that the ended searches explored.
-    states: u32,
+    finished_states: u32,
     /// The number of steps that the ended searches tried.
-    moves: u64,
+    finished_moves: u64,
 }
 
 /// The search from one starting state.
 #[derive(Debug)]
 struct StartSearch {
-    start: Start,
+    start: StartState,
     /// A run that is in the starting state.
     lab: Lab,
     explorer: Explorer,
@@ -56,22 +56,22 @@ struct StartSearch {
 
 impl OutcomeSearch {
     /// Prepares a search. No work is done until the first call of [`OutcomeSearch::advance`].
-    pub fn new(setting: &Setting, script: Script, limits: Limits) -> Self {
+    pub fn new(setup: &ModelSetup, script: Script, limits: Limits) -> Self {
         Self {
-            setting: setting.clone(),
+            setup: setup.clone(),
             script,
             limits,
-            waiting: None,
+            pending_starts: None,
             searches: Vec::new(),
-            given_up_at: None,
-            states: 0,
-            moves: 0,
+            abandoned_at_depth: None,
+            finished_states: 0,
+            finished_moves: 0,
         }
     }
 
     /// Returns the cluster, the store's settings and the allowed faults.
-    pub const fn setting(&self) -> &Setting {
-        &self.setting
+    pub const fn setup(&self) -> &ModelSetup {
+        &self.setup
     }
 
     /// Returns the operations whose interleavings are checked.
@@ -81,18 +81,18 @@ impl OutcomeSearch {
 
     /// Returns the number of states that were explored so far.
     pub fn states(&self) -> u32 {
-        self.states + self.explorers().map(Explorer::states).sum::<u32>()
+        self.finished_states + self.explorers().map(Explorer::states).sum::<u32>()
     }
 
     /// Returns the number of steps that were tried so far.
     pub fn moves(&self) -> u64 {
-        self.moves + self.explorers().map(Explorer::moves).sum::<u64>()
+        self.finished_moves + self.explorers().map(Explorer::moves).sum::<u64>()
     }
 
     /// Whether a run of `moves` steps is known to be shortest, which means that no abandoned search could have a
     /// shorter run.
     pub fn is_shortest(&self, moves: u32) -> bool {
-        self.given_up_at.is_none_or(|depth| moves <= depth + 1)
+        self.abandoned_at_depth.is_none_or(|depth| moves <= depth + 1)
     }
 
     /// Continues the search until it finds an outcome or ends, but explores at most `max_states` states.
@@ -100,81 +100,88 @@ impl OutcomeSearch {
     /// # Errors
     ///
     /// Returns the reason if the cluster can't be set up, or if a replay does not reproduce the outcome that was found.
-    pub fn advance(&mut self, max_states: u32) -> Result<Next, String> {
-        let Some(waiting) = &mut self.waiting else {
-            let starts = Start::all(&self.setting, &self.script)?;
-            self.waiting = Some(starts.into_iter().rev().collect());
-            return Ok(Next::Searching);
+    pub fn advance(&mut self, max_states: u32) -> Result<SearchProgress, String> {
+        let Some(pending_starts) = &mut self.pending_starts else {
+            let starts = StartState::all(&self.setup, &self.script)?;
+            self.pending_starts = Some(starts.into_iter().rev().collect());
+            return Ok(SearchProgress::Searching);
         };
-        if let Some(start) = waiting.pop() {
+        if let Some(start) = pending_starts.pop() {
             let lab = start.open(&self.script)?;
             let explorer = Explorer::new(self.plan(&start, &lab), self.limits);
             self.searches.push(StartSearch { start, lab, explorer });
-            return Ok(Next::Searching);
+            return Ok(SearchProgress::Searching);
         }
         let depths = self.explorers().map(Explorer::depth).enumerate();
         let Some((index, depth)) = depths.min_by_key(|(_, depth)| *depth) else {
-            return Ok(self.given_up_at.map_or(Next::Exhausted, Next::Stopped));
+            return Ok(self
+                .abandoned_at_depth
+                .map_or(SearchProgress::Exhausted, SearchProgress::Stopped));
         };
         let megabytes = self.explorers().map(Explorer::bytes).sum::<u64>() / 1_000_000;
         let states: u32 = self.explorers().map(Explorer::states).sum();
         if self.searches.len() > 1
             && (states >= self.limits.states || megabytes >= self.limits.megabytes.into())
         {
-            self.given_up_at = Some(depth);
+            self.abandoned_at_depth = Some(depth);
             while self.searches.len() > 1 {
-                self.end(1);
+                self.end_search(1);
             }
-            return Ok(Next::Searching);
+            return Ok(SearchProgress::Searching);
         }
         let StartSearch { start, lab, explorer } = &mut self.searches[index];
-        Ok(match explorer.advance(max_states.min(SLICE)) {
-            Progress::Searching => Next::Searching,
+        Ok(match explorer.advance(max_states.min(STATES_PER_SLICE)) {
+            Progress::Searching => SearchProgress::Searching,
             Progress::Outcome(run) => {
-                Next::Outcome(Box::new(Replay::new(start, lab, &self.script, &run)?))
+                SearchProgress::Outcome(Box::new(Replay::new(start, lab, &self.script, &run)?))
             }
             Progress::Exhausted => {
-                self.end(index);
-                Next::Searching
+                self.end_search(index);
+                SearchProgress::Searching
             }
-            Progress::Stopped(moves) => Next::Stopped(self.given_up_at.unwrap_or(moves)),
+            Progress::Stopped(moves) => {
+                SearchProgress::Stopped(self.abandoned_at_depth.unwrap_or(moves))
+            }
         })
     }
 
-    fn end(&mut self, index: usize) {
+    fn end_search(&mut self, index: usize) {
         let StartSearch { explorer, .. } = self.searches.remove(index);
-        self.states += explorer.states();
-        self.moves += explorer.moves();
+        self.finished_states += explorer.states();
+        self.finished_moves += explorer.moves();
     }
 
     fn explorers(&self) -> impl Iterator<Item = &Explorer> {
         self.searches.iter().map(|search| &search.explorer)
     }
 
-    fn plan(&self, start: &Start, lab: &Lab) -> Plan {
+    fn plan(&self, start: &StartState, lab: &Lab) -> Plan {
         let cluster = lab.cluster();
-        let lines = &self.script.lines;
+        let operations = &self.script.operations;
         let key = Key::new(&self.script.key);
-        let index = |client: ClientId| {
-            lines.iter().position(|planned| planned.client == client).unwrap_or(0)
+        let client_index = |client: ClientId| {
+            operations.iter().position(|planned| planned.client == client).unwrap_or(0)
         };
-        let operations = lines.iter().map(|line| Planned {
-            client: index(line.client),
-            operation: line.operation,
-            value: line.value.as_deref().map(Value::new),
-            through: line.through,
-            waits: line.waits,
+        let planned_operations = operations.iter().map(|scripted| Planned {
+            client: client_index(scripted.client),
+            operation: scripted.operation,
+            value: scripted.value.as_deref().map(Value::new),
+            through: scripted.through,
+            waits: scripted.waits_for_others,
         });
         Plan {
             nodes: cluster.nodes().filter_map(|view| view.node.cloned()).collect(),
             now: lab.now(),
             replicas: cluster.preference_list(&key).to_vec(),
-            contexts: lines.iter().map(|line| cluster.client_context(&key, line.client)).collect(),
+            contexts: operations
+                .iter()
+                .map(|scripted| cluster.client_context(&key, scripted.client))
+                .collect(),
             key,
-            operations: operations.collect(),
-            faults: self.setting.faults,
-            patience: PATIENCE,
-            classes: start.classes(),
+            operations: planned_operations.collect(),
+            faults: self.setup.faults,
+            patience: MAX_CLIENT_WAIT,
+            classes: start.symmetry_classes(),
             watches_disks: self.script.watches_disks,
         }
     }

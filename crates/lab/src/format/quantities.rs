@@ -8,7 +8,7 @@ use ringside_store::{Duration, Instant};
 
 /// Formats a measured duration with about three digits. From 1,000 seconds on, it uses two units: `999 µs`, `12.3 ms`,
 /// `250 ms`, `1.50 s`, `600 s`, `108 min 20 s`, `3 h 5 min`.
-pub fn length(duration: Duration) -> String {
+pub fn measured_duration(duration: Duration) -> String {
     match duration.as_us() {
         us @ 0..1_000 => format!("{us} µs"),
         1_000..100_000 => number(&format!("{:.1} ms", duration.as_ms())),
@@ -22,16 +22,16 @@ pub fn length(duration: Duration) -> String {
 
 /// Formats a count of seconds as minutes and seconds, or a count of minutes as hours and minutes. Omits a zero
 /// remainder.
-fn two_units(small: u64, [large_name, small_name]: [&str; 2]) -> String {
-    match (small / 60, small % 60) {
+fn two_units(small_units: u64, [large_name, small_name]: [&str; 2]) -> String {
+    match (small_units / 60, small_units % 60) {
         (large, 0) => format!("{large} {large_name}"),
-        (large, rest) => format!("{large} {large_name} {rest} {small_name}"),
+        (large, remainder) => format!("{large} {large_name} {remainder} {small_name}"),
     }
 }
 
 /// Formats a configured duration with at most two decimals: `500 ms`, `1.5 s`, `100 s`, `3 h`. It uses the largest unit
 /// in which the value is exact. If there is none, it rounds the value in the largest unit that fits.
-pub fn span(duration: Duration) -> String {
+pub fn configured_duration(duration: Duration) -> String {
     const UNITS: [(u64, &str); 6] = [
         (86_400_000_000, "d"),
         (3_600_000_000, "h"),
@@ -41,38 +41,38 @@ pub fn span(duration: Duration) -> String {
         (1, "µs"),
     ];
     let us = duration.as_us();
-    let mut fitting = UNITS.into_iter().filter(|(size, _)| us >= *size);
+    let mut fitting_units = UNITS.into_iter().filter(|(size, _)| us >= *size);
     let is_exact = |(size, _): &(u64, &str)| us / size < 10_000 && (us * 100).is_multiple_of(*size);
-    match fitting.clone().find(is_exact).or_else(|| fitting.next()) {
+    match fitting_units.clone().find(is_exact).or_else(|| fitting_units.next()) {
         Some((size, unit)) => format!("{} {unit}", rounded(us as f64 / size as f64, 2)),
         None => "0 ms".to_owned(),
     }
 }
 
-/// Like [`length`], for a duration in milliseconds.
-pub fn length_ms(ms: f64) -> String {
-    length(Duration::from_us(whole_us(ms)))
+/// Like [`measured_duration`], for a duration in milliseconds.
+pub fn measured_duration_ms(ms: f64) -> String {
+    measured_duration(Duration::from_us(ms_to_whole_us(ms)))
 }
 
-/// Like [`span`], for a duration in milliseconds.
-pub fn span_ms(ms: f64) -> String {
-    span(Duration::from_us(whole_us(ms)))
+/// Like [`configured_duration`], for a duration in milliseconds.
+pub fn configured_duration_ms(ms: f64) -> String {
+    configured_duration(Duration::from_us(ms_to_whole_us(ms)))
 }
 
 /// Like [`moment`], for a time in milliseconds.
 pub fn moment_ms(ms: f64) -> String {
-    moment(Instant::from_us(whole_us(ms)))
+    moment(Instant::from_us(ms_to_whole_us(ms)))
 }
 
-fn whole_us(ms: f64) -> u64 {
+fn ms_to_whole_us(ms: f64) -> u64 {
     (ms * 1e3).round().max(0.0) as u64
 }
 
 /// Formats an instant in seconds, to the nearest millisecond: `12.034 s`.
 pub fn moment(at: Instant) -> String {
     let ms = (at.as_us() + 500) / 1_000;
-    let part = number(&format!(".{:03}", ms % 1_000));
-    format!("{}{part} s", thousands(ms / 1_000))
+    let fraction = number(&format!(".{:03}", ms % 1_000));
+    format!("{}{fraction} s", thousands(ms / 1_000))
 }
 
 /// Formats a share from 0 to 1 as a percentage with at most two decimals. Very small shares get enough decimals for two
@@ -90,16 +90,20 @@ pub fn percent(share: f64) -> String {
 
 /// Shortens a text to `max_chars` characters by cutting out its middle, because values often share a prefix.
 pub fn shortened(text: &str, max_chars: usize) -> String {
-    let letters = text.chars().count();
-    if letters <= max_chars {
+    let char_count = text.chars().count();
+    if char_count <= max_chars {
         return text.to_owned();
     }
     let (head, tail) = (max_chars / 2, max_chars.saturating_sub(1) / 2);
-    text.chars().take(head).chain(['\u{2026}']).chain(text.chars().skip(letters - tail)).collect()
+    text.chars()
+        .take(head)
+        .chain(['\u{2026}'])
+        .chain(text.chars().skip(char_count - tail))
+        .collect()
 }
 
 /// Shortens an error message that quotes a file, because the quoted words and lines may have any length.
-pub fn brief(message: &str) -> String {
+pub fn shortened_message(message: &str) -> String {
     let words: Vec<String> = message.split(' ').map(|word| shortened(word, 300)).collect();
     shortened(&words.join(" "), 1_000)
 }
@@ -155,9 +159,11 @@ pub fn bytes(bytes: u64) -> String {
 }
 
 /// Returns the text with its first letter in upper case.
-pub fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
+pub fn capitalised(text: &str) -> String {
+    let mut characters = text.chars();
+    characters
+        .next()
+        .map_or_else(String::new, |first| first.to_uppercase().chain(characters).collect())
 }
 
 /// Joins items in a sentence: `A`, `A and B`, `A, B and C`.
@@ -165,7 +171,7 @@ pub fn list<T: Display>(items: &[T]) -> String {
     match items {
         [] => String::new(),
         [one] => one.to_string(),
-        [all @ .., last] => text!("{all} and {last}", all = joined(all)),
+        [leading @ .., last] => text!("{all} and {last}", all = joined(leading)),
     }
 }
 
@@ -180,11 +186,11 @@ pub fn first_few<T: Display>(items: &[T], max_items: usize) -> String {
     if items.len() <= max_items {
         return joined(items);
     }
-    let shown = max_items.saturating_sub(1);
+    let shown_count = max_items.saturating_sub(1);
     text!(
         "{shown} and {others} more",
-        shown = joined(&items[..shown]),
-        others = items.len() - shown
+        shown = joined(&items[..shown_count]),
+        others = items.len() - shown_count
     )
 }
 
@@ -196,26 +202,26 @@ mod tests {
 
     #[test]
     fn measured_lengths_have_about_three_digits() {
-        let us = |us| length(Duration::from_us(us));
+        let us = |us| measured_duration(Duration::from_us(us));
         assert_eq!([us(0), us(999), us(12_340)], ["0 µs", "999 µs", "12.3 ms"]);
         assert_eq!([us(250_000), us(1_500_000), us(600_000_000)], ["250 ms", "1.50 s", "600 s"]);
-        let ms = |ms| length(Duration::from_ms(ms));
+        let ms = |ms| measured_duration(Duration::from_ms(ms));
         assert_eq!([ms(6_500_000), ms(86_400_000)], ["108 min 20 s", "24 h"]);
         assert_eq!([ms(7_199_999), ms(11_100_000)], ["119 min 59 s", "3 h 5 min"]);
     }
 
     #[test]
     fn set_spans_have_no_needless_digits() {
-        let us = |us| span(Duration::from_us(us));
+        let us = |us| configured_duration(Duration::from_us(us));
         assert_eq!([us(0), us(100), us(500_000)], ["0 ms", "100 µs", "500 ms"]);
         assert_eq!([us(1_500_000), us(10_800_000_000)], ["1.5 s", "3 h"]);
         assert_eq!(us(86_400_000_000), "1 d");
-        let ms = |ms| span(Duration::from_ms(ms));
+        let ms = |ms| configured_duration(Duration::from_ms(ms));
         assert_eq!([ms(60_000), ms(90_000), ms(100_000)], ["1 min", "1.5 min", "100 s"]);
         assert_eq!([ms(12_500), ms(6_500_000)], ["12.5 s", "6500 s"]);
         // No unit says these exactly.
         assert_eq!([us(1_234_567), us(514_285_714)], ["1.23 s", "8.57 min"]);
-        assert_eq!(span(Duration::from_us(u64::MAX)), "213503982.33 d");
+        assert_eq!(configured_duration(Duration::from_us(u64::MAX)), "213503982.33 d");
     }
 
     #[test]
@@ -256,6 +262,6 @@ mod tests {
             [first_few(&nodes, 5), first_few(&nodes, 4)],
             ["A, B, C, D, E", "A, B, C and 2 more"]
         );
-        assert_eq!([capital("stale read"), capital("")], ["Stale read", ""]);
+        assert_eq!([capitalised("stale read"), capitalised("")], ["Stale read", ""]);
     }
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Script;
 use crate::lab::Lab;
-use crate::scenario::check::quorum;
+use crate::scenario::check::checked_quorum;
 use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
 use crate::views::frame::{Focus, Frame};
 
@@ -18,28 +18,28 @@ const MAX_REPLICAS: u16 = 5;
 /// The maximum number of nodes in a scenario whose scheduled requests are checked.
 const MAX_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
-pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
+pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// The time by which the client has certainly given up too.
-pub(super) const PATIENCE: Duration = Duration::from_secs(5);
+pub(super) const MAX_CLIENT_WAIT: Duration = Duration::from_secs(5);
 
 /// A small cluster, with the settings of the store and the faults that may happen.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Setting {
+pub struct ModelSetup {
     pub(super) cluster: Cluster,
     /// Whether the nodes come from a scenario. If not, a search uses only as many nodes as it needs.
-    pub(super) has_own_nodes: bool,
+    pub(super) uses_scenario_nodes: bool,
     pub(super) store: Settings,
     pub(super) faults: Faults,
 }
 
-impl Setting {
+impl ModelSetup {
     /// Returns a setup of N nodes with the store's default settings.
     ///
     /// # Errors
     ///
     /// Returns the reason if N, R and W are invalid or too large.
-    pub fn plain(n: u16, r: u16, w: u16) -> Result<Self, String> {
-        let quorum = quorum(n, r, w).map_err(|error| error.to_string())?;
+    pub fn with_defaults(n: u16, r: u16, w: u16) -> Result<Self, String> {
+        let quorum = checked_quorum(n, r, w).map_err(|error| error.to_string())?;
         Self::new(quorum, &Settings::default(), &vec![0; n.into()])
     }
 
@@ -57,47 +57,49 @@ impl Setting {
     ///
     /// # Errors
     ///
-    /// Fails in the same cases as [`Setting::of_run`].
+    /// Fails in the same cases as [`ModelSetup::of_run`].
     pub fn of_frame(frame: &Frame, quorum: Quorum) -> Result<Self, String> {
         if frame.placement.is_some() {
             return Err(text!("Model checking does not support data centres.").to_owned());
         }
         // Round the skews to whole milliseconds. Otherwise a drifting clock would give a different setup in every
         // frame.
-        let whole = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
-        let skews: Vec<i64> = frame.nodes.iter().map(|node| whole(node.skew_us)).collect();
+        let round_to_whole_ms = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
+        let skews: Vec<i64> =
+            frame.nodes.iter().map(|node| round_to_whole_ms(node.skew_us)).collect();
         Self::new(quorum, &frame.settings, &skews)
     }
 
     /// Returns the setup at the start of a run, with the scenario's own nodes, so that operations can name their
     /// coordinators.
-    pub(super) fn of_own_nodes(lab: &Lab) -> Result<Self, String> {
-        let setting = Self::of_run(lab)?;
-        let own = &lab.scenario().cluster;
-        if own.nodes > MAX_NODES {
+    pub(super) fn of_scenario_nodes(lab: &Lab) -> Result<Self, String> {
+        let setup = Self::of_run(lab)?;
+        let scenario_cluster = &lab.scenario().cluster;
+        if scenario_cluster.nodes > MAX_NODES {
             return Err(text!(
                 "Model checking supports up to {MOST_NODES} nodes.",
                 MOST_NODES = MAX_NODES
             ));
         }
-        let has_own_quorum = |event: &Event| matches!(&event.command, Command::Request(request) if request.quorum.is_some());
-        if !lab.scenario().keys.is_empty() || lab.scenario().events.iter().any(has_own_quorum) {
+        let overrides_quorum = |event: &Event| matches!(&event.command, Command::Request(request) if request.quorum.is_some());
+        if !lab.scenario().keys.is_empty() || lab.scenario().events.iter().any(overrides_quorum) {
             return Err(text!(
                 "Model checking does not support placed keys, or R or W for one request."
             )
             .to_owned());
         }
-        let steady = own.clocks.iter().map(|clock| Clock { drift_ppm: 0, ..*clock });
+        let driftless_clocks =
+            scenario_cluster.clocks.iter().map(|clock| Clock { drift_ppm: 0, ..*clock });
         let cluster = Cluster {
-            nodes: own.nodes,
-            tokens: own.tokens.clone(),
-            partitions: own.partitions,
-            clocks: steady
+            nodes: scenario_cluster.nodes,
+            tokens: scenario_cluster.tokens.clone(),
+            partitions: scenario_cluster.partitions,
+            clocks: driftless_clocks
                 .filter(|clock| clock.skew.0 != 0 && clock.node.person().is_none())
                 .collect(),
-            ..setting.cluster
+            ..setup.cluster
         };
-        Ok(Self { cluster, has_own_nodes: true, ..setting })
+        Ok(Self { cluster, uses_scenario_nodes: true, ..setup })
     }
 
     /// Builds a setup. `skews` has the clock skew of every node, in microseconds.
@@ -127,7 +129,7 @@ impl Setting {
             n,
             r: quorum.r(),
             w: quorum.w(),
-            request_timeout: TIMEOUT,
+            request_timeout: REQUEST_TIMEOUT,
             coordinator: CoordinatorChoice::default(),
             service: Service::default(),
             clocks,
@@ -135,7 +137,12 @@ impl Setting {
             read_level: None,
             write_level: None,
         };
-        Ok(Self { cluster, has_own_nodes: false, store: store.clone(), faults: Faults::default() })
+        Ok(Self {
+            cluster,
+            uses_scenario_nodes: false,
+            store: store.clone(),
+            faults: Faults::default(),
+        })
     }
 
     /// Returns the setup with these faults allowed.
@@ -167,27 +174,28 @@ impl Setting {
 
     /// Whether the clocks differ, and the store compares their times.
     pub(super) fn has_skew(&self) -> bool {
-        let compares =
+        let compares_times =
             uses_timestamp_order(&self.store) || self.store.versions.truncation.is_some();
-        compares && !self.cluster.clocks.is_empty()
+        compares_times && !self.cluster.clocks.is_empty()
     }
 
     /// Returns the number of nodes on which a script is checked.
-    pub(super) fn nodes(&self, script: &Script) -> u16 {
+    pub(super) fn node_count(&self, script: &Script) -> u16 {
         let Self { cluster, store, .. } = self;
-        if self.has_own_nodes || self.is_sloppy() {
+        if self.uses_scenario_nodes || self.is_sloppy() {
             return cluster.nodes;
         }
         // Some lost writes need a coordinator that is not a replica. With plain vectors, such a coordinator does not
         // know the versions that it replaces. With last write wins and N = 1, the only replica can replace a write
         // before the coordinator has answered.
-        let needs_outsider = match store.versions.order {
+        let needs_non_replica = match store.versions.order {
             Order::Plain => true,
             Order::LastWriteWins => cluster.n == 1,
             Order::Dotted => false,
         };
-        let outsiders = u16::from(needs_outsider && script.watches_disks && !store.quorum.register);
-        (cluster.n + outsiders).max(cluster.clocks.len() as u16 + 1).min(cluster.nodes)
+        let non_replicas =
+            u16::from(needs_non_replica && script.watches_disks && !store.quorum.register);
+        (cluster.n + non_replicas).max(cluster.clocks.len() as u16 + 1).min(cluster.nodes)
     }
 }
 
