@@ -390,7 +390,7 @@ pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
         Presses::Page(presses) => presses.iter().find(|press| (press.0, press.1) == (key, shift)),
         _ => None,
     });
-    table.map(|press| press.2).or_else(|| ViewKind::of_key(key).map(Shortcut::ShowView))
+    table.map(|press| press.2).or_else(|| ViewKind::from_shortcut_key(key).map(Shortcut::ShowView))
 }
 
 /// Returns the letter for a physical key code such as `KeyA`. This is needed while Alt is held, because some systems
@@ -473,11 +473,9 @@ mod tests {
                 lines.push(format!("| `{}` | {} |", row.shown.join("`, `"), row.does.english()));
             }
             if group == Group::View {
-                lines.extend(
-                    ViewKind::ALL.map(|view| {
-                        format!("| `{}` | open the {} view |", view.key(), view.title())
-                    }),
-                );
+                lines.extend(ViewKind::ALL.map(|view| {
+                    format!("| `{}` | open the {} view |", view.shortcut_key(), view.title())
+                }));
             }
         }
         crate::manual::assert_current("shortcuts.md", &(lines.join("\n") + "\n"));
@@ -491,7 +489,10 @@ mod tests {
                 for (key, shift, shortcut) in presses {
                     assert!(seen.insert((*key, *shift)), "{key} has two actions");
                     assert_eq!(super::shortcut(key, *shift), Some(*shortcut));
-                    assert!(ViewKind::of_key(key).is_none(), "{key} leads to a lens as well");
+                    assert!(
+                        ViewKind::from_shortcut_key(key).is_none(),
+                        "{key} leads to a lens as well"
+                    );
                 }
             }
             if let Presses::Stage(presses) = row.presses {
@@ -506,7 +507,7 @@ mod tests {
             }
         }
         for view in ViewKind::ALL {
-            let key = view.key().to_string();
+            let key = view.shortcut_key().to_string();
             assert_eq!(shortcut(&key, true), Some(Shortcut::ShowView(view)));
             assert_eq!(shortcut(&key.to_ascii_lowercase(), false), Some(Shortcut::ShowView(view)));
         }

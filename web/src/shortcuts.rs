@@ -36,7 +36,8 @@ fn listen(runtime: &Runtime) -> [EventListener; 3] {
     // Firefox presses a button when the key is released, whatever happened before.
     let on_release = on_key("keyup", runtime, &led, |event, runtime, led| {
         let model = runtime.model();
-        if model.layout.keys.on && event.key() == " " && !is_taken(event, &model, led.get()) {
+        if model.layout.key_settings.on && event.key() == " " && !is_taken(event, &model, led.get())
+        {
             event.prevent_default();
         }
     });
@@ -74,14 +75,14 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
         && !event.shift_key()
         && event.key().eq_ignore_ascii_case("z");
     // A text field has an undo of its own.
-    if is_undo && !is_taken(event, &model, led) && !model.is_taught() {
+    if is_undo && !is_taken(event, &model, led) && !model.is_lesson_shown() {
         event.prevent_default();
         return runtime.send(Message::Undo);
     }
     // A screen reader takes single letters for itself, and leaves those with Alt to the app. They also work if single
     // keys are switched off.
     let letter = if event.alt_key() { keys::letter_of(&event.code()) } else { None };
-    let is_off = letter.is_none() && (event.alt_key() || !model.layout.keys.on);
+    let is_off = letter.is_none() && (event.alt_key() || !model.layout.key_settings.on);
     if is_off || event.ctrl_key() || event.meta_key() || is_taken(event, &model, led) {
         return;
     }
@@ -133,8 +134,10 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
         " " => (written_in.to_owned(), false),
         "ArrowLeft" | "ArrowRight" => (format!("{typed_into}, {moved_in}"), false),
         // These keys do nothing in a field of one line, and a remote has no others.
-        "PageUp" | "PageDown" if model.has_remote() => ("textarea, select".to_owned(), false),
-        "PageUp" | "PageDown" => (format!("{typed_into}, {moved_in}"), !model.layout.keys.remote),
+        "PageUp" | "PageDown" if model.uses_remote_keys() => ("textarea, select".to_owned(), false),
+        "PageUp" | "PageDown" => {
+            (format!("{typed_into}, {moved_in}"), !model.layout.key_settings.remote)
+        }
         "Home" | "End" => (format!("{typed_into}, {moved_in}"), true),
         _ => (typed_into, false),
     };

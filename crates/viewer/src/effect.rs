@@ -18,7 +18,7 @@ pub enum Effect {
     SetTimer(Timer, u32),
     /// Loads the code of a part, and calls [`Viewer::install`](crate::Viewer::install) or sends
     /// [`BrowserMessage::PartMissing`](crate::BrowserMessage::PartMissing).
-    Load(Part),
+    LoadPart(Part),
     /// Changes the tab's history.
     History(HistoryEffect),
     /// Loads the app again.
@@ -26,7 +26,7 @@ pub enum Effect {
     /// Stores a text.
     Store(StorageKey, String),
     /// Puts a text on the clipboard, and shows one of two notices.
-    Copy {
+    CopyToClipboard {
         /// The text to copy.
         text: String,
         /// The notice if the text was copied.

@@ -56,7 +56,7 @@ pub enum Message {
     /// Adds a node to the cluster. Outside a challenge, it first switches gossip on and adds keys, if necessary.
     AddNode,
     /// Performs an action that the caption offers.
-    Take(Offer),
+    TakeOffer(Offer),
     /// Undoes the last action. If the run has no action to undo, it returns to the previous run.
     Undo,
     /// Ends the tour. The run stays as it is.
@@ -125,7 +125,7 @@ impl Message {
             | Self::DrawPartition(..)
             | Self::Switch(..)
             | Self::AddNode
-            | Self::Take(_)
+            | Self::TakeOffer(_)
             | Self::Undo
             | Self::CloseTour
             | Self::Shortcut(_)
@@ -170,7 +170,7 @@ macro_rules! groups {
 
 groups!(
     Command(Command),
-    Take(Offer),
+    TakeOffer(Offer),
     Shortcut(Shortcut),
     Notify(Notice),
     Form(FormMessage),

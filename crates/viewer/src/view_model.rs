@@ -99,7 +99,7 @@ pub struct ViewModel {
 
 impl ViewModel {
     /// Whether a lesson fills the side column.
-    pub fn is_taught(&self) -> bool {
+    pub fn is_lesson_shown(&self) -> bool {
         self.guide == Some(Guide::Lesson)
     }
 
@@ -109,7 +109,7 @@ impl ViewModel {
     }
 
     /// Whether the keys of a presenter's remote work even inside a text field or in a document that scrolls.
-    pub fn has_remote(&self) -> bool {
+    pub fn uses_remote_keys(&self) -> bool {
         self.guide.is_some() || self.presentation == Presentation::Stage
     }
 
@@ -170,21 +170,21 @@ pub struct Snapshot {
     /// The stage of a first visit's scripted opening, until the user takes over.
     pub opening: Option<OpeningStage>,
     /// The numbers of stale reads and of all reads under the current N, R and W.
-    pub reads: (u64, u64),
+    pub read_counts: (u64, u64),
     /// The versions of the selected key that the form's person has read, while the form is open.
     pub reader: Option<ClientReads>,
     /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     pub flights: Vec<InFlight>,
     /// The number of messages that are in flight or held.
-    pub flying: usize,
+    pub in_flight_count: usize,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
     /// The idle time that the automatic pace is skipping, or has skipped a moment ago.
-    pub passed: Option<Passed>,
+    pub skipped_time: Option<Passed>,
     /// The position of the run on its timeline.
     pub position: TimelinePosition,
     /// The share of a link's run that has been replayed, from 0 to 1, or `None` if there is no replay.
-    pub replayed: Option<f64>,
+    pub replay_progress: Option<f64>,
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,
     /// The SLOs and their states.
@@ -206,7 +206,7 @@ pub struct Snapshot {
     /// The caption of the open view, or `None` if the view uses the ring's caption.
     pub view_sentence: Option<Caption>,
     /// A caption that overrides both the ring's caption and the open view's caption, if any.
-    pub leading_sentence: Option<Caption>,
+    pub override_sentence: Option<Caption>,
     /// The editor of a typed example, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
@@ -216,7 +216,7 @@ pub struct Snapshot {
     /// The state of the advisor, while it is open.
     pub advisor: Option<Rc<AdvisorState>>,
     /// Whether a second window shows the run.
-    pub is_presented: bool,
+    pub has_second_window: bool,
 }
 
 /// A snapshot equals only itself. Components compare their properties on every render, and a snapshot is too large to
@@ -255,6 +255,9 @@ pub enum ViewFrame {
 impl Snapshot {
     /// Returns the caption of the picture.
     pub fn sentence(&self) -> &Caption {
-        self.leading_sentence.as_ref().or(self.view_sentence.as_ref()).unwrap_or(&self.ring.caption)
+        self.override_sentence
+            .as_ref()
+            .or(self.view_sentence.as_ref())
+            .unwrap_or(&self.ring.caption)
     }
 }

@@ -21,14 +21,14 @@ use crate::{
 const WORK_BUDGET_MS: f64 = 24.0;
 
 /// If a frame's work takes longer than this, a snapshot is built in a separate frame, in milliseconds.
-const SHARED_FRAME_MS: f64 = 1.5;
+const MAX_SHARED_FRAME_MS: f64 = 1.5;
 
 /// The minimum time between two repaints under reduced motion, in milliseconds.
 const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
 
 /// The minimum time between two view models in the second window, in milliseconds. That window gets a message in every
 /// frame.
-const SECOND_WINDOW_VIEW_MS: u32 = 100;
+const SECOND_WINDOW_REFRESH_MS: u32 = 100;
 
 /// The whole app as a state machine, without a browser.
 ///
@@ -38,14 +38,14 @@ pub struct Viewer {
     session: Session,
     features: Vec<(Part, Box<dyn Feature>)>,
     /// The messages for features that are not loaded yet, oldest first.
-    waiting: Vec<Message>,
+    waiting_messages: Vec<Message>,
     model: Rc<ViewModel>,
-    frames: Frames,
+    animation: AnimationLoop,
 }
 
 /// The state of the animation loop.
 #[derive(Debug, Default)]
-struct Frames {
+struct AnimationLoop {
     is_requested: bool,
     snapshot_rate: SnapshotRate,
     /// The moving average of a frame's work, not counting its snapshot, in milliseconds.
@@ -66,9 +66,9 @@ impl Viewer {
         let mut viewer = Self {
             session,
             features: Vec::new(),
-            waiting: Vec::new(),
+            waiting_messages: Vec::new(),
             model,
-            frames: Frames::default(),
+            animation: AnimationLoop::default(),
         };
         viewer.dispatch();
         viewer.request_work();
@@ -86,7 +86,7 @@ impl Viewer {
         match timer {
             Some(Timer::Work) => self.work_in_background(),
             None if self.session.embedding() == Some(Embedding::Screen) => {
-                self.session.start_timer(Timer::Refresh, SECOND_WINDOW_VIEW_MS);
+                self.session.start_timer(Timer::Refresh, SECOND_WINDOW_REFRESH_MS);
                 self.paint();
             }
             _ => {
@@ -100,39 +100,43 @@ impl Viewer {
     /// Does the work of the animation frame at `now_ms`, advancing the run for at most about `budget_ms` of real time.
     /// A few frames a second also build a new view model. Call it once for each [`Effect::RequestFrame`].
     pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
-        self.frames.is_requested = false;
+        self.animation.is_requested = false;
         if self.session.playback.is_paused() {
             return;
         }
-        let written = self.session.lab().entries_written();
-        let is_due =
-            self.frames.snapshot_rate.is_due(now_ms, written, self.session.is_too_fast_to_follow());
-        let needs_own_frame = self.session.is_playing() && self.frames.work_ms > SHARED_FRAME_MS;
+        let entry_count = self.session.lab().entries_written();
+        let is_snapshot_due = self.animation.snapshot_rate.is_due(
+            now_ms,
+            entry_count,
+            self.session.is_too_fast_to_follow(),
+        );
+        let needs_own_frame =
+            self.session.is_playing() && self.animation.work_ms > MAX_SHARED_FRAME_MS;
         // If the snapshot uses up this frame, the run catches up in the next frame.
-        let advances = !(is_due && needs_own_frame);
+        let advances = !(is_snapshot_due && needs_own_frame);
         if advances {
             let began_ms = self.session.now_ms();
             let is_waiting = self.is_busy();
             self.session.advance(now_ms, budget_ms, is_waiting);
             self.work(budget_ms);
             let work_ms = self.session.now_ms() - began_ms;
-            self.frames.work_ms += (work_ms - self.frames.work_ms) * 0.1;
+            self.animation.work_ms += (work_ms - self.animation.work_ms) * 0.1;
         }
-        let has_snapshot = is_due || self.session.is_model_outdated;
+        let has_snapshot = is_snapshot_due || self.session.is_model_outdated;
         if has_snapshot {
             self.refresh();
         }
         if advances && self.is_paint_due(now_ms) {
-            self.frames.painted_ms = now_ms;
+            self.animation.painted_ms = now_ms;
             self.paint();
         }
-        self.frames.had_snapshot = has_snapshot;
+        self.animation.had_snapshot = has_snapshot;
         self.request_work();
     }
 
     /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
-    pub fn note_paint_time(&mut self, paint_ms: f64) {
-        self.frames.work_ms += paint_ms * 0.1;
+    pub fn record_paint_time(&mut self, paint_ms: f64) {
+        self.animation.work_ms += paint_ms * 0.1;
     }
 
     /// Installs a part whose code has arrived, with its feature if it has one. The feature receives the messages that
@@ -143,12 +147,12 @@ impl Viewer {
         }
         self.session.parts.set(part, Loading::Installed);
         self.features.extend(feature.map(|feature| (part, feature)));
-        for message in std::mem::take(&mut self.waiting) {
+        for message in std::mem::take(&mut self.waiting_messages) {
             if message.part() == Some(part) {
                 self.session.post(message);
                 self.dispatch();
             } else {
-                self.waiting.push(message);
+                self.waiting_messages.push(message);
             }
         }
         self.refresh();
@@ -225,20 +229,20 @@ impl Viewer {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
                 self.session.url_state.is_changing = true;
                 // Drop earlier requests to open a run, which would add history entries after the browser has navigated.
-                self.waiting.retain(|earlier| match earlier {
+                self.waiting_messages.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
                     _ => true,
                 });
             }
-            self.waiting.push(message);
-            self.session.load(part);
+            self.waiting_messages.push(message);
+            self.session.load_part(part);
         }
     }
 
     /// Drops the messages that wait for a part that could not be downloaded, and tells the user.
     fn drop_waiting(&mut self, part: Part) {
-        let before = self.waiting.len();
-        self.waiting.retain(|message| message.part() != Some(part));
+        let count_before = self.waiting_messages.len();
+        self.waiting_messages.retain(|message| message.part() != Some(part));
         self.session.url_state.is_changing &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
             && matches!(self.session.playback, Playback::PreparingStory(..));
@@ -246,7 +250,7 @@ impl Viewer {
             self.session.close_story();
         }
         // A failure to save the URL gets no notice: the user did not ask for it, and the next change tries again.
-        if is_story_waiting || (self.waiting.len() < before && part != Part::Url) {
+        if is_story_waiting || (self.waiting_messages.len() < count_before && part != Part::Url) {
             let text =
                 text!("Part of the app could not be loaded. Check the network and try again.");
             self.session.notify_while(Notice::refused(text), Cause::MissingPart(part));
@@ -272,8 +276,8 @@ impl Viewer {
     fn work_in_background(&mut self) {
         self.work(WORK_BUDGET_MS);
         let now_ms = self.session.now_ms();
-        let written = self.session.lab().entries_written();
-        if !self.is_busy() || self.frames.snapshot_rate.is_due(now_ms, written, false) {
+        let entry_count = self.session.lab().entries_written();
+        if !self.is_busy() || self.animation.snapshot_rate.is_due(now_ms, entry_count, false) {
             self.refresh();
         }
     }
@@ -309,8 +313,8 @@ impl Viewer {
         }
         // While messages are hidden, the picture changes only with a snapshot. It is painted one frame later, to spread
         // the work.
-        let has_changed = !self.session.are_messages_too_fast() || self.frames.had_snapshot;
-        let has_waited = now_ms - self.frames.painted_ms >= REDUCED_MOTION_PAINT_MS;
+        let has_changed = !self.session.are_messages_too_fast() || self.animation.had_snapshot;
+        let has_waited = now_ms - self.animation.painted_ms >= REDUCED_MOTION_PAINT_MS;
         has_changed && (has_waited || !self.session.environment.reduced_motion)
     }
 
@@ -326,8 +330,8 @@ impl Viewer {
             if self.is_busy() {
                 self.session.start_timer(Timer::Work, 0);
             }
-        } else if !self.frames.is_requested {
-            self.frames.is_requested = true;
+        } else if !self.animation.is_requested {
+            self.animation.is_requested = true;
             self.session.emit(Effect::RequestFrame);
         }
     }

@@ -33,5 +33,5 @@ pub(super) fn find(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn help(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <Help keys={model.layout.keys} is_open={model.layout.dialog == Some(Dialog::Help)} /> }
+    html! { <Help keys={model.layout.key_settings} is_open={model.layout.dialog == Some(Dialog::Help)} /> }
 }

@@ -56,7 +56,7 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
 
 pub(super) fn slos(_: &Runtime, model: &ViewModel) -> Html {
     html! {
-        <SloPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.ratio()} />
+        <SloPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.fixed_speed()} />
     }
 }
 
@@ -98,7 +98,7 @@ pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
     html! {
         <Panel name="time-controls" title={SidePanel::Time.title()}>
             <Transport speed={model.speed} pace={snapshot.pace}
-                passed={snapshot.passed} stride={model.time.stride} {now} />
+                passed={snapshot.skipped_time} stride={model.time.stride} {now} />
             <MarkJumps ticks={position.ticks.clone()} kind={model.time.kind} runs={position.runs.clone()}
                 shown={position.shown} />
             <TimeBar position={position.clone()} {now} seeking={model.seeking} jump={model.time.jump.clone()} />
@@ -129,7 +129,7 @@ pub(super) fn proof(_: &Runtime, model: &ViewModel) -> Html {
     let answer = model.snapshot.proofs.get(frame.quorum, Question::StaleRead);
     let is_excepted = frame.guarantee.strength() != Strength::Kept;
     html! {
-        if !model.is_taught() && model.presentation != Presentation::Stage {
+        if !model.is_lesson_shown() && model.presentation != Presentation::Stage {
             <Proof answer={answer.cloned()} question={Question::StaleRead} is_brief=true {is_excepted} />
         }
     }

@@ -32,7 +32,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
         (model.layout.panel.is_some() || model.lesson.is_some()).then_some("has-panel"),
-        model.is_taught().then_some("is-taught"),
+        model.is_lesson_shown().then_some("is-taught"),
         (!model.has_picture()).then_some("has-no-picture"),
     );
     html! {
@@ -93,7 +93,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     }
     html! {
         <div class="side">
-            if !model.is_taught() {
+            if !model.is_lesson_shown() {
                 { requests(runtime, model) }
             }
             <QuorumPanel quorum={frame.quorum} guarantee={frame.guarantee.clone()} levels={frame.levels}
@@ -101,7 +101,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 nodes={snapshot.members.len().max(1)}>
                 { runtime.render(Part::Proofs, model) }
             </QuorumPanel>
-            if panel.is_none() && !model.is_taught() {
+            if panel.is_none() && !model.is_lesson_shown() {
                 { fault_buttons(runtime, frame, snapshot.partition.clone()) }
                 { switches(runtime, &frame.settings) }
             }

@@ -26,7 +26,7 @@ impl Runtime {
                     Timeout::new(after_ms, move || runtime.send(BrowserMessage::Timer(timer)));
                 self.0.timers.borrow_mut()[timer as usize] = Some(timeout);
             }
-            Effect::Load(part) => spawn_local(async move {
+            Effect::LoadPart(part) => spawn_local(async move {
                 match (runtime.0.load)(part).await {
                     Ok(code) => runtime.install(part, code),
                     Err(_) => runtime.send(BrowserMessage::PartMissing(part)),
@@ -39,7 +39,7 @@ impl Runtime {
             }
             Effect::Reload => _ = gloo::utils::window().location().reload(),
             Effect::Store(key, text) => storage::save(key, &text),
-            Effect::Copy { text, done, refused } => spawn_local(async move {
+            Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
                 runtime.send(if url::copy(&text).await { done } else { refused });
             }),
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
@@ -69,7 +69,7 @@ impl Runtime {
             let runtime = self.clone();
             Closure::new(move |now_ms| {
                 let mut viewer = runtime.0.viewer.borrow_mut();
-                viewer.note_paint_time(runtime.0.paint_ms.take());
+                viewer.record_paint_time(runtime.0.paint_ms.take());
                 viewer.tick(now_ms, FRAME_BUDGET_MS);
                 drop(viewer);
                 runtime.flush();

@@ -23,7 +23,7 @@ pub struct FindState {
     /// The conditions to choose from.
     pub conditions: Vec<Moment>,
     /// The index of the chosen condition.
-    pub chosen: usize,
+    pub chosen_index: usize,
     /// Whether the search is limited to the selected key.
     pub only_key: bool,
     /// The state of the search.
@@ -38,7 +38,7 @@ pub enum FindPhase {
     /// The search is running, and has tried this number of seeds.
     Searching(u32),
     /// No run meets the condition.
-    Nothing,
+    NotFound,
     /// The search cannot run, for this reason.
     Impossible(String),
 }
@@ -61,18 +61,18 @@ pub enum FindMessage {
 impl FindState {
     fn new(condition: Option<&Moment>) -> Self {
         let conditions = choices();
-        let chosen =
+        let chosen_index =
             conditions.iter().position(|other| Some(other) == condition).unwrap_or_default();
-        Self { conditions, chosen, only_key: false, phase: FindPhase::Idle }
+        Self { conditions, chosen_index, only_key: false, phase: FindPhase::Idle }
     }
 
     /// Returns the condition to search for, and whether it can be limited to a key.
     pub fn condition(&self, key: &str) -> (Moment, bool) {
-        let chosen = &self.conditions[self.chosen];
+        let chosen = &self.conditions[self.chosen_index];
         match chosen.restricted_to_key(key) {
             Some(_) if key.is_empty() => (chosen.clone(), false),
-            Some(of_key) if self.only_key => (of_key, true),
-            of_key => (chosen.clone(), of_key.is_some()),
+            Some(key_condition) if self.only_key => (key_condition, true),
+            key_condition => (chosen.clone(), key_condition.is_some()),
         }
     }
 }
@@ -82,12 +82,12 @@ impl FindState {
 pub struct Find {
     state: FindState,
     /// The number of the latest search. Answers to earlier searches are dropped.
-    number: u32,
+    search_number: u32,
 }
 
 impl Default for Find {
     fn default() -> Self {
-        Self { state: FindState::new(None), number: 0 }
+        Self { state: FindState::new(None), search_number: 0 }
     }
 }
 
@@ -99,8 +99,11 @@ impl Find {
             Ok(link) => {
                 let (condition, _) = self.state.condition(&session.selection.key);
                 let job = FindJob { link, condition: written(&condition), seeds: MAX_SEEDS };
-                self.number += 1;
-                session.emit(Effect::SendToWorker(WorkerKind::Finder, encode(&(self.number, job))));
+                self.search_number += 1;
+                session.emit(Effect::SendToWorker(
+                    WorkerKind::Finder,
+                    encode(&(self.search_number, job)),
+                ));
                 FindPhase::Searching(0)
             }
             Err(error) => FindPhase::Impossible(error.to_string()),
@@ -119,8 +122,8 @@ impl Find {
         self.state.phase = FindPhase::Idle;
     }
 
-    fn take_answer(&mut self, session: &mut Session, (number, answer): (u32, FindAnswer)) {
-        if number != self.number || !self.is_searching() {
+    fn handle_answer(&mut self, session: &mut Session, (number, answer): (u32, FindAnswer)) {
+        if number != self.search_number || !self.is_searching() {
             return;
         }
         if !matches!(answer, FindAnswer::Searched(_)) {
@@ -128,7 +131,7 @@ impl Find {
         }
         match answer {
             FindAnswer::Searched(seeds) => self.state.phase = FindPhase::Searching(seeds),
-            FindAnswer::Nothing => self.state.phase = FindPhase::Nothing,
+            FindAnswer::Nothing => self.state.phase = FindPhase::NotFound,
             FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
@@ -148,7 +151,9 @@ impl Feature for Find {
     fn handle(&mut self, session: &mut Session, message: Message) {
         let message = match message {
             Message::Find(message) => message,
-            Message::WorkerAnswer(_, answer) => return self.take_answer(session, decode(&answer)),
+            Message::WorkerAnswer(_, answer) => {
+                return self.handle_answer(session, decode(&answer));
+            }
             _ => unreachable!("the viewer routes each message to its feature"),
         };
         self.stop(session);
@@ -159,7 +164,7 @@ impl Feature for Find {
                 session.layout.dialog = Some(Dialog::Find);
             }
             FindMessage::Choose(index) => {
-                self.state.chosen = index.min(self.state.conditions.len() - 1);
+                self.state.chosen_index = index.min(self.state.conditions.len() - 1);
             }
             FindMessage::OnlyKey(only) => self.state.only_key = only,
             FindMessage::Start => self.start(session),
@@ -220,7 +225,7 @@ mod tests {
         assert_eq!(state.condition("cart").0.describe(), "a read of cart goes back in time");
         assert!(!state.condition("").1);
         let alert = state.conditions.iter().position(|condition| condition.name() == "alert");
-        state.chosen = alert.expect("it can be chosen");
+        state.chosen_index = alert.expect("it can be chosen");
         assert!(!state.condition("cart").1);
     }
 }

@@ -13,7 +13,7 @@ use crate::state::view::ViewKind;
 use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame, format};
 
 /// The virtual time for which a line shows that two nodes have gossiped.
-const RECENT: Duration = Duration::from_ms(200);
+const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
 
 /// A choice in the details panel of the Gossip view. It lasts until the panel is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,7 +43,7 @@ pub enum Opinion {
 
 impl Opinion {
     /// Reduces a node's view of a peer to an opinion. Suspicion takes precedence over the gossiped status.
-    pub const fn of(peer_view: &PeerView) -> Self {
+    pub const fn from_peer_view(peer_view: &PeerView) -> Self {
         match peer_view.standing {
             _ if peer_view.suspected => Self::Down,
             None => Self::Unknown,
@@ -55,7 +55,7 @@ impl Opinion {
     }
 
     /// Returns the opinion as one word.
-    pub fn word(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Up => text!("up"),
             Self::Down => text!("down"),
@@ -67,7 +67,7 @@ impl Opinion {
     }
 
     pub(crate) fn quote(self, subject: NodeId) -> String {
-        text!("\u{201c}{subject} is {state}\u{201d}", state = self.word())
+        text!("\u{201c}{subject} is {state}\u{201d}", state = self.label())
     }
 }
 
@@ -81,7 +81,7 @@ pub struct GossipFrame {
     /// The opinion of each other running member about the subject.
     pub opinions: Vec<(NodeId, Opinion)>,
     /// The senders and receivers of the latest gossip.
-    pub recent: Vec<(NodeId, NodeId)>,
+    pub recent_gossip: Vec<(NodeId, NodeId)>,
     /// One node's suspicion of the subject over time, while the details are open.
     pub phi_trace: Option<PhiTrace>,
 }
@@ -96,24 +96,24 @@ impl GossipFrame {
         self.opinions
             .iter()
             .map(|(_, opinion)| *opinion)
-            .max_by_key(|opinion| self.holders(*opinion).len())
+            .max_by_key(|opinion| self.nodes_with_opinion(*opinion).len())
     }
 
-    fn holders(&self, wanted: Opinion) -> Vec<NodeId> {
+    fn nodes_with_opinion(&self, target: Opinion) -> Vec<NodeId> {
         self.opinions
             .iter()
-            .filter(|(_, opinion)| *opinion == wanted)
+            .filter(|(_, opinion)| *opinion == target)
             .map(|(node, _)| *node)
             .collect()
     }
 
     /// Whether the subject answers other nodes.
-    pub(crate) fn answers(&self) -> bool {
+    pub(crate) fn is_subject_responsive(&self) -> bool {
         self.peer_views.truths[self.subject.index()].answers()
     }
 
     /// Returns the true state of the subject as one word.
-    pub(crate) fn truth(&self) -> &'static str {
+    pub(crate) fn true_state_label(&self) -> &'static str {
         let truth = self.peer_views.truths[self.subject.index()];
         if !truth.up {
             text!("crashed")
@@ -144,15 +144,20 @@ impl Gossip {
         members: &[NodeId],
     ) -> Option<NodeId> {
         let story_node =
-            session.selection.highlighted.first().filter(|_| session.is_story_leading());
-        let pointed = [self.chosen_subject.as_ref(), session.selection.nodes.first(), story_node];
-        if let Some(node) = pointed.into_iter().flatten().find(|node| members.contains(node)) {
+            session.selection.highlighted.first().filter(|_| session.is_story_in_control());
+        let selected_nodes =
+            [self.chosen_subject.as_ref(), session.selection.nodes.first(), story_node];
+        if let Some(node) = selected_nodes.into_iter().flatten().find(|node| members.contains(node))
+        {
             return Some(*node);
         }
         let sides = session.lab().sides();
-        let trouble = |node: &NodeId| {
-            let mut opinions =
-                peer_views.rows.iter().flatten().map(|row| Opinion::of(&row[node.index()]));
+        let trouble_rank = |node: &NodeId| {
+            let mut opinions = peer_views
+                .rows
+                .iter()
+                .flatten()
+                .map(|row| Opinion::from_peer_view(&row[node.index()]));
             let is_cut_off = sides.iter().skip(1).any(|side| side.contains(node));
             let is_doubted =
                 is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
@@ -164,7 +169,7 @@ impl Gossip {
                 is_middle,
             )
         };
-        members.iter().copied().max_by_key(trouble)
+        members.iter().copied().max_by_key(trouble_rank)
     }
 
     /// Returns the observer and the subject of the suspicion chart, or `None` if the chart is not shown.
@@ -173,9 +178,9 @@ impl Gossip {
         if session.layout.view != ViewKind::Gossip || !session.shows_details() {
             return None;
         }
-        let nodes = session.lab().cluster().nodes().filter(|view| view.id != subject);
+        let nodes = session.lab().cluster().nodes().filter(|node| node.id != subject);
         let observer =
-            nodes.min_by_key(|view| (Some(view.id) != self.chosen_observer, !view.up))?;
+            nodes.min_by_key(|node| (Some(node.id) != self.chosen_observer, !node.up))?;
         Some((observer.id, subject))
     }
 }
@@ -219,7 +224,10 @@ impl Feature for Gossip {
         self.subject = self.choose_subject(session, &peer_views, &snapshot.members);
         let Some(subject) = self.subject else { return };
         let opinion = |node: &NodeId| {
-            Some((*node, Opinion::of(&peer_views.rows[node.index()].as_ref()?[subject.index()])))
+            Some((
+                *node,
+                Opinion::from_peer_view(&peer_views.rows[node.index()].as_ref()?[subject.index()]),
+            ))
         };
         let others = snapshot.members.iter().filter(|node| **node != subject);
         let opinions = others.filter_map(opinion).collect();
@@ -227,19 +235,21 @@ impl Feature for Gossip {
             peer_views,
             subject,
             opinions,
-            recent: recent_gossip(lab),
+            recent_gossip: recent_gossip(lab),
             phi_trace: lab.phi_trace(),
         };
         snapshot.view_sentence = Some(caption(&frame));
-        session.offer(snapshot, Vec::from_iter(offer(&frame, session.lab())));
+        session.add_offers(snapshot, Vec::from_iter(offer(&frame, session.lab())));
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }
 }
 
 fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
-    let recent =
-        lab.journal(0..u64::MAX).rev().take_while(|entry| lab.now().since(entry.at) < RECENT);
-    let gossip = recent.filter_map(|entry| match &entry.kind {
+    let recent_entries = lab
+        .journal(0..u64::MAX)
+        .rev()
+        .take_while(|entry| lab.now().since(entry.at) < GOSSIP_SHOWN_FOR);
+    let gossip = recent_entries.filter_map(|entry| match &entry.kind {
         EntryKind::Delivered { message } if message.kind == MessageKind::Gossip => {
             match (message.from, message.to) {
                 (Endpoint::Node(from), Endpoint::Node(to)) => Some((from, to)),
@@ -253,7 +263,7 @@ fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
 
 fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
     let truth = frame.peer_views.truths[frame.subject.index()];
-    let is_unanimous = |opinion| frame.holders(opinion).len() == frame.opinions.len();
+    let is_unanimous = |opinion| frame.nodes_with_opinion(opinion).len() == frame.opinions.len();
     if !frame.peer_views.on {
         Some(Offer::SwitchOn(Mechanism::Gossip))
     } else if !truth.up {
@@ -273,22 +283,25 @@ fn caption(frame: &GossipFrame) -> Caption {
             text!("No node suspects any other node."),
         );
     }
-    let suspicious = frame.holders(Opinion::Down);
-    let nodes =
-        if suspicious.len() > 3 { format::first_few(&suspicious, 3) } else { list(&suspicious) };
-    let suspect = count!(
-        suspicious.len() as u64,
+    let suspecting_nodes = frame.nodes_with_opinion(Opinion::Down);
+    let nodes = if suspecting_nodes.len() > 3 {
+        format::first_few(&suspecting_nodes, 3)
+    } else {
+        list(&suspecting_nodes)
+    };
+    let suspicion_text = count!(
+        suspecting_nodes.len() as u64,
         "{nodes} suspects {subject}.",
         "{nodes} suspect {subject}."
     );
-    match (frame.answers(), suspicious.len()) {
+    match (frame.is_subject_responsive(), suspecting_nodes.len()) {
         (true, 0) => Caption::new(
             text!("No node suspects {subject}."),
             text!("Suspicion grows until its next heartbeat arrives."),
         ),
         (true, number) => Caption::new(
             if number < frame.opinions.len() {
-                suspect
+                suspicion_text
             } else {
                 text!("All other running nodes suspect {subject}.")
             },
@@ -299,7 +312,7 @@ fn caption(frame: &GossipFrame) -> Caption {
             text!("Its heartbeat has stopped, and suspicion grows."),
         ),
         (false, number) if number < frame.opinions.len() => {
-            Caption::new(suspect, text!("For now, the nodes disagree."))
+            Caption::new(suspicion_text, text!("For now, the nodes disagree."))
         }
         (false, _) => Caption::new(
             text!("All running nodes suspect {subject}."),

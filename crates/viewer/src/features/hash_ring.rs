@@ -63,7 +63,7 @@ pub struct HashRingFrame {
     /// Each node's token as a fraction of a full turn. It is empty unless every node has exactly one token.
     pub single_tokens: Vec<(NodeId, f64)>,
     /// The number of positions on the ring, if the scenario places the tokens explicitly.
-    positions: Option<u32>,
+    position_count: Option<u32>,
 }
 
 impl HashRingFrame {
@@ -71,7 +71,8 @@ impl HashRingFrame {
     /// places the tokens explicitly.
     pub(crate) fn position(&self, turn: f64) -> Option<u32> {
         // The small addend keeps rounding errors from making a token's position one too low.
-        self.positions.map(|positions| (turn.rem_euclid(1.0) * f64::from(positions) + 1e-6) as u32)
+        self.position_count
+            .map(|position_count| (turn.rem_euclid(1.0) * f64::from(position_count) + 1e-6) as u32)
     }
 }
 
@@ -79,9 +80,9 @@ impl HashRingFrame {
 #[derive(Debug, Default)]
 pub struct HashRing {
     /// The join or leave for which the user last made a choice, and whether she chose to see its handover.
-    choice: Option<(MemberChange, bool)>,
+    handover_choice: Option<(MemberChange, bool)>,
     /// The latest handover, with the members that it was computed for.
-    handover: Option<(Vec<NodeId>, Rc<Handover>)>,
+    cached_handover: Option<(Vec<NodeId>, Rc<Handover>)>,
 }
 
 impl HashRing {
@@ -93,7 +94,7 @@ impl HashRing {
         change: MemberChange,
     ) -> Option<Rc<Handover>> {
         let request = frame.operation.as_ref().filter(|operation| operation.client.is_user());
-        let is_shown = match self.choice {
+        let is_shown = match self.handover_choice {
             Some((chosen_for, is_shown)) if chosen_for == change => is_shown,
             _ => request.is_none_or(|request| request.invoked <= change.at),
         };
@@ -101,9 +102,11 @@ impl HashRing {
             return None;
         }
         let members = session.lab().cluster().ring().nodes();
-        self.handover.take_if(|(known, handover)| known != members || handover.change != change);
+        self.cached_handover.take_if(|(cached_members, handover)| {
+            cached_members != members || handover.change != change
+        });
         let (_, handover) = self
-            .handover
+            .cached_handover
             .get_or_insert_with(|| (members.to_vec(), Rc::new(session.lab().handover(change))));
         Some(handover.clone())
     }
@@ -114,7 +117,7 @@ impl Feature for HashRing {
         let Message::HashRing(HashRingMessage::ShowHandover(is_shown)) = message else {
             unreachable!("the viewer routes each message to its feature");
         };
-        self.choice = session.lab().last_member_change().map(|change| (change, is_shown));
+        self.handover_choice = session.lab().last_member_change().map(|change| (change, is_shown));
     }
 
     fn on_change(&mut self, _session: &mut Session, _change: Change) {
@@ -131,13 +134,14 @@ impl Feature for HashRing {
         let last_change = lab.last_member_change();
         let handover =
             last_change.and_then(|change| self.handover(session, &snapshot.frame, change));
-        let joining = handover.as_ref().filter(|handover| handover.change.joins);
+        let join_handover = handover.as_ref().filter(|handover| handover.change.joins);
         let mut single_tokens = Vec::new();
         if ranges.len() == lab.cluster().ring().nodes().len() {
             single_tokens.extend(ranges.iter().map(|range| (range.owner, range.end)));
-            let new = joining.iter().flat_map(|handover| &handover.transfers);
-            let new = new.filter(|range| ranges.iter().all(|known| known.owner != range.to));
-            single_tokens.extend(new.map(|range| (range.to, range.end)));
+            let transfers = join_handover.iter().flat_map(|handover| &handover.transfers);
+            let new_ranges =
+                transfers.filter(|range| ranges.iter().all(|existing| existing.owner != range.to));
+            single_tokens.extend(new_ranges.map(|range| (range.to, range.end)));
         }
         let cluster = &lab.scenario().cluster;
         let frame = HashRingFrame {
@@ -145,10 +149,10 @@ impl Feature for HashRing {
             walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
             ranges,
             last_change,
-            join: joining.and_then(|handover| lab.join(handover.change.node)),
+            join: join_handover.and_then(|handover| lab.join(handover.change.node)),
             handover,
             single_tokens,
-            positions: match &cluster.tokens {
+            position_count: match &cluster.tokens {
                 Tokens::Placed(placed) if cluster.partitions.is_none() => Some(placed.ring),
                 _ => None,
             },
@@ -161,28 +165,29 @@ impl Feature for HashRing {
 
 fn ranges(tokens: &[Token]) -> Vec<Range> {
     let turn = |token: &Token| token.position as f64 / u64::MAX as f64;
-    let previous = tokens.last().into_iter().chain(tokens);
-    let range = |(index, (before, token)): (usize, (&Token, &Token))| Range {
-        start: turn(before),
+    let previous_tokens = tokens.last().into_iter().chain(tokens);
+    let range = |(index, (previous_token, token)): (usize, (&Token, &Token))| Range {
+        start: turn(previous_token),
         // The first range wraps around the top of the ring.
         end: turn(token) + if index == 0 { 1.0 } else { 0.0 },
         owner: token.node,
     };
-    previous.zip(tokens).enumerate().map(range).collect()
+    previous_tokens.zip(tokens).enumerate().map(range).collect()
 }
 
 /// Walks clockwise from a key until all its replicas are found. Returns each range with whether its owner becomes a
 /// replica.
 fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
     let first = ranges.iter().position(|range| range.contains(key.position)).unwrap_or_default();
-    let mut missing: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
+    let mut missing_replicas: Vec<NodeId> =
+        key.replicas.iter().map(|replica| replica.node).collect();
     let mut walk = Vec::new();
     for range in ranges[first..].iter().chain(&ranges[..first]) {
-        if missing.is_empty() {
+        if missing_replicas.is_empty() {
             break;
         }
-        walk.push((*range, missing.contains(&range.owner)));
-        missing.retain(|node| *node != range.owner);
+        walk.push((*range, missing_replicas.contains(&range.owner)));
+        missing_replicas.retain(|node| *node != range.owner);
     }
     walk
 }
@@ -206,24 +211,24 @@ fn walk_caption(key: &KeyFrame) -> Caption {
 fn handover_caption(handover: &Handover) -> Caption {
     let node = handover.change.node;
     let share = format::whole_percent(handover.share());
-    let own =
+    let range_count =
         handover.transfers.iter().filter(|range| range.to == node || range.from == node).count()
             as u64;
-    let point = if handover.change.joins {
+    let headline = if handover.change.joins {
         count!(
-            own,
+            range_count,
             "{node} joins and takes over # range: {share} of the ring gets a new owner.",
             "{node} joins and takes over # ranges: {share} of the ring gets a new owner."
         )
     } else {
         count!(
-            own,
+            range_count,
             "{node} leaves and gives up # range: {share} of the ring gets a new owner.",
             "{node} leaves and gives up # ranges: {share} of the ring gets a new owner."
         )
     };
     Caption::new(
-        point,
+        headline,
         text!(
             "With hash mod N, {share} would move.",
             share = format::whole_percent(handover.modulo_share)

@@ -28,7 +28,7 @@ pub struct MessagesFrame {
     /// The replicas of the selected key. They get lanes in a typed example, and while no node has a message.
     pub replicas: Vec<NodeId>,
     /// In a typed example: the versions of the key that the nodes hold now, and the sides of any partition.
-    pub state: Option<(KeyHoldings, Vec<Vec<NodeId>>)>,
+    pub example_state: Option<(KeyHoldings, Vec<Vec<NodeId>>)>,
 }
 
 /// The inputs of a cached sequence. The sequence already includes future messages, so it is rebuilt only when one of
@@ -36,34 +36,34 @@ pub struct MessagesFrame {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct CacheKey {
     request: RequestId,
-    commands: usize,
+    command_count: usize,
     has_ended: bool,
-    anomalies: usize,
+    anomaly_count: usize,
     /// The number of hints, which a coordinator may ask for long after the operation's messages have arrived.
-    hints: usize,
+    hint_count: usize,
 }
 
 /// The feature that builds the Messages view.
 #[derive(Debug, Default)]
 pub struct Messages {
-    built: Option<(CacheKey, Rc<MessagesData>)>,
+    cached_sequence: Option<(CacheKey, Rc<MessagesData>)>,
     /// The cached sequence of a typed example, with the position that it was built for.
-    of_example: Option<(ExamplePosition, Rc<MessagesData>)>,
+    cached_example: Option<(ExamplePosition, Rc<MessagesData>)>,
 }
 
 impl Messages {
     fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<MessagesData> {
-        let source = CacheKey {
+        let cache_key = CacheKey {
             request: operation.request,
-            commands: session.lab().commands().len(),
+            command_count: session.lab().commands().len(),
             has_ended: operation.outcome.is_some(),
-            anomalies: operation.anomalies.len(),
-            hints: operation.hints.len(),
+            anomaly_count: operation.anomalies.len(),
+            hint_count: operation.hints.len(),
         };
-        self.built.take_if(|(built_from, _)| *built_from != source);
-        let (_, sequence) = self.built.get_or_insert_with(|| {
+        self.cached_sequence.take_if(|(cached_key, _)| *cached_key != cache_key);
+        let (_, sequence) = self.cached_sequence.get_or_insert_with(|| {
             let related = session.lab().related_operations(operation);
-            (source, Rc::new(session.run.timeline.messages(&related)))
+            (cache_key, Rc::new(session.run.timeline.messages(&related)))
         });
         sequence.clone()
     }
@@ -76,11 +76,11 @@ impl Messages {
         position: ExamplePosition,
     ) {
         let Some(requests) = position.requests.clone() else { return };
-        self.of_example.take_if(|(built_for, _)| *built_for != position);
+        self.cached_example.take_if(|(cached_position, _)| *cached_position != position);
         let (_, sequence) = self
-            .of_example
+            .cached_example
             .get_or_insert_with(|| (position, Rc::new(session.run.timeline.messages(&requests))));
-        session.mark_values(snapshot, &values(sequence));
+        session.assign_value_marks(snapshot, &values(sequence));
         let lab = session.lab();
         let operation =
             snapshot.frame.operation.as_ref().filter(|_| session.selection.operation.is_some());
@@ -91,7 +91,7 @@ impl Messages {
             is_stale: is_stale(operation),
             neighbours: [None; 2],
             replicas: holdings.replicas.clone(),
-            state: Some((holdings, lab.sides())),
+            example_state: Some((holdings, lab.sides())),
         }));
     }
 }
@@ -117,14 +117,14 @@ impl Feature for Messages {
             .unwrap_or_default();
         let key = snapshot.frame.key.clone();
         if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
-            session.mark_values(snapshot, &values(&sequence));
+            session.assign_value_marks(snapshot, &values(&sequence));
         }
         // If the ring's caption is about an operation, it is the better explanation, so it is kept.
         if snapshot.ring.answer.is_none() {
             snapshot.view_sentence = Some(caption(operation.as_ref()));
         }
         if operation.is_none() && key.is_some() {
-            session.offer(snapshot, vec![Offer::Write, Offer::Read]);
+            session.add_offers(snapshot, vec![Offer::Write, Offer::Read]);
         }
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence,
@@ -139,7 +139,7 @@ impl Feature for Messages {
                 .flat_map(|key| &key.replicas)
                 .map(|replica| replica.node)
                 .collect(),
-            state: None,
+            example_state: None,
         }));
     }
 }
@@ -169,10 +169,10 @@ fn caption(operation: Option<&OperationFrame>) -> Caption {
     };
     let key = format::short_key(&operation.key);
     let at = format::moment(operation.invoked);
-    let point = if operation.operation == Operation::Get {
+    let headline = if operation.operation == Operation::Get {
         text!("The read of \u{201c}{key}\u{201d} at {at}.")
     } else {
         text!("The write of \u{201c}{key}\u{201d} at {at}.")
     };
-    Caption::new(point, detail)
+    Caption::new(headline, detail)
 }

@@ -59,10 +59,10 @@ impl SecondWindow {
             }
             ("time", [at_us, written]) => {
                 if let (Ok(at_us), Ok(written)) = (at_us.parse(), written.parse()) {
-                    go_to(session, Position { at: Instant::from_us(at_us), written });
+                    go_to(session, Position { at: Instant::from_us(at_us), entry_count: written });
                 }
             }
-            ("view", [params]) => session.adopt(ViewParams::read(params)),
+            ("view", [params]) => session.apply_view_params(ViewParams::parse(params)),
             ("slide", _) => session.slide = Some(Slide::read(texts)),
             _ => {}
         }
@@ -83,7 +83,7 @@ impl SecondWindow {
             post(
                 session,
                 "time",
-                vec![position.at.as_us().to_string(), position.written.to_string()],
+                vec![position.at.as_us().to_string(), position.entry_count.to_string()],
             );
         }
     }
@@ -125,10 +125,10 @@ impl Feature for SecondWindow {
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         self.send_run(session);
         let Some(sent) = &mut self.sent else { return };
-        snapshot.is_presented = true;
+        snapshot.has_second_window = true;
         let view = (session.view_params(), slide(session, snapshot));
         if sent.view.as_ref() != Some(&view) {
-            post(session, "view", vec![view.0.behind("")]);
+            post(session, "view", vec![view.0.append_to("")]);
             post(session, "slide", view.1.written());
             sent.view = Some(view);
         }
@@ -145,7 +145,7 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     if let Some(slide) = &session.slide {
         return slide.clone();
     }
-    let sentence = snapshot.leading_sentence.as_ref().unwrap_or(&snapshot.ring.caption);
+    let sentence = snapshot.override_sentence.as_ref().unwrap_or(&snapshot.ring.caption);
     Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
         Some(step) => step.step.caption.clone(),
         None => format!("{} {}", sentence.headline, sentence.detail),
@@ -161,7 +161,7 @@ fn go_to(session: &mut Session, position: Position) {
     let timeline = &mut session.run.timeline;
     timeline.advance_to(position.at);
     // Several steps can share one instant.
-    if timeline.lab().entries_written() != position.written {
-        timeline.restore(position.at, position.written);
+    if timeline.lab().entries_written() != position.entry_count {
+        timeline.restore(position.at, position.entry_count);
     }
 }

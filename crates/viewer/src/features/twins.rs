@@ -20,13 +20,13 @@ use crate::{
 
 /// The minimum real time between two frames while time runs, in milliseconds. Frames are costly, because each holds the
 /// metrics of two runs.
-const EVERY_MS: f64 = 200.0;
+const FRAME_INTERVAL_MS: f64 = 200.0;
 
 /// The real time that the other run may use to catch up before a snapshot, in milliseconds.
 const FOLLOW_BUDGET_MS: f64 = 12.0;
 
 /// The maximum virtual time that is searched for the next difference.
-const SEARCHED: Duration = Duration::from_ms(30_000);
+const MAX_SEARCHED_TIME: Duration = Duration::from_ms(30_000);
 /// The maximum number of journal entries of the shown run that are searched for the next difference.
 const MAX_SEARCHED_ENTRIES: u64 = 100_000;
 
@@ -85,25 +85,25 @@ pub struct TwinsFrame {
     pub versus: Option<CompareWith>,
     /// The shown run's value of the compared setting. It is `None` if the other run is not a twin, or if the shown run
     /// has a custom value.
-    pub here: Option<TwinSetting>,
+    pub shown_setting: Option<TwinSetting>,
     /// The reason why there is nothing to compare with.
     pub problem: Option<String>,
     /// The other run's progress in catching up, from 0 to 1, or `None` if it is not behind.
-    pub part: Option<f64>,
+    pub catch_up_progress: Option<f64>,
     /// The settings that a twin can change, each as a list of the values that the shown run does not have.
     pub settings: Vec<Vec<TwinSetting>>,
     /// The shown run and the other run, as of the last time that both were at the same moment.
     pub sides: Option<[Side; 2]>,
     /// The earliest-invoked operation whose outcome or duration differs.
-    pub first: Option<Difference>,
+    pub first_difference: Option<Difference>,
     /// The earliest-invoked operation whose clients received different answers.
-    pub first_answer: Option<Difference>,
+    pub first_answer_difference: Option<Difference>,
     /// The number of operations that ended in both runs, and how many of them differ.
-    pub compared: (u64, u64),
+    pub compared_counts: (u64, u64),
     /// The operations that ended only in the shown run, and the operations that ended only in the other run.
     pub unpaired: [Unpaired; 2],
     /// The time up to which the two runs were compared.
-    pub until: Instant,
+    pub compared_until: Instant,
 }
 
 impl TwinsFrame {
@@ -114,7 +114,7 @@ impl TwinsFrame {
             |setting: TwinSetting| format!("{} {}", setting.title(), setting.shown_value());
         match self.versus {
             Some(CompareWith::Setting(setting)) => {
-                [self.here.map_or_else(this_run, setting_name), setting_name(setting)]
+                [self.shown_setting.map_or_else(this_run, setting_name), setting_name(setting)]
             }
             Some(CompareWith::Run(number)) => {
                 [this_run(), RunName { number, forked_at: None }.short()]
@@ -137,7 +137,7 @@ impl PartialEq for TwinsFrame {
 #[derive(Debug, Default)]
 pub struct Twins {
     /// The run of the advisor's choice, at its beginning.
-    advised: Option<Rc<Timeline>>,
+    advised_run: Option<Rc<Timeline>>,
     /// The comparison. It begins when the view is first open with the current choice of the other run.
     comparison: Option<Comparison>,
     frame: Rc<TwinsFrame>,
@@ -148,11 +148,11 @@ pub struct Twins {
 #[derive(Debug)]
 struct Comparison {
     /// The user's choice at the time the comparison began.
-    chosen: Option<CompareWith>,
+    user_choice: Option<CompareWith>,
     /// The run to compare with: the user's choice, or a default.
     versus: CompareWith,
     /// The other run, or the reason why it cannot be created.
-    other: Result<Companion, String>,
+    other_run: Result<Companion, String>,
     /// Whether the other run has caught up with the shown run.
     is_in_step: bool,
 }
@@ -161,46 +161,47 @@ struct Comparison {
 pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
     let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
     let is_shown = viewer.session().layout.view == ViewKind::Twins && comparison.is_in_step;
-    if is_shown { comparison.other.as_ref().ok() } else { None }
+    if is_shown { comparison.other_run.as_ref().ok() } else { None }
 }
 
 impl Twins {
-    fn begin(&self, session: &Session) -> Comparison {
+    fn begin_comparison(&self, session: &Session) -> Comparison {
         let timeline = &session.run.timeline;
         let branches = &session.run.branches;
         // The user may have switched to the branch that she chose earlier. A run is not compared with itself.
-        let chosen = session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
-        let versus = chosen.unwrap_or_else(|| CompareWith::Setting(proposal(timeline)));
-        let beside = |other: &Timeline| Companion::beside(other.clone(), timeline);
+        let user_choice =
+            session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
+        let versus = user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
+        let companion_of = |other: &Timeline| Companion::beside(other.clone(), timeline);
         let other = match versus {
             CompareWith::Setting(setting) => {
                 Companion::twin(timeline, setting).map_err(|error| error.to_string())
             }
             CompareWith::Run(number) => branches
                 .kept(number)
-                .map(beside)
+                .map(companion_of)
                 .ok_or_else(|| text!("Run {number} is no longer kept")),
             CompareWith::Advised(_) => {
-                let other = self.advised.as_deref().map(beside);
+                let other = self.advised_run.as_deref().map(companion_of);
                 other.ok_or_else(|| text!("the run is no longer kept").to_owned())
             }
         };
-        Comparison { chosen: session.twin, versus, other, is_in_step: false }
+        Comparison { user_choice: session.twin, versus, other_run: other, is_in_step: false }
     }
 
-    fn take_frame(&self, session: &Session, comparison: &Comparison) -> TwinsFrame {
+    fn build_frame(&self, session: &Session, comparison: &Comparison) -> TwinsFrame {
         let timeline = &session.run.timeline;
         let frame = TwinsFrame {
             number: self.frame.number + 1,
             versus: Some(comparison.versus),
-            here: match comparison.versus {
+            shown_setting: match comparison.versus {
                 CompareWith::Setting(setting) => setting.current(timeline.lab()),
                 _ => None,
             },
             settings: TwinSetting::alternatives(timeline.lab()),
             ..TwinsFrame::default()
         };
-        let companion = match &comparison.other {
+        let companion = match &comparison.other_run {
             Ok(companion) => companion,
             Err(problem) => return TwinsFrame { problem: Some(problem.clone()), ..frame },
         };
@@ -217,35 +218,37 @@ impl Twins {
             }
         };
         let sides = if comparison.is_in_step {
-            let [here, there] = companion.answered();
-            Some([side(timeline, here), side(companion.timeline(), there)])
+            let [shown_answered, other_answered] = companion.answered();
+            Some([side(timeline, shown_answered), side(companion.timeline(), other_answered)])
         } else {
             self.frame.sides.clone()
         };
         TwinsFrame {
-            part: (!comparison.is_in_step).then(|| companion.progress(timeline)),
+            catch_up_progress: (!comparison.is_in_step).then(|| companion.progress(timeline)),
             sides,
-            first: companion.first_difference().cloned(),
-            first_answer: companion.first_answer_difference().cloned(),
-            compared: companion.comparison_counts(),
+            first_difference: companion.first_difference().cloned(),
+            first_answer_difference: companion.first_answer_difference().cloned(),
+            compared_counts: companion.comparison_counts(),
             unpaired: companion.unpaired(),
-            until: companion.compared_until(),
+            compared_until: companion.compared_until(),
             ..frame
         }
     }
 
     fn go_to_next_difference(&mut self, session: &mut Session) {
         session.complete_seek();
-        let Some(Comparison { other: Ok(companion), .. }) = &mut self.comparison else { return };
+        let Some(Comparison { other_run: Ok(companion), .. }) = &mut self.comparison else {
+            return;
+        };
         while !companion.follow(&session.run.timeline) {}
         let mut pair = Pair::of(session.run.timeline.snapshot(), companion.snapshot());
-        let until = session.lab().now() + SEARCHED;
-        let stop = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
+        let until = session.lab().now() + MAX_SEARCHED_TIME;
+        let entry_limit = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
         let mut moment = session.lab().now();
         while pair.first_answer().is_none()
             && moment < until
-            && pair.sides()[0].entries_written() < stop
+            && pair.sides()[0].entries_written() < entry_limit
         {
             moment = moment + Duration::from_ms(50);
             pair.advance_to(moment);
@@ -280,7 +283,7 @@ impl Feature for Twins {
             TwinsMessage::Compare(versus) => session.twin = Some(versus),
             TwinsMessage::CompareAdvised(quorum, run) => {
                 session.twin = Some(CompareWith::Advised(quorum));
-                self.advised = Some(run);
+                self.advised_run = Some(run);
                 self.forget_comparison();
             }
             TwinsMessage::ToNextDifference => self.go_to_next_difference(session),
@@ -289,7 +292,7 @@ impl Feature for Twins {
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         if change == Change::Run {
-            self.advised = None;
+            self.advised_run = None;
         }
         if matches!(change, Change::Run | Change::Branch) {
             self.forget_comparison();
@@ -301,11 +304,13 @@ impl Feature for Twins {
         if session.layout.view != ViewKind::Twins {
             return;
         }
-        if self.comparison.as_ref().is_some_and(|comparison| comparison.chosen != session.twin) {
+        if self.comparison.as_ref().is_some_and(|comparison| comparison.user_choice != session.twin)
+        {
             self.forget_comparison();
         }
-        let mut comparison = self.comparison.take().unwrap_or_else(|| self.begin(session));
-        comparison.is_in_step = match &mut comparison.other {
+        let mut comparison =
+            self.comparison.take().unwrap_or_else(|| self.begin_comparison(session));
+        comparison.is_in_step = match &mut comparison.other_run {
             Ok(companion) => deadline.repeat(&mut || companion.follow(&session.run.timeline)),
             Err(_) => true,
         };
@@ -327,15 +332,16 @@ impl Feature for Twins {
             return;
         };
         let now_ms = session.now_ms();
-        let has_waited = self.frame_ms.is_none_or(|frame_ms| now_ms - frame_ms >= EVERY_MS);
+        let has_waited =
+            self.frame_ms.is_none_or(|frame_ms| now_ms - frame_ms >= FRAME_INTERVAL_MS);
         if has_waited || session.playback.is_paused() {
-            self.frame = Rc::new(self.take_frame(session, comparison));
+            self.frame = Rc::new(self.build_frame(session, comparison));
             self.frame_ms = Some(now_ms);
         }
         snapshot.view_frame = ViewFrame::Twins(self.frame.clone());
         snapshot.view_sentence = Some(caption(&self.frame));
         if !session.lab().workload().on {
-            session.offer(snapshot, vec![Offer::StartTraffic]);
+            session.add_offers(snapshot, vec![Offer::StartTraffic]);
         }
     }
 }
@@ -344,9 +350,11 @@ fn caption(frame: &TwinsFrame) -> Caption {
     if let Some(problem) = &frame.problem {
         return Caption::new(text!("There is nothing to compare with: {problem}."), "");
     }
-    let (compared, different) = frame.compared;
-    let so_far = match frame.part {
-        Some(part) => text!("The other run is catching up: {percent:.0}%", percent = part * 100.0),
+    let (compared, different) = frame.compared_counts;
+    let progress_text = match frame.catch_up_progress {
+        Some(progress) => {
+            text!("The other run is catching up: {percent:.0}%", percent = progress * 100.0)
+        }
         None => count!(
             compared,
             "So far, {different} of # answer has differed.",
@@ -354,26 +362,27 @@ fn caption(frame: &TwinsFrame) -> Caption {
         ),
     };
     let Some(CompareWith::Setting(twin_setting)) = frame.versus else {
-        return Caption::new(text!("Two runs at the same time."), so_far);
+        return Caption::new(text!("Two runs at the same time."), progress_text);
     };
     let setting = twin_setting.title();
-    let same = text!("Both runs get the same requests and the same delays.");
+    let same_inputs_text = text!("Both runs get the same requests and the same delays.");
     let answers = frame.sides.iter().flatten().filter_map(|side| side.ring.answer.as_ref());
     let answers: Vec<_> =
         answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();
     match answers[..] {
-        _ if frame.here == Some(twin_setting) => {
-            Caption::new(text!("Both runs now have the same {setting}."), so_far)
+        _ if frame.shown_setting == Some(twin_setting) => {
+            Caption::new(text!("Both runs now have the same {setting}."), progress_text)
         }
-        [one, other] if one != other => {
-            Caption::new(text!("Only {setting} differs, and so does this answer."), same)
-        }
-        _ => Caption::new(text!("Two runs that differ only in {setting}."), so_far),
+        [one, other] if one != other => Caption::new(
+            text!("Only {setting} differs, and so does this answer."),
+            same_inputs_text,
+        ),
+        _ => Caption::new(text!("Two runs that differ only in {setting}."), progress_text),
     }
 }
 
 /// Returns the default setting to compare with: another R if there is one, and otherwise 5% message loss.
-fn proposal(timeline: &Timeline) -> TwinSetting {
+fn default_setting(timeline: &Timeline) -> TwinSetting {
     let mut settings = TwinSetting::alternatives(timeline.lab()).into_iter().flatten();
     settings.find(|setting| matches!(setting, TwinSetting::R(_))).unwrap_or(TwinSetting::Loss(0.05))
 }

@@ -89,8 +89,8 @@ impl Session {
 
     /// Packs the whole run, the position in it, and the view.
     pub(crate) fn fragment(&self) -> Result<String, LinkError> {
-        let view = ViewParams { position: Some(self.run.position()), ..self.view_params() };
-        Ok(view.behind(&self.run.timeline.whole_link()?))
+        let view_params = ViewParams { position: Some(self.run.position()), ..self.view_params() };
+        Ok(view_params.append_to(&self.run.timeline.whole_link()?))
     }
 
     /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.

@@ -5,7 +5,7 @@ use ringside_language::text;
 
 use super::Point;
 use super::ring::{Plan, Spot};
-use super::scene::{InnerRing, Letters, Paint, Rect, Scene, Size, Text};
+use super::scene::{InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::Snapshot;
 use crate::features::gossip::{GossipFrame, Opinion};
 
@@ -29,7 +29,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         (size.width.min(size.height) / 2.0 - if size.is_narrow() { 26.0 } else { 2.0 }).min(270.0);
     let ring = InnerRing::new(plan, size.centre(), reach);
     ring.draw_track(&mut scene, is_partitioned);
-    for (from, to) in frame.recent.iter().take(MAX_MESSAGES) {
+    for (from, to) in frame.recent_gossip.iter().take(MAX_MESSAGES) {
         if let (Some(from), Some(to)) = (ring.node(*from), ring.node(*to)) {
             scene.line(Paint::Rule, from, to);
         }
@@ -44,14 +44,14 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
     for spot in &ring.arrangement.spots {
         let opinion = frame.opinion(spot.node);
         let (label, bar) = match opinion {
-            _ if spot.node == frame.subject => (frame.truth().to_owned(), None),
+            _ if spot.node == frame.subject => (frame.true_state_label().to_owned(), None),
             Some(opinion) if members.len() < MANY_NODES || Some(opinion) != majority => {
                 (opinion.quote(frame.subject), lab.suspicion_level(spot.node, frame.subject))
             }
             _ => continue,
         };
         scene.describe(&format!("{}: {label}.", spot.node));
-        let is_bad = spot.node == frame.subject && !frame.answers();
+        let is_bad = spot.node == frame.subject && !frame.is_subject_responsive();
         let label = Text::word(ring.to_scene(spot.centre), label).bad_if(is_bad);
         draw_label(&mut scene, label, bar, spot.centre, radius(spot));
     }
@@ -68,7 +68,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
             scene.rect(Paint::Ink, Rect::square(at, 10.0), 5.0);
         }
     }
-    scene.moves = frame.peer_views.on;
+    scene.is_animated = frame.peer_views.on;
     scene
 }
 
@@ -83,7 +83,7 @@ fn draw_node(scene: &mut Scene, frame: &GossipFrame, node: NodeId, at: Point, ra
     };
     scene.disc(paint, at, radius);
     if radius >= 10.0 {
-        let letters = if radius > 20.0 { Letters::Big } else { Letters::StrongNote };
+        let letters = if radius > 20.0 { TextStyle::Big } else { TextStyle::StrongNote };
         scene.text(Text::new(letters, at, node.to_string()).inverse_if(paint == Paint::Ink));
     }
 }

@@ -10,8 +10,8 @@ use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
 
 use super::Point;
-use super::ring::{HOLDER_RADIUS, Plan, RING, pair};
-use super::scene::{Align, InnerRing, Letters, Paint, Rect, Scene, Size, Text};
+use super::ring::{HOLDER_RADIUS, Plan, RING_RADIUS, svg_point};
+use super::scene::{Align, InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::features::hash_ring::{HashRingFrame, Range};
 use crate::{Snapshot, format};
 
@@ -21,7 +21,7 @@ const MAX_SEPARATED_RANGES: usize = 300;
 /// The maximum number of moved ranges that are labelled with their previous owner.
 const MAX_SOURCE_LABELS: usize = 16;
 /// The minimum arc length of a range that is labelled with its owner.
-const LEAST_NAMED: f64 = 13.0;
+const MIN_LABELLED_LENGTH: f64 = 13.0;
 
 /// The circular band that shows the ranges. Angles on it are in turns: fractions of the full circle, clockwise from the
 /// top.
@@ -42,23 +42,26 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     let ranges = count!(frame.ranges.len() as u64, "# range", "# ranges");
     scene.describe(&text!("A hash ring of {nodes} with {ranges}."));
     let key = snapshot.frame.key.as_ref();
-    let (marked, large): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key) {
+    let (marked_ranges, large_nodes): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key) {
         (Some(handover), _) => {
-            let moved = handover.transfers.iter();
-            let moved =
-                moved.map(|range| Range { start: range.start, end: range.end, owner: range.to });
-            (moved.collect(), vec![handover.change.node])
+            let transfers = handover.transfers.iter();
+            let moved_ranges = transfers.map(|range| Range {
+                start: range.start,
+                end: range.end,
+                owner: range.to,
+            });
+            (moved_ranges.collect(), vec![handover.change.node])
         }
         (None, Some(key)) => {
-            let taken =
-                frame.walk.iter().filter(|(_, is_taken)| *is_taken).map(|(range, _)| *range);
-            (taken.collect(), key.replicas.iter().map(|replica| replica.node).collect())
+            let replica_ranges =
+                frame.walk.iter().filter(|(_, is_replica)| *is_replica).map(|(range, _)| *range);
+            (replica_ranges.collect(), key.replicas.iter().map(|replica| replica.node).collect())
         }
         (None, None) => (Vec::new(), Vec::new()),
     };
-    band.draw_ranges(&mut scene, frame, &marked);
-    let ring = inner_ring(frame, snapshot, band, &large);
-    draw_nodes(&mut scene, frame, snapshot, &ring, &large);
+    band.draw_ranges(&mut scene, frame, &marked_ranges);
+    let ring = inner_ring(frame, snapshot, band, &large_nodes);
+    draw_nodes(&mut scene, frame, snapshot, &ring, &large_nodes);
     match (&frame.handover, key) {
         (Some(handover), _) => draw_handover(&mut scene, frame, handover, band),
         (None, Some(key)) => draw_walk(&mut scene, frame, key, band),
@@ -82,41 +85,47 @@ impl RangeBand {
 
     /// Returns the SVG path of the clockwise arc from `start` to `end`.
     fn arc(self, start: f64, end: f64, outwards: f64) -> String {
-        let [from, half, to] =
-            [start, f64::midpoint(start, end), end].map(|turn| pair(self.point(turn, outwards)));
+        let [from, half, to] = [start, f64::midpoint(start, end), end]
+            .map(|turn| svg_point(self.point(turn, outwards)));
         let radius = self.radius + outwards;
         format!("M{from}A{radius:.1} {radius:.1} 0 0 1 {half}A{radius:.1} {radius:.1} 0 0 1 {to}")
     }
 
-    fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, marked: &[Range]) {
+    fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, marked_ranges: &[Range]) {
         // A range that is too short to see still gets a thin mark.
-        let least = 2.0 / (TAU * self.radius);
-        let arcs = marked
+        let min_length = 2.0 / (TAU * self.radius);
+        let arcs = marked_ranges
             .iter()
-            .map(|range| self.arc(range.start, range.end.max(range.start + least), 0.0));
+            .map(|range| self.arc(range.start, range.end.max(range.start + min_length), 0.0));
         scene.path(Paint::MarkedBand, arcs.collect());
         if frame.ranges.len() <= MAX_SEPARATED_RANGES {
             let mut gaps = String::new();
-            for range in frame.ranges.iter().chain(marked) {
-                let [inner, outer] =
-                    [-1.0, 1.0].map(|side| pair(self.point(range.end, side * BAND_WIDTH / 2.0)));
+            for range in frame.ranges.iter().chain(marked_ranges) {
+                let [inner, outer] = [-1.0, 1.0]
+                    .map(|side| svg_point(self.point(range.end, side * BAND_WIDTH / 2.0)));
                 _ = write!(gaps, "M{inner}L{outer}");
             }
             scene.path(Paint::Gap, gaps);
         }
         let mut keys = String::new();
         for key in &frame.ring.keys {
-            _ = write!(keys, "M{}h0.1", pair(self.point(key.position, BAND_WIDTH / 2.0 + 5.0)));
+            _ = write!(
+                keys,
+                "M{}h0.1",
+                svg_point(self.point(key.position, BAND_WIDTH / 2.0 + 5.0))
+            );
         }
         scene.path(Paint::Dots, keys);
-        let is_marked = |turn: f64| marked.iter().any(|range| range.contains(turn));
+        let is_marked = |turn: f64| marked_ranges.iter().any(|range| range.contains(turn));
         let others = frame.ranges.iter().filter(|range| !is_marked(range.middle()));
-        for (range, is_on_ink) in
-            marked.iter().map(|range| (range, true)).chain(others.map(|range| (range, false)))
+        for (range, is_highlighted) in marked_ranges
+            .iter()
+            .map(|range| (range, true))
+            .chain(others.map(|range| (range, false)))
         {
-            if (range.end - range.start) * TAU * self.radius >= LEAST_NAMED {
+            if (range.end - range.start) * TAU * self.radius >= MIN_LABELLED_LENGTH {
                 let name = Text::note(self.point(range.middle(), 0.0), range.owner.to_string());
-                scene.try_text(if is_on_ink { name.strong().inverse_if(true) } else { name });
+                scene.try_text(if is_highlighted { name.strong().inverse_if(true) } else { name });
             }
         }
     }
@@ -127,7 +136,7 @@ impl RangeBand {
         let area = label.area();
         let edge = self.point(
             turn,
-            BAND_WIDTH / 2.0 + if label.letters == Letters::Word { 22.0 } else { 12.0 },
+            BAND_WIDTH / 2.0 + if label.style == TextStyle::Word { 22.0 } else { 12.0 },
         );
         let across = (2.0 * outwards.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
         scene.try_text(Text { at: edge.moved(across, outwards.y * 8.0), ..label })
@@ -140,18 +149,18 @@ fn inner_ring(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
     band: RangeBand,
-    large: &[NodeId],
+    large_nodes: &[NodeId],
 ) -> InnerRing {
     let plan = Plan {
         grouped_nodes: &snapshot.grouped_nodes,
-        holders: large,
+        holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     };
     let mut ring = InnerRing::new(plan, band.centre, band.radius - BAND_WIDTH / 2.0 - 4.0);
     let at_token = |node: NodeId| {
         let (_, turn) = frame.single_tokens.iter().find(|(other, _)| *other == node)?;
-        Some(Point::polar(*turn, RING))
+        Some(Point::polar(*turn, RING_RADIUS))
     };
     let positions: Option<Vec<Point>> =
         snapshot.grouped_nodes.iter().map(|(node, _)| at_token(*node)).collect();
@@ -176,7 +185,7 @@ fn draw_nodes(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
     ring: &InnerRing,
-    large: &[NodeId],
+    large_nodes: &[NodeId],
 ) {
     let is_partitioned = !snapshot.sides.is_empty();
     ring.draw_track(scene, is_partitioned);
@@ -200,7 +209,7 @@ fn draw_nodes(
             (true, false) => Paint::Plain,
         };
         scene.disc(paint, at, radius);
-        let rank = large.iter().position(|other| *other == node.id);
+        let rank = large_nodes.iter().position(|other| *other == node.id);
         match rank.filter(|_| spot.is_large && frame.handover.is_none()) {
             Some(rank) => {
                 scene.text(Text::word(at.moved(0.0, -8.0), node.id.to_string()));
@@ -225,19 +234,19 @@ fn draw_nodes(
         }
     }
     for spot in ring.arrangement.spots.iter().filter(|spot| !spot.is_crowded) {
-        if let Some(note) = note(&snapshot.frame.nodes[spot.node.index()], frame, snapshot) {
+        if let Some(note) = node_note(&snapshot.frame.nodes[spot.node.index()], frame, snapshot) {
             let distance = if spot.is_large { 42.0 } else { 27.0 };
-            let beside = |side: f64| {
+            let note_at = |side: f64| {
                 Text::note(ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
             };
             let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
-            _ = scene.try_text(beside(inwards)) || scene.try_text(beside(-inwards));
+            _ = scene.try_text(note_at(inwards)) || scene.try_text(note_at(-inwards));
         }
     }
 }
 
 /// Returns the note beside a node: that it is down, or its rack, or its share of the ring if N is 1.
-fn note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<String> {
+fn node_note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<String> {
     match node.rack {
         _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
         Some(rack) => Some(text!("rack {number}", number = rack + 1)),
@@ -252,7 +261,7 @@ fn note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<
 fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: RangeBand) {
     const OUTWARDS: f64 = BAND_WIDTH / 2.0 + 10.0;
     let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
-    let mut name = Letters::Word.fit(&key.key, 130.0);
+    let mut name = TextStyle::Word.fit(&key.key, 130.0);
     if let Some(position) = frame.position(key.position) {
         name = format!("{name}: {position}");
     }
@@ -284,7 +293,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
         scene.line(Paint::Dashed, point, label.area().centre.towards(point, 0.15));
         scene.text(label);
     }
-    if let Some(index) = frame.walk.iter().position(|(_, is_taken)| !is_taken) {
+    if let Some(index) = frame.walk.iter().position(|(_, is_replica)| !is_replica) {
         let (range, _) = frame.walk[index];
         let node = range.owner;
         let label = if frame.walk[..index].iter().any(|(earlier, _)| earlier.owner == node) {
@@ -313,7 +322,7 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         };
         let figure = format::whole_percent(share);
         scene.describe(&format!("{figure} {label}."));
-        scene.text(Text::new(Letters::Huge, at, figure));
+        scene.text(Text::new(TextStyle::Huge, at, figure));
         scene.text(Text::note(at.moved(0.0, 30.0), label));
     }
     if let Some(join) = frame.join.filter(|join| join.taken > 0) {

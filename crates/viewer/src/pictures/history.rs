@@ -3,7 +3,7 @@
 use ringside_language::text;
 
 use super::Point;
-use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::features::example::{Card, HistoryFrame};
 
 const CARD_HEIGHT: f64 = 32.0;
@@ -22,13 +22,13 @@ pub(super) fn draw(frame: &HistoryFrame, size: Size) -> Scene {
     for (lane, name) in frame.processes.iter().take(lanes).enumerate() {
         scene.line(Paint::Rule, Point::new(left, y(lane)), Point::new(size.width - 4.0, y(lane)));
         scene.text(
-            Text::word(Point::new(2.0, y(lane)), Letters::Word.fit(name, left - 6.0))
+            Text::word(Point::new(2.0, y(lane)), TextStyle::Word.fit(name, left - 6.0))
                 .aligned(Align::Start),
         );
     }
     let labels: Vec<String> =
-        frame.cards.iter().map(|card| Letters::Word.fit(&card.label, 130.0)).collect();
-    let widths: Vec<f64> = labels.iter().map(|label| Letters::Word.width(label) + 16.0).collect();
+        frame.cards.iter().map(|card| TextStyle::Word.fit(&card.label, 130.0)).collect();
+    let widths: Vec<f64> = labels.iter().map(|label| TextStyle::Word.width(label) + 16.0).collect();
     let room = size.width - left - 2.0 * GAP;
     // An order is clearest if no two cards overlap in time. Where room is short, cards on different lanes may.
     let strides = if frame.is_ordered { [130.0, 90.0, 50.0, 24.0] } else { [0.0; 4] };
@@ -42,7 +42,8 @@ pub(super) fn draw(frame: &HistoryFrame, size: Size) -> Scene {
         is_shown.then(|| Point::new(left + GAP + centres[index], y(lane)))
     };
     for (index, card) in frame.cards.iter().enumerate() {
-        if let (Some(from), Some(to)) = (card.source.and_then(position_of), position_of(index))
+        if let (Some(from), Some(to)) =
+            (card.source_write.and_then(position_of), position_of(index))
             && (from.y - to.y).abs() > 1.0
         {
             let edge = (CARD_HEIGHT / 2.0).copysign(to.y - from.y);
@@ -73,11 +74,11 @@ pub(super) fn draw(frame: &HistoryFrame, size: Size) -> Scene {
 fn centres(frame: &HistoryFrame, widths: &[f64], stride: f64) -> Vec<f64> {
     let mut free = vec![0.0; frame.processes.len()];
     let mut last = -stride;
-    let place = |(card, width): (&Card, &f64)| {
+    let place_card = |(card, width): (&Card, &f64)| {
         let own: f64 = free[card.lane] + width / 2.0;
         last = if stride > 0.0 { own.max(last + stride) } else { own };
         free[card.lane] = last + width / 2.0 + if stride > 0.0 { GAP } else { 4.0 * GAP };
         last
     };
-    frame.cards.iter().zip(widths).map(place).collect()
+    frame.cards.iter().zip(widths).map(place_card).collect()
 }

@@ -3,7 +3,7 @@
 use ringside_language::text;
 
 use super::Point;
-use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
 use crate::features::versions::{Cell, StatesFrame, StatesRow};
 
@@ -39,21 +39,21 @@ pub(super) fn draw(frame: &StatesFrame, marks: &ValueMarks, size: Size) -> Scene
             Point::new(left + (column_index as f64 + 0.5) * table.cell_width, top + HEAD / 2.0);
         scene.text(Text::word(
             at,
-            Letters::Word.fit(&frame.columns[*column], table.cell_width - 8.0),
+            TextStyle::Word.fit(&frame.columns[*column], table.cell_width - 8.0),
         ));
     }
     let corner = |row: usize| Point::new(left, top + HEAD + LABEL + row as f64 * step);
     for (index, row) in frame.inputs[..inputs].iter().enumerate() {
-        scene.begin(format!("input {index}"), corner(index), frame.are_inputs_past);
+        scene.begin_group(format!("input {index}"), corner(index), frame.are_inputs_past);
         table.draw_row(&mut scene, marks, row, false);
     }
     if let Some(result) = &frame.result {
-        scene.begin("result".to_owned(), corner(inputs), false);
+        scene.begin_group("result".to_owned(), corner(inputs), false);
         table.draw_row(&mut scene, marks, result, true);
     }
     let more = frame.inputs.len() - inputs + frame.columns.len() - table.columns.len();
     if more > 0 {
-        scene.begin("more".to_owned(), corner(inputs), false);
+        scene.begin_group("more".to_owned(), corner(inputs), false);
         let label = text!("+{more} more");
         scene.describe(&format!("{label}."));
         scene.text(
@@ -105,9 +105,11 @@ impl<'frame> Table<'frame> {
             let label = cell.text();
             let width = self.cell_width - 14.0;
             let (paint, letters) = match cell {
-                Cell::Has(_) if Letters::Big.width(&label) < width => (Paint::Shade, Letters::Big),
-                Cell::Has(_) => (Paint::Shade, Letters::StrongNote),
-                Cell::Removed(_) | Cell::Unknown => (Paint::Absent, Letters::Note),
+                Cell::Present(_) if TextStyle::Big.width(&label) < width => {
+                    (Paint::Shade, TextStyle::Big)
+                }
+                Cell::Present(_) => (Paint::Shade, TextStyle::StrongNote),
+                Cell::Removed(_) | Cell::Unknown => (Paint::Absent, TextStyle::Note),
             };
             scene.rect(paint, Rect::new(centre, width, self.row_height - 14.0), 8.0);
             scene.text(Text::new(letters, centre, letters.fit(&label, width + 10.0)));
@@ -117,7 +119,7 @@ impl<'frame> Table<'frame> {
         scene.value(marks, Some(&row.value), value, 24.0);
         let room = self.value_width - 42.0;
         let letters =
-            if Letters::Big.width(&row.value) < room { Letters::Big } else { Letters::Word };
+            if TextStyle::Big.width(&row.value) < room { TextStyle::Big } else { TextStyle::Word };
         scene.text(
             Text::new(letters, value.moved(20.0, 0.0), letters.fit(&row.value, room))
                 .aligned(Align::Start),

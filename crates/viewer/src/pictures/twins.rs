@@ -5,8 +5,8 @@ use ringside_lab::ring::{AnswerFrame, HolderFrame};
 use ringside_language::text;
 
 use super::Point;
-use super::ring::{Plan, pair};
-use super::scene::{InnerRing, Letters, Paint, Scene, Size, Text};
+use super::ring::{Plan, svg_point};
+use super::scene::{InnerRing, Paint, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
 use crate::features::twins::{Side, TwinsFrame};
 use crate::format;
@@ -34,7 +34,7 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
     for ((side, name), share) in sides.iter().zip(frame.names()).zip([0.25, 0.75]) {
         let centre =
             Point::new(share * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
-        let letters = if size.is_narrow() { Letters::Word } else { Letters::Big };
+        let letters = if size.is_narrow() { TextStyle::Word } else { TextStyle::Big };
         scene.describe(&format!("{name}:"));
         let name = letters.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(letters, centre.moved(0.0, -reach - 16.0), name));
@@ -43,7 +43,7 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let figure = text!("{part} of {cases}", part = stale, cases = reads);
         scene.describe(&format!("{figure} {}.", text!("reads were stale")));
-        let letters = if size.is_narrow() { Letters::Big } else { Letters::Huge };
+        let letters = if size.is_narrow() { TextStyle::Big } else { TextStyle::Huge };
         scene.text(
             Text::new(letters, centre.moved(0.0, reach + 20.0), figure).bad_if(staleness.stale > 0),
         );
@@ -114,7 +114,7 @@ fn draw_replica(
     let half = |sweep: u8| {
         format!(
             "M{}a{outer:.1} {outer:.1} 0 0 {sweep} 0 {:.1}",
-            pair(at.moved(0.0, -outer)),
+            svg_point(at.moved(0.0, -outer)),
             2.0 * outer
         )
     };
@@ -136,7 +136,7 @@ fn draw_answer(
 ) {
     let is_warning = answer.is_some_and(|answer| answer.is_warning);
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
-    let word = |text: &str| Letters::StrongNote.fit(text, 1.75 * radius);
+    let word = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
     match answer {
         Some(AnswerFrame { values: Some(values), verb: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();

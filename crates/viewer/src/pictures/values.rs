@@ -37,7 +37,7 @@ pub enum Outline {
 }
 
 /// The names of colours, each with its mark. No two names begin with the same letter.
-const NAMED: [(&str, Hue, Outline); 8] = [
+const NAMED_COLOURS: [(&str, Hue, Outline); 8] = [
     ("blue", Blue, Outline::Circle),
     ("red", Red, Outline::Diamond),
     ("green", Green, Outline::Triangle),
@@ -110,17 +110,17 @@ impl Outline {
 
 impl ValueMark {
     /// Returns the default mark of a value.
-    pub fn of(value: &str) -> Self {
+    pub fn default_for(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
         let word = without_number(&lower);
-        if let Some((_, hue, outline)) = NAMED.into_iter().find(|named| named.0 == word) {
+        if let Some((_, hue, outline)) = NAMED_COLOURS.into_iter().find(|named| named.0 == word) {
             return Self { hue, outline };
         }
-        let mixed = mix(&lower);
+        let hash = hash_text(&lower);
         // Red signals a warning, so a value is red only if its text names that colour.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
-        let hue = named_hue(word).unwrap_or(hues[mixed % hues.len()]);
-        Self { hue, outline: NAMED[mixed / 8 % 8].2 }
+        let hue = named_hue(word).unwrap_or(hues[hash % hues.len()]);
+        Self { hue, outline: NAMED_COLOURS[hash / 8 % 8].2 }
     }
 }
 
@@ -129,17 +129,20 @@ impl ValueMark {
 pub struct ValueMarks {
     key: String,
     /// The values with their marks, in the order of their first appearance.
-    assigned: Vec<(String, ValueMark)>,
+    assigned_marks: Vec<(String, ValueMark)>,
 }
 
 impl ValueMarks {
     /// Returns the mark that was assigned to a value, or its default mark if none was assigned.
-    pub fn of(&self, value: &str) -> ValueMark {
-        self.find(value).cloned().unwrap_or_else(|| ValueMark::of(value))
+    pub fn mark_of(&self, value: &str) -> ValueMark {
+        self.find(value).cloned().unwrap_or_else(|| ValueMark::default_for(value))
     }
 
     fn find(&self, value: &str) -> Option<&ValueMark> {
-        self.assigned.iter().find(|(known, _)| known == value).map(|(_, mark)| mark)
+        self.assigned_marks
+            .iter()
+            .find(|(marked_value, _)| marked_value == value)
+            .map(|(_, mark)| mark)
     }
 
     /// Whether all these values of a key have an assigned mark.
@@ -149,42 +152,47 @@ impl ValueMarks {
 
     /// Assigns a mark to each value that is shown now. A value keeps its mark until its shape is needed for a newer
     /// value. If more values are shown than there are shapes, the remaining values use their default marks.
-    pub(crate) fn assign(&mut self, key: &str, shown: &[&str]) {
+    pub(crate) fn assign(&mut self, key: &str, shown_values: &[&str]) {
         if self.key != key {
-            *self = Self { key: key.to_owned(), assigned: Vec::new() };
+            *self = Self { key: key.to_owned(), assigned_marks: Vec::new() };
         }
-        for value in shown {
+        for value in shown_values {
             if self.find(value).is_some() {
                 continue;
             }
-            if self.assigned.len() == NAMED.len() {
-                let hidden =
-                    self.assigned.iter().position(|(known, _)| !shown.contains(&known.as_str()));
-                let Some(oldest) = hidden else { return };
-                self.assigned.remove(oldest);
+            if self.assigned_marks.len() == NAMED_COLOURS.len() {
+                let hidden_index = self
+                    .assigned_marks
+                    .iter()
+                    .position(|(marked_value, _)| !shown_values.contains(&marked_value.as_str()));
+                let Some(oldest) = hidden_index else { return };
+                self.assigned_marks.remove(oldest);
             }
             let mark = self.free_mark(value);
-            self.assigned.push(((*value).to_owned(), mark));
+            self.assigned_marks.push(((*value).to_owned(), mark));
         }
     }
 
     /// Returns the default mark of a value, with its shape or colour changed if an assigned mark already uses it.
     fn free_mark(&self, value: &str) -> ValueMark {
-        let mut mark = ValueMark::of(value);
-        let marks = || self.assigned.iter().map(|(_, mark)| mark);
+        let mut mark = ValueMark::default_for(value);
+        let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let word = value.trim().to_lowercase();
-        let is_colour = NAMED.iter().any(|named| named.0 == word);
+        let is_colour = NAMED_COLOURS.iter().any(|named| named.0 == word);
         // The values that the form proposes can be written at any time, so other values take their shapes last.
         let is_reserved = |outline| {
-            !is_colour && VALUES.iter().any(|value| ValueMark::of(value).outline == outline)
+            !is_colour
+                && VALUES.iter().any(|value| ValueMark::default_for(value).outline == outline)
         };
-        let outlines = std::iter::once(mark.outline).chain(NAMED.map(|named| named.2));
-        let free = outlines.filter(|outline| marks().all(|other| other.outline != *outline));
-        mark.outline = free.min_by_key(|outline| is_reserved(*outline)).unwrap_or(mark.outline);
+        let outlines = std::iter::once(mark.outline).chain(NAMED_COLOURS.map(|named| named.2));
+        let free_outlines =
+            outlines.filter(|outline| marks().all(|other| other.outline != *outline));
+        mark.outline =
+            free_outlines.min_by_key(|outline| is_reserved(*outline)).unwrap_or(mark.outline);
         if named_hue(without_number(&word)).is_none() {
             let hues = [mark.hue, Violet, Orange, Teal, Pink];
-            let free = hues.into_iter().find(|hue| marks().all(|other| other.hue != *hue));
-            mark.hue = free.unwrap_or(mark.hue);
+            let free_hue = hues.into_iter().find(|hue| marks().all(|other| other.hue != *hue));
+            mark.hue = free_hue.unwrap_or(mark.hue);
         }
         mark
     }
@@ -192,7 +200,7 @@ impl ValueMarks {
 
 /// Returns the colour that a lower-case word names, or `None` if the word is not a colour.
 fn named_hue(word: &str) -> Option<Hue> {
-    let named = NAMED.into_iter().map(|(name, hue, _)| (name, hue));
+    let named = NAMED_COLOURS.into_iter().map(|(name, hue, _)| (name, hue));
     named.chain(SYNONYMS).find(|(name, _)| *name == word).map(|(_, hue)| hue)
 }
 
@@ -213,7 +221,7 @@ fn without_number(text: &str) -> &str {
 }
 
 /// Hashes a text with FNV-1a, and folds the high bits into the low 16 bits.
-fn mix(text: &str) -> usize {
+fn hash_text(text: &str) -> usize {
     let hash = text
         .bytes()
         .fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
@@ -234,19 +242,22 @@ mod tests {
 
     #[test]
     fn proposed_values_differ_in_colour_in_outline_and_in_letter() {
-        for (index, (one, ..)) in NAMED.into_iter().enumerate() {
-            for (other, ..) in NAMED.into_iter().skip(index + 1) {
-                let one = ValueMark::of(one);
-                let other = ValueMark::of(other);
+        for (index, (one, ..)) in NAMED_COLOURS.into_iter().enumerate() {
+            for (other, ..) in NAMED_COLOURS.into_iter().skip(index + 1) {
+                let one = ValueMark::default_for(one);
+                let other = ValueMark::default_for(other);
                 assert!(one.hue != other.hue && one.outline != other.outline);
             }
         }
-        assert_eq!(ValueMark::of("blue 2").hue, Blue);
+        assert_eq!(ValueMark::default_for("blue 2").hue, Blue);
     }
 
     #[test]
     fn the_values_of_one_key_have_distinct_shapes_and_keep_them() {
-        assert_eq!(ValueMark::of("milk").outline, ValueMark::of("milk, right").outline);
+        assert_eq!(
+            ValueMark::default_for("milk").outline,
+            ValueMark::default_for("milk, right").outline
+        );
         let mut marks = ValueMarks::default();
         let mut values = vec!["milk".to_owned(), "milk, right".to_owned(), "green".to_owned()];
         values.extend((0..40).map(|number| format!("v{number}")));
@@ -255,26 +266,26 @@ mod tests {
             let before = marks.clone();
             marks.assign("cart", &shown);
             let outlines: BTreeSet<u8> =
-                shown.iter().map(|value| marks.of(value).outline as u8).collect();
+                shown.iter().map(|value| marks.mark_of(value).outline as u8).collect();
             assert_eq!(outlines.len(), shown.len(), "{shown:?}");
             for value in shown {
-                assert!(before.find(value).is_none_or(|mark| *mark == marks.of(value)));
+                assert!(before.find(value).is_none_or(|mark| *mark == marks.mark_of(value)));
             }
-            assert_eq!(marks.of("green"), ValueMark::of("green"));
+            assert_eq!(marks.mark_of("green"), ValueMark::default_for("green"));
         }
     }
 
     #[test]
     fn known_colours_have_their_colour_and_other_texts_are_spread() {
-        assert_eq!(ValueMark::of(" Blue "), ValueMark::of("blue"));
-        assert_eq!(ValueMark::of("purple").hue, Violet);
+        assert_eq!(ValueMark::default_for(" Blue "), ValueMark::default_for("blue"));
+        assert_eq!(ValueMark::default_for("purple").hue, Violet);
         let looks = |texts: &mut dyn Iterator<Item = String>| {
             let looks = texts
-                .map(|text| ValueMark::of(&text))
+                .map(|text| ValueMark::default_for(&text))
                 .map(|mark| (mark.hue as u8, mark.outline as u8));
             looks.collect::<BTreeSet<_>>().len()
         };
-        assert!((0..100).all(|number| ValueMark::of(&format!("v{number}")).hue != Red));
+        assert!((0..100).all(|number| ValueMark::default_for(&format!("v{number}")).hue != Red));
         // Values of the load are numbered.
         assert!(looks(&mut (100..200).map(|number| format!("v{number}"))) > 40);
     }

@@ -7,16 +7,16 @@ use ringside_lab::versions::{ClockCell, Lineage};
 use ringside_language::text;
 
 use super::Point;
-use super::ring::pair;
-use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::ring::svg_point;
+use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
 use crate::features::versions::{VersionsFrame, value_name};
 use crate::format;
 
 const CARD_HEIGHT: f64 = 74.0;
 /// The width of one entry of a clock.
-const ENTRY: f64 = 58.0;
-const TIMESTAMP: f64 = 150.0;
+const ENTRY_WIDTH: f64 = 58.0;
+const TIMESTAMP_WIDTH: f64 = 150.0;
 /// The maximum number of clock entries that are drawn.
 const MAX_ENTRIES: usize = 4;
 /// The minimum gap between two generations.
@@ -41,7 +41,7 @@ struct Cards<'frame> {
 
 pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    if frame.living().is_empty() {
+    if frame.newest().is_empty() {
         scene.rect(Paint::Absent, Rect::new(size.centre(), 240.0, CARD_HEIGHT), 14.0);
         scene.text(Text::word(size.centre(), text!("nothing")));
         scene.describe(text!("No replica has a version of the key."));
@@ -52,10 +52,10 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     for (version, centre) in &cards.positions {
         cards.draw_card(&mut scene, marks, *version, *centre);
     }
-    scene.begin("notes".to_owned(), Point::default(), false);
+    scene.begin_group("notes".to_owned(), Point::default(), false);
     cards.draw_counts(&mut scene);
     if frame.shows_relation {
-        for pair in frame.living().windows(2) {
+        for pair in frame.newest().windows(2) {
             cards.draw_comparison(&mut scene, pair[0], pair[1]);
         }
     }
@@ -66,12 +66,12 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
 impl<'frame> Cards<'frame> {
     fn new(frame: &'frame VersionsFrame, size: Size) -> Self {
         let lineage = &frame.lineage;
-        let entries = entries(frame);
+        let entries = choose_entries(frame);
         let has_timestamps = lineage.order == Order::LastWriteWins;
-        let clock_width =
-            10.0 + if has_timestamps { TIMESTAMP } else { ENTRY * entries.len() as f64 };
+        let clock_width = 10.0
+            + if has_timestamps { TIMESTAMP_WIDTH } else { ENTRY_WIDTH * entries.len() as f64 };
         let names = frame.generations.iter().flatten().map(|version| value_name(lineage, *version));
-        let widest = names.map(|name| Letters::Word.width(&name)).fold(0.0, f64::max);
+        let widest = names.map(|name| TextStyle::Word.width(&name)).fold(0.0, f64::max);
         let value_width = (widest + 24.0).clamp(100.0, 200.0);
         let mut cards =
             Self { frame, entries, value_width, clock_width, positions: Vec::new(), button: None };
@@ -106,11 +106,12 @@ impl<'frame> Cards<'frame> {
         let middle = size.height / 2.0;
         for (column, versions) in generations.iter().enumerate() {
             let x = left + column as f64 * step + self.width() / 2.0;
-            let reach = if versions.len() == 2 { 115.0 } else { 180.0 };
-            let reach = f64::min(reach, middle - 66.0);
+            let max_offset = if versions.len() == 2 { 115.0 } else { 180.0 };
+            let max_offset = f64::min(max_offset, middle - 66.0);
             for (row, version) in versions.iter().enumerate() {
                 let from_middle = 2.0 * row as f64 / (versions.len() - 1).max(1) as f64 - 1.0;
-                let y = if versions.len() == 1 { middle } else { middle + from_middle * reach };
+                let y =
+                    if versions.len() == 1 { middle } else { middle + from_middle * max_offset };
                 self.positions.push((*version, Point::new(x, y)));
             }
         }
@@ -139,35 +140,35 @@ impl<'frame> Cards<'frame> {
 
     /// Returns the horizontal distance from the centre of a card to the centre of a drawn clock entry.
     fn entry_offset(&self, index: usize) -> f64 {
-        self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY
+        self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY_WIDTH
     }
 
     fn draw_edges(&self, scene: &mut Scene) {
-        let half = self.width() / 2.0;
+        let half_width = self.width() / 2.0;
         let is_narrow = scene.size.is_narrow();
-        let curve = |from: Point, to: Point, to_half: f64| {
-            let start = from.moved(if is_narrow { -half } else { half }, 0.0);
-            let end = to.moved(-to_half, 0.0);
+        let curve = |from: Point, to: Point, target_half_width: f64| {
+            let start = from.moved(if is_narrow { -half_width } else { half_width }, 0.0);
+            let end = to.moved(-target_half_width, 0.0);
             let bend = if is_narrow { start.x - 50.0 } else { f64::midpoint(start.x, end.x) };
             format!(
                 "M{}C{bend:.1} {:.1} {bend:.1} {:.1} {}",
-                pair(start),
+                svg_point(start),
                 start.y,
                 end.y,
-                pair(end)
+                svg_point(end)
             )
         };
-        let living = self.frame.living();
+        let newest = self.frame.newest();
         for (older, newer) in &self.frame.lineage.edges {
             if let (Some(from), Some(to)) = (self.centre(*older), self.centre(*newer))
-                && !living.contains(older)
+                && !newest.contains(older)
                 && (is_narrow || from.x < to.x)
             {
-                scene.path(Paint::Line, curve(from, to, half));
+                scene.path(Paint::Line, curve(from, to, half_width));
             }
         }
         if let Some(button) = self.button {
-            for from in living.iter().filter_map(|version| self.centre(*version)) {
+            for from in newest.iter().filter_map(|version| self.centre(*version)) {
                 scene.path(Paint::Dashed, curve(from, button, BUTTON_WIDTH / 2.0));
             }
         }
@@ -176,18 +177,18 @@ impl<'frame> Cards<'frame> {
     fn draw_card(&self, scene: &mut Scene, marks: &ValueMarks, index: usize, centre: Point) {
         let VersionsFrame { lineage, lost, .. } = self.frame;
         let version = &lineage.versions[index];
-        let is_living = self.frame.living().contains(&index);
+        let is_newest = self.frame.newest().contains(&index);
         let is_lost = lost.contains(&index);
-        scene.begin(format!("{} {}", version.dot, lineage.key), centre, !is_living);
+        scene.begin_group(format!("{} {}", version.dot, lineage.key), centre, !is_newest);
         let origin = Point::default();
-        let paint = if is_living && !is_lost { Paint::Card } else { Paint::Plain };
+        let paint = if is_newest && !is_lost { Paint::Card } else { Paint::Plain };
         scene.rect(paint, Rect::new(origin, self.width(), CARD_HEIGHT), 14.0);
-        let value = origin.moved((self.value_width - self.width()) / 2.0, 0.0);
+        let value_centre = origin.moved((self.value_width - self.width()) / 2.0, 0.0);
         let name = value_name(lineage, index);
-        scene.value(marks, version.value.as_deref(), value.moved(0.0, -13.0), 27.0);
+        scene.value(marks, version.value.as_deref(), value_centre.moved(0.0, -13.0), 27.0);
         scene.text(Text::word(
-            value.moved(0.0, 18.0),
-            Letters::Word.fit(&name, self.value_width - 12.0),
+            value_centre.moved(0.0, 18.0),
+            TextStyle::Word.fit(&name, self.value_width - 12.0),
         ));
         let clock = if lineage.order == Order::LastWriteWins {
             self.draw_timestamp(scene, index)
@@ -208,7 +209,7 @@ impl<'frame> Cards<'frame> {
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
         scene.try_text(Text::note(left, &location).aligned(Align::Start).bad_if(is_lost));
-        let state = match is_living && !is_lost {
+        let state = match is_newest && !is_lost {
             true if lineage.current.len() > 1 => text!("sibling"),
             true => text!("current"),
             false => text!("replaced"),
@@ -229,13 +230,14 @@ impl<'frame> Cards<'frame> {
                 is_sibling && self.frame.shows_relation && *actor == version.dot.actor.to_string();
             let centre = Point::new(self.entry_offset(column), 0.0);
             let paint = if is_ahead { Paint::Ink } else { Paint::Shade };
-            scene.rect(paint, Rect::new(centre, ENTRY - 6.0, 54.0), 8.0);
+            scene.rect(paint, Rect::new(centre, ENTRY_WIDTH - 6.0, 54.0), 8.0);
             scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_ahead));
             let count = version.cells[*entry].to_string();
-            let sizes = [Letters::Big, Letters::Word];
-            let letters = sizes.into_iter().find(|letters| letters.width(&count) < ENTRY - 6.0);
-            let letters = letters.unwrap_or(Letters::StrongNote);
-            let fitted = letters.fit(&count, ENTRY - 2.0);
+            let sizes = [TextStyle::Big, TextStyle::Word];
+            let letters =
+                sizes.into_iter().find(|letters| letters.width(&count) < ENTRY_WIDTH - 6.0);
+            let letters = letters.unwrap_or(TextStyle::StrongNote);
+            let fitted = letters.fit(&count, ENTRY_WIDTH - 2.0);
             scene.text(Text::new(letters, centre.moved(0.0, 10.0), fitted).inverse_if(is_ahead));
             descriptions.push(format!("{actor} {count}"));
         }
@@ -246,8 +248,8 @@ impl<'frame> Cards<'frame> {
     fn draw_timestamp(&self, scene: &mut Scene, index: usize) -> String {
         let written = self.frame.lineage.versions[index].written;
         let at = written.map_or_else(|| "?".to_owned(), format::moment);
-        let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP / 2.0, 0.0);
-        scene.rect(Paint::Shade, Rect::new(centre, TIMESTAMP, 54.0), 8.0);
+        let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP_WIDTH / 2.0, 0.0);
+        scene.rect(Paint::Shade, Rect::new(centre, TIMESTAMP_WIDTH, 54.0), 8.0);
         scene.text(Text::note(centre.moved(0.0, -14.0), text!("timestamp")));
         scene.text(Text::big(centre.moved(0.0, 10.0), &at));
         text!("timestamp {at}")
@@ -255,16 +257,16 @@ impl<'frame> Cards<'frame> {
 
     /// Draws the numbers of newest versions and of earlier versions that did not fit into the picture.
     fn draw_counts(&self, scene: &mut Scene) {
-        let VersionsFrame { lineage, hidden_living, .. } = self.frame;
-        if let Some((_, last)) = self.positions.last().filter(|_| *hidden_living > 0) {
-            let more = text!("+{more} more", more = hidden_living);
+        let VersionsFrame { lineage, hidden_newest, .. } = self.frame;
+        if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest > 0) {
+            let more = text!("+{more} more", more = hidden_newest);
             let below = last.moved(self.width() / 2.0, CARD_HEIGHT / 2.0 + 15.0);
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
         }
-        let known = lineage.versions.iter().filter(|version| version.past.is_some()).count();
+        let known_count = lineage.versions.iter().filter(|version| version.past.is_some()).count();
         let earlier =
-            (known + lineage.left_out).saturating_sub(self.positions.len() + hidden_living);
+            (known_count + lineage.left_out).saturating_sub(self.positions.len() + hidden_newest);
         if earlier > 0 {
             let label = if lineage.since.is_some() {
                 text!("{earlier} or more earlier")
@@ -293,18 +295,18 @@ impl<'frame> Cards<'frame> {
         for (column, entry) in self.entries.iter().enumerate() {
             let [one, other] =
                 [upper, lower].map(|version| &lineage.versions[version].cells[*entry]);
-            let sign = sign(one, other);
+            let sign = comparison_sign(one, other);
             let at = middle.moved(self.entry_offset(column), 0.0);
             let label = format!("{one} {sign} {other}");
-            let has_room = Letters::Word.width(&label) < ENTRY - 4.0;
+            let has_room = TextStyle::Word.width(&label) < ENTRY_WIDTH - 4.0;
             scene.try_text(Text::word(at, if has_room { &label } else { sign }));
             for side in [-1.0, 1.0] {
-                let reach = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
-                if reach > 24.0 {
+                let line_end = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
+                if line_end > 24.0 {
                     scene.line(
                         Paint::Rule,
                         at.moved(0.0, side * 16.0),
-                        at.moved(0.0, side * reach),
+                        at.moved(0.0, side * line_end),
                     );
                 }
             }
@@ -313,7 +315,7 @@ impl<'frame> Cards<'frame> {
         let names = list(&[value_name(lineage, upper), value_name(lineage, lower)]);
         scene.describe(&format!("{names}: {}.", comparisons.join(", ")));
         if !lineage.descends(upper, lower) && !lineage.descends(lower, upper) {
-            let left = middle.moved(self.entry_offset(0) - ENTRY / 2.0 - 8.0, 0.0);
+            let left = middle.moved(self.entry_offset(0) - ENTRY_WIDTH / 2.0 - 8.0, 0.0);
             scene.try_text(Text::word(left, text!("concurrent")).aligned(Align::End).bad_if(true));
         }
     }
@@ -321,31 +323,35 @@ impl<'frame> Cards<'frame> {
 
 /// Chooses the clock entries to draw. If there are too many, it prefers the entries of the actors that wrote the newest
 /// versions, and then the entries that differ between versions.
-fn entries(frame: &VersionsFrame) -> Vec<usize> {
+fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
     let lineage = &frame.lineage;
-    let drawn = || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
-    let is_used =
-        |entry: &usize| drawn().any(|version| version.cells[*entry] != ClockCell::default());
+    let drawn_versions =
+        || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
+    let is_used = |entry: &usize| {
+        drawn_versions().any(|version| version.cells[*entry] != ClockCell::default())
+    };
     let mut entries: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
     let rank = |entry: &usize| {
-        let mut living = frame.living().iter().map(|version| &lineage.versions[*version]);
-        let is_own = living.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
-        let differs =
-            drawn().zip(drawn().skip(1)).any(|(one, next)| one.cells[*entry] != next.cells[*entry]);
-        (is_own, differs)
+        let mut newest = frame.newest().iter().map(|version| &lineage.versions[*version]);
+        let wrote_newest_version =
+            newest.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
+        let differs = drawn_versions()
+            .zip(drawn_versions().skip(1))
+            .any(|(one, next)| one.cells[*entry] != next.cells[*entry]);
+        (wrote_newest_version, differs)
     };
     while entries.len() > MAX_ENTRIES {
-        let least = entries.iter().copied().rev().min_by_key(rank);
-        entries.retain(|entry| Some(*entry) != least);
+        let least_important = entries.iter().copied().rev().min_by_key(rank);
+        entries.retain(|entry| Some(*entry) != least_important);
     }
     entries
 }
 
 /// Returns the comparison sign for two clock entries, according to the writes that each entry covers.
-fn sign(one: &ClockCell, other: &ClockCell) -> &'static str {
+fn comparison_sign(one: &ClockCell, other: &ClockCell) -> &'static str {
     let covers = |high: &ClockCell, low: &ClockCell| {
-        let has = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
-        low.upto <= high.upto && low.beyond.iter().all(has)
+        let has_counter = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
+        low.upto <= high.upto && low.beyond.iter().all(has_counter)
     };
     match (covers(one, other), covers(other, one)) {
         (true, true) => "=",

@@ -14,7 +14,7 @@ use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 
 /// The factor by which a frame's budget grows while nothing is animated: in a seek, a replay or a measurement.
-const UNANIMATED_BUDGET: f64 = 3.0;
+const UNANIMATED_BUDGET_FACTOR: f64 = 3.0;
 
 /// The number of journal entries between two deadline checks.
 const SLICE_ENTRIES: u64 = 200;
@@ -23,13 +23,13 @@ const SLICE_ENTRIES: u64 = 200;
 const MEASURED_READS: u64 = 1_000;
 
 /// The minimum real time for which an operation stays selected at a fixed speed, in milliseconds.
-const SELECTED_MS: f64 = 3_000.0;
+const MIN_SELECTED_MS: f64 = 3_000.0;
 
 /// Messages are too fast to follow if their mean real time in flight is below this, in milliseconds.
 const TOO_FAST_MS: f64 = 60.0;
 
 /// Messages are shown again only once they are slower than that limit by this factor, so that they do not flicker.
-const SLOW_AGAIN: f64 = 1.3;
+const HYSTERESIS_FACTOR: f64 = 1.3;
 
 /// The state of the conversion from real time to virtual time.
 #[derive(Debug, Default)]
@@ -37,16 +37,16 @@ pub(super) struct Pacing {
     pub(super) fixed: FixedSpeed,
     pub(super) automatic: AutomaticPace,
     follower: Follower,
-    watcher: Watcher,
-    exchanges: ExchangeWatcher,
+    key_watcher: Watcher,
+    exchange_watcher: ExchangeWatcher,
     /// Whether the automatic pace is fast-forwarding, so that no message can be seen.
-    is_hurrying: bool,
+    is_fast_forwarding: bool,
     /// Whether time stops once the last action has had all its effects.
     pub(super) stops_at_rest: bool,
     /// The unfinished search for the next operation to follow.
     preview: Option<Box<Preview>>,
     /// The position of the run at the end of the last frame that was played at the automatic pace.
-    left_at: Option<Position>,
+    last_position: Option<Position>,
     /// The virtual and the real time at which an operation was last selected at a fixed speed.
     selected_at: Option<(Instant, f64)>,
     /// Whether messages are too fast to be shown one by one.
@@ -58,22 +58,22 @@ impl Pacing {
     pub(super) fn restart(&mut self) {
         self.fixed.restart();
         self.automatic.pause();
-        self.is_hurrying = false;
+        self.is_fast_forwarding = false;
         self.stops_at_rest = false;
     }
 
     /// Resets the pacing after an action of the user, so that she can read its caption before any time is skipped.
-    pub(super) fn note_action(&mut self) {
+    pub(super) fn on_user_action(&mut self) {
         self.automatic.forget_skip();
-        self.watcher = Watcher::default();
-        self.exchanges = ExchangeWatcher::default();
-        self.is_hurrying = false;
+        self.key_watcher = Watcher::default();
+        self.exchange_watcher = ExchangeWatcher::default();
+        self.is_fast_forwarding = false;
     }
 
     pub(super) fn forget_progress(&mut self) {
         self.fixed.restart();
         self.automatic = AutomaticPace::default();
-        self.exchanges = ExchangeWatcher::default();
+        self.exchange_watcher = ExchangeWatcher::default();
     }
 }
 
@@ -81,7 +81,8 @@ impl Session {
     /// Advances the run for the frame at `now_ms`. While `is_waiting` is set, playback lets no virtual time pass.
     pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_waiting: bool) {
         let is_animated = matches!(self.playback, Playback::Playing);
-        let deadline = self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET });
+        let deadline =
+            self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET_FACTOR });
         match self.playback {
             Playback::Paused | Playback::PreparingStory(..) => {}
             Playback::Seeking(_) => self.continue_seek(&deadline),
@@ -104,18 +105,18 @@ impl Session {
         let elapsed_ms = self.pacing.automatic.frame(now_ms);
         let elapsed_ms = if is_waiting { 0.0 } else { elapsed_ms };
         let paced_ms = elapsed_ms * self.speed.tempo.factor();
-        self.pacing.is_hurrying = false;
+        self.pacing.is_fast_forwarding = false;
         if self.opening_stage().is_some() {
             self.play_opening(paced_ms, deadline);
-        } else if self.is_story_leading() {
+        } else if self.is_story_in_control() {
             self.play_story(if self.speed.is_automatic { paced_ms } else { elapsed_ms }, deadline);
-        } else if let Some(speed) = self.speed.ratio() {
-            let before = self.run.timeline.now();
+        } else if let Some(speed) = self.speed.fixed_speed() {
+            let start = self.run.timeline.now();
             let due_us = self.pacing.fixed.due_us(now_ms, speed.ratio());
             if !is_waiting {
-                self.run_until(before + Duration::from_us(due_us), deadline);
+                self.run_until(start + Duration::from_us(due_us), deadline);
             }
-            self.pacing.fixed.ran(self.run.timeline.now().since(before).as_us(), speed.ratio());
+            self.pacing.fixed.ran(self.run.timeline.now().since(start).as_us(), speed.ratio());
             self.follow_latest(now_ms);
         } else if self.layout.view == ViewKind::Merkle {
             self.watch_exchanges(paced_ms, deadline);
@@ -138,17 +139,17 @@ impl Session {
         deadline.repeat(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
     }
 
-    /// Runs one stretch of the automatic pace, and subtracts its real duration from `left_ms`. Returns whether the
+    /// Runs one stretch of the automatic pace, and subtracts its real duration from `remaining_ms`. Returns whether the
     /// frame has time for another stretch.
-    pub(super) fn run_along(
+    pub(super) fn run_stretch(
         &mut self,
         stretch: Stretch,
-        left_ms: &mut f64,
+        remaining_ms: &mut f64,
         deadline: &Deadline,
     ) -> bool {
-        let until = self.pacing.automatic.take(self.run.timeline.now(), stretch, left_ms);
+        let until = self.pacing.automatic.take(self.run.timeline.now(), stretch, remaining_ms);
         self.run_until(until, deadline)
-            && *left_ms > 0.0
+            && *remaining_ms > 0.0
             && !self.is_challenge_over()
             && !deadline.has_passed()
     }
@@ -173,12 +174,12 @@ impl Session {
         matches!(self.playback, Playback::Playing) && self.can_skip_idle_time()
     }
 
-    pub(super) const fn is_hurrying(&self) -> bool {
-        self.pacing.is_hurrying
+    pub(super) const fn is_fast_forwarding(&self) -> bool {
+        self.pacing.is_fast_forwarding
     }
 
-    /// Plays for `left_ms` at the automatic pace, in a run in which only the user acts.
-    fn watch_key(&mut self, mut left_ms: f64, deadline: &Deadline) {
+    /// Plays for `remaining_ms` at the automatic pace, in a run in which only the user acts.
+    fn watch_key(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.shown_operation();
         let mut has_time = true;
@@ -186,43 +187,43 @@ impl Session {
             if self.pacing.stops_at_rest && self.lab().next_step_to_rest(&key, request).is_none() {
                 return self.set_playback(Playback::Paused);
             }
-            let stretch = self.pacing.watcher.stretch(self.run.timeline.lab(), &key, request);
-            self.pacing.is_hurrying = stretch.is_too_fast_for_messages();
-            let before_ms = left_ms;
-            has_time = self.run_along(stretch, &mut left_ms, deadline);
-            self.pacing.watcher.pass(before_ms - left_ms);
+            let stretch = self.pacing.key_watcher.stretch(self.run.timeline.lab(), &key, request);
+            self.pacing.is_fast_forwarding = stretch.is_too_fast_for_messages();
+            let before_ms = remaining_ms;
+            has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
+            self.pacing.key_watcher.pass(before_ms - remaining_ms);
         }
     }
 
-    /// Plays for `left_ms` at the automatic pace of the Merkle trees view.
-    fn watch_exchanges(&mut self, mut left_ms: f64, deadline: &Deadline) {
+    /// Plays for `remaining_ms` at the automatic pace of the Merkle trees view.
+    fn watch_exchanges(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
-            let stretch = self.pacing.exchanges.stretch(self.run.timeline.lab());
-            let before_ms = left_ms;
-            has_time = self.run_along(stretch, &mut left_ms, deadline);
-            self.pacing.exchanges.pass(before_ms - left_ms);
+            let stretch = self.pacing.exchange_watcher.stretch(self.run.timeline.lab());
+            let before_ms = remaining_ms;
+            has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
+            self.pacing.exchange_watcher.pass(before_ms - remaining_ms);
         }
     }
 
     /// Makes the Merkle trees view follow an exchange, until the exchange is over and its result has been shown.
     pub(crate) const fn follow_exchange(&mut self, exchange: RequestId) {
-        self.pacing.exchanges = ExchangeWatcher::following(exchange);
+        self.pacing.exchange_watcher = ExchangeWatcher::following(exchange);
     }
 
     /// Returns the exchange that the Merkle trees view follows, if any.
     pub(crate) const fn followed_exchange(&self) -> Option<RequestId> {
-        self.pacing.exchanges.followed()
+        self.pacing.exchange_watcher.followed()
     }
 
     /// Stops following an exchange in the Merkle trees view.
     pub(crate) fn unfollow_exchange(&mut self) {
-        self.pacing.exchanges = ExchangeWatcher::default();
+        self.pacing.exchange_watcher = ExchangeWatcher::default();
     }
 
-    /// Plays for `left_ms` at the automatic pace, which follows one operation after the other.
-    fn play_automatically(&mut self, mut left_ms: f64, deadline: &Deadline) {
-        if self.pacing.left_at != Some(self.run.position()) {
+    /// Plays for `remaining_ms` at the automatic pace, which follows one operation after the other.
+    fn play_automatically(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
+        if self.pacing.last_position != Some(self.run.position()) {
             // The user has acted, or has gone to another moment.
             self.pacing.follower.turn();
             self.pacing.preview = None;
@@ -232,21 +233,22 @@ impl Session {
             let selection = if self.follows() {
                 Selection::Following
             } else {
-                let own = self.shown_operation().filter(|own| self.lab().is_under_way(*own));
+                let shown_request =
+                    self.shown_operation().filter(|request| self.lab().is_under_way(*request));
                 let key = self.selection.shown_key();
-                Selection::Held(own.or_else(|| self.lab().repair_task(key?)))
+                Selection::Held(shown_request.or_else(|| self.lab().repair_task(key?)))
             };
             match self.pacing.follower.course(self.run.timeline.lab(), selection) {
                 Course::Run(stretch) => {
-                    let before_ms = left_ms;
-                    has_time = self.run_along(stretch, &mut left_ms, deadline);
-                    self.pacing.follower.pass(before_ms - left_ms);
+                    let before_ms = remaining_ms;
+                    has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
+                    self.pacing.follower.pass(before_ms - remaining_ms);
                 }
                 Course::Select(request, key) => self.follow(request, key),
                 Course::Search => has_time = self.search_ahead(deadline),
             }
         }
-        self.pacing.left_at = Some(self.run.position());
+        self.pacing.last_position = Some(self.run.position());
     }
 
     /// Searches a copy of the run for the next operation to follow. Returns `false` if the deadline came first.
@@ -270,9 +272,9 @@ impl Session {
     fn follow_latest(&mut self, now_ms: f64) {
         let now = self.run.timeline.now();
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
-        let is_early = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < SELECTED_MS);
+        let is_early = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
         let is_under_way =
-            self.shown_operation().is_some_and(|shown| self.lab().is_under_way(shown));
+            self.shown_operation().is_some_and(|request| self.lab().is_under_way(request));
         if !self.follows() || is_early || is_under_way {
             return;
         }
@@ -295,7 +297,7 @@ impl Session {
         };
         let timeline = &mut self.run.timeline;
         if deadline.repeat(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
-            if let Some(Position { at, written }) = replay.position {
+            if let Some(Position { at, entry_count: written }) = replay.position {
                 timeline.restore(at, written);
             }
             self.set_playback(Playback::playing_if(replay.then_play));
@@ -306,7 +308,7 @@ impl Session {
 
     /// Begins a measurement at the furthest moment of the run. Outside a challenge, it starts a workload with reads if
     /// none is running.
-    pub(crate) fn measure(&mut self) {
+    pub(crate) fn start_measurement(&mut self) {
         self.stand_still();
         self.run.timeline.seek(self.run.timeline.furthest());
         self.run.undo.push(self.undo_point());
@@ -316,15 +318,21 @@ impl Session {
         let workload = self.lab().workload().clone();
         let mut previous_workload = None;
         if self.challenge.is_none() && !has_reads(&workload) {
-            let own = Workload { on: true, ..workload.clone() };
-            let with_reads =
-                if has_reads(&own) { own } else { Workload { on: true, ..Workload::default() } };
-            if self.execute(Command::Workload(with_reads)).is_ok() {
+            let enabled_workload = Workload { on: true, ..workload.clone() };
+            let read_workload = if has_reads(&enabled_workload) {
+                enabled_workload
+            } else {
+                Workload { on: true, ..Workload::default() }
+            };
+            if self.execute(Command::Workload(read_workload)).is_ok() {
                 previous_workload = Some(workload);
             }
         }
-        let reads = self.lab().reads_ended() + MEASURED_READS;
-        self.set_playback(Playback::Measuring(Box::new(Measurement { reads, previous_workload })));
+        let target_reads = self.lab().reads_ended() + MEASURED_READS;
+        self.set_playback(Playback::Measuring(Box::new(Measurement {
+            reads: target_reads,
+            previous_workload,
+        })));
     }
 
     fn continue_measuring(&mut self, deadline: &Deadline) {
@@ -335,15 +343,18 @@ impl Session {
             self.run_until(end, deadline);
             return;
         }
-        let reads = measurement.reads;
+        let target_reads = measurement.reads;
         let timeline = &mut self.run.timeline;
         let is_over = deadline.repeat(&mut || {
-            let left = reads.saturating_sub(timeline.lab().reads_ended());
-            if left == 0 || !has_reads(timeline.lab().workload()) {
+            let remaining_reads = target_reads.saturating_sub(timeline.lab().reads_ended());
+            if remaining_reads == 0 || !has_reads(timeline.lab().workload()) {
                 return true;
             }
             // Each read adds at least one journal entry, so this never runs past the last read.
-            timeline.advance(timeline.now() + Duration::from_secs(1), left.min(SLICE_ENTRIES));
+            timeline.advance(
+                timeline.now() + Duration::from_secs(1),
+                remaining_reads.min(SLICE_ENTRIES),
+            );
             false
         });
         if is_over {
@@ -370,9 +381,9 @@ impl Session {
     }
 
     /// Updates whether messages are too fast to follow. They never are in the slow motion of the automatic pace.
-    pub(super) fn check_message_speed(&mut self) {
-        let real_time = (self.has_real_time_pace() && !self.is_story_leading()).then_some(1.0);
-        self.pacing.is_too_fast = match self.speed.ratio().map(Speed::ratio).or(real_time) {
+    pub(super) fn update_message_speed(&mut self) {
+        let real_time = (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
+        self.pacing.is_too_fast = match self.speed.fixed_speed().map(Speed::ratio).or(real_time) {
             Some(speed) if self.run.opening.is_none() => {
                 let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed);
                 is_too_fast(self.pacing.is_too_fast, real_ms)
@@ -396,7 +407,7 @@ impl Session {
 /// Whether messages with this mean real time in flight are too fast to follow. Without messages, it returns
 /// `was_too_fast`.
 fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
-    let limit_ms = if was_too_fast { TOO_FAST_MS * SLOW_AGAIN } else { TOO_FAST_MS };
+    let limit_ms = if was_too_fast { TOO_FAST_MS * HYSTERESIS_FACTOR } else { TOO_FAST_MS };
     mean_ms.map_or(was_too_fast, |mean_ms| mean_ms < limit_ms)
 }
 

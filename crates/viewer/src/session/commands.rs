@@ -37,7 +37,8 @@ impl Form {
 impl Session {
     /// Returns the form for the next request. During a partition, its person and its coordinator are on the same side.
     pub(crate) fn request_form(&self) -> RequestForm {
-        let (person, through) = self.seat(&self.selection.key, self.form.person, self.form.through);
+        let (person, through) =
+            self.person_and_coordinator(&self.selection.key, self.form.person, self.form.through);
         RequestForm {
             key: self.selection.key.clone(),
             data_type: self.run.scenario.data_type(&self.selection.key),
@@ -99,19 +100,20 @@ impl Session {
         if self.selection.node_menu.is_some() {
             self.selection.clear_nodes();
         }
-        let restarts = self.is_challenge_over() && matches!(command, Command::Quorum { .. });
-        if let Some(refusal) = self.refusal(&command, restarts) {
+        let restarts_challenge =
+            self.is_challenge_over() && matches!(command, Command::Quorum { .. });
+        if let Some(refusal) = self.refusal(&command, restarts_challenge) {
             self.notify_while(refusal.clone(), Cause::Refusal);
             return Err(refusal);
         }
         self.end_replay();
-        self.leave_story();
-        if restarts {
+        self.suspend_story();
+        if restarts_challenge {
             self.go_to_challenge_start();
         }
         let undo_point = self.undo_point();
         self.drop_notice_of_action();
-        self.prepare(&mut command);
+        self.prepare_for_command(&mut command);
         let overlap = self.overlap_with_own_write(&command);
         // The value of an add stays in the form, so that the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
@@ -129,9 +131,9 @@ impl Session {
             refusal
         })?;
         self.run.undo.push(undo_point);
-        self.pacing.note_action();
+        self.pacing.on_user_action();
         if let Some(tour) = &mut self.tour {
-            tour.is_left = true;
+            tour.has_user_deviated = true;
         }
         if request.is_some() {
             self.select_own_operation();
@@ -148,7 +150,7 @@ impl Session {
                 text!("The last write is still on its way, so this one can\u{2019}t replace it.");
             self.notify_while(Notice::done(text), overlap);
         }
-        if restarts {
+        if restarts_challenge {
             let text = text!("The challenge restarts with the new N, R and W.");
             self.notify_while(Notice::done(text), Cause::Action);
         }
@@ -160,29 +162,30 @@ impl Session {
         Ok(request)
     }
 
-    fn propose_value_after(&mut self, written: &str) {
-        let is_proposed = self.form.value.text == written;
-        self.form.value.note_written(written);
+    fn propose_value_after(&mut self, written_value: &str) {
+        let is_proposed = self.form.value.text == written_value;
+        self.form.value.on_written(written_value);
         if is_proposed && let Some(key) = self.selected_frame().key {
-            let held = || key.replicas.iter().flat_map(|replica| &replica.versions);
-            self.form.value.avoid(written, |value| {
-                held().any(|version| version.value.as_deref() == Some(value))
+            let held_versions = || key.replicas.iter().flat_map(|replica| &replica.versions);
+            self.form.value.skip_held_value(written_value, |value| {
+                held_versions().any(|version| version.value.as_deref() == Some(value))
             });
         }
     }
 
     /// Brings the run into the state that a command expects, and gives a request a coordinator on its person's side.
-    fn prepare(&mut self, command: &mut Command) {
+    fn prepare_for_command(&mut self, command: &mut Command) {
         self.take_over_from_opening(command);
         // Deliver the messages that fast-forwarding has hidden. Otherwise a retried hint would seem to arrive out of
         // nowhere after a restart.
-        if self.is_hurrying() {
-            let hidden = self.lab().shown_messages(self.selection.shown_key(), None);
-            let moving = hidden
+        if self.is_fast_forwarding() {
+            let hidden_messages = self.lab().shown_messages(self.selection.shown_key(), None);
+            let moving_messages = hidden_messages
                 .iter()
                 .filter(|message| message.contents.is_some() && message.flight.held.is_none());
-            if let Some(last) = moving.map(|message| message.flight.arrives).max() {
-                self.run.timeline.advance_to(last);
+            if let Some(last_arrival) = moving_messages.map(|message| message.flight.arrives).max()
+            {
+                self.run.timeline.advance_to(last_arrival);
             }
         }
         if let Command::Ask { person, key, through, .. } = command {
@@ -192,7 +195,7 @@ impl Session {
             if is_sloppy && self.can_skip_idle_time() && self.lab().is_fault_unnoticed() {
                 self.skip_to_suspicion();
             }
-            (*person, *through) = self.seat(key, *person, *through);
+            (*person, *through) = self.person_and_coordinator(key, *person, *through);
         }
     }
 
@@ -203,14 +206,14 @@ impl Session {
             command,
             Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
         );
-        let waits = (is_setting && self.challenge.is_some())
-            || (self.is_taught() && command.request().is_none());
+        let stays_paused = (is_setting && self.challenge.is_some())
+            || (self.is_lesson_shown() && command.request().is_none());
         self.is_at_first_answer()
-            || (self.speed.is_automatic && !waits && !is_about_one_message(command))
+            || (self.speed.is_automatic && !stays_paused && !is_about_one_message(command))
     }
 
     /// Returns why an embedded run or a challenge does not allow a command, or `None` if it is allowed.
-    fn refusal(&self, command: &Command, restarts: bool) -> Option<Notice> {
+    fn refusal(&self, command: &Command, restarts_challenge: bool) -> Option<Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
             return Some(Notice::done(text!(
                 "This run is read-only. Open it in Ringside to change it."
@@ -223,7 +226,7 @@ impl Session {
                 command = command.describe()
             )));
         }
-        (self.is_challenge_over() && !restarts).then(|| {
+        (self.is_challenge_over() && !restarts_challenge).then(|| {
             Notice::refused(text!(
                 "The challenge has ended. Click \u{201c}Try again\u{201d} to act."
             ))
@@ -253,31 +256,34 @@ impl Session {
     fn overlap_with_own_write(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
             write_of(command).filter(|write| !write.operation.is_update())?;
-        let command = self.lab().commands().len();
+        let command_index = self.lab().commands().len();
         self.lab().is_writing(key, client).then(|| Cause::Write {
             key: key.to_owned(),
             client,
-            command,
+            command: command_index,
         })
     }
 
     /// Executes a command on a new branch, and keeps the old branch. A refused command starts no branch.
     fn execute_on_branch(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
-        let before = self.run.timeline.clone();
+        let old_timeline = self.run.timeline.clone();
         let request = match self.execute(command) {
             Ok(request) => request,
             Err(error) => {
-                self.run.timeline = before;
+                self.run.timeline = old_timeline;
                 return Err(error);
             }
         };
-        let kept = self.run.branches.name().short();
-        let mut text = text!("You started a new branch. Click the thin line to return to {kept}.");
+        let old_branch = self.run.branches.name().short();
+        let mut text = text!(
+            "You started a new branch. Click the thin line to return to {kept}.",
+            kept = old_branch
+        );
         if let Some(dropped) = self.run.branches.next_to_drop() {
             text.push(' ');
             text.push_str(&text!("{run} was dropped to make room.", run = dropped.short()));
         }
-        self.run.branches.branch(before, self.run.timeline.now());
+        self.run.branches.branch(old_timeline, self.run.timeline.now());
         self.notify(Notice::done(text));
         Ok(request)
     }
@@ -302,7 +308,7 @@ impl Session {
             story.is_run_changed = true;
         }
         if was_in_the_past {
-            self.note_change(Change::Future);
+            self.record_change(Change::Future);
         }
         self.url_state.mark_outdated();
         self.drop_refusal();

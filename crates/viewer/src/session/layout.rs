@@ -21,15 +21,15 @@ impl Session {
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::ToggleFamily(family) => {
-                self.layout.hidden = self.layout.hidden.toggled(family);
+                self.layout.hidden_families = self.layout.hidden_families.toggled(family);
             }
-            LayoutMessage::ToggleStage => self.layout.is_staged = !self.layout.is_staged,
+            LayoutMessage::ToggleStage => self.layout.is_stage_on = !self.layout.is_stage_on,
             LayoutMessage::SetTheme(theme) => {
                 self.layout.theme = theme;
                 self.store(StorageKey::Theme, theme.name());
             }
             LayoutMessage::SetKeySettings(keys) => {
-                self.layout.keys = keys;
+                self.layout.key_settings = keys;
                 self.store(StorageKey::KeySettings, keys.written());
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
@@ -40,13 +40,13 @@ impl Session {
 
     /// Opens a view, and stores it for the next visit. The run goes on, and a story waits.
     pub(crate) fn show_view(&mut self, view: ViewKind) {
-        if view != self.layout.view && self.is_story_leading() {
+        if view != self.layout.view && self.is_story_in_control() {
             if self.lesson.is_some() {
                 // The run must not pass the moment of the next question.
                 self.interrupt_story();
             } else {
                 self.complete_seek();
-                self.leave_story();
+                self.suspend_story();
             }
         }
         self.set_view(view);
@@ -109,14 +109,14 @@ impl Session {
     }
 
     /// Whether a lesson fills the side column. A challenge leaves it to the controls.
-    pub(crate) fn is_taught(&self) -> bool {
-        self.lesson.as_ref().is_some_and(LessonPosition::fills_page)
+    pub(crate) fn is_lesson_shown(&self) -> bool {
+        self.lesson.as_ref().is_some_and(LessonPosition::fills_side_column)
     }
 
     pub(crate) fn presentation(&self) -> Presentation {
         match self.embedding() {
             Some(Embedding::Acting | Embedding::ReadOnly) => Presentation::Embedded,
-            None if !self.layout.is_staged => Presentation::Window,
+            None if !self.layout.is_stage_on => Presentation::Window,
             None | Some(Embedding::Screen) => Presentation::Stage,
         }
     }
@@ -126,7 +126,7 @@ impl Session {
         for part in self.required_parts() {
             for part in part.needs().iter().chain([&part]) {
                 if self.parts.state(*part).is_none() {
-                    self.load(*part);
+                    self.load_part(*part);
                 }
             }
         }

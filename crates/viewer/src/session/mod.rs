@@ -32,7 +32,7 @@ use ringside_lab::{Duration, Lab};
 use ringside_teaching::lesson::Challenge;
 
 pub(crate) use notices::Cause;
-pub(crate) use offers::merged;
+pub(crate) use offers::merge_values;
 pub(crate) use playback::{Playback, Replay};
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
@@ -63,10 +63,10 @@ use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Messag
 use advance::Pacing;
 use commands::Form;
 use sides::DrawnLine;
-use snapshot::Shown;
+use snapshot::LastShown;
 
 /// The maximum virtual time that one click skips while it waits for the cluster.
-const LONGEST_SKIP: Duration = Duration::from_ms(60_000);
+const MAX_SKIP: Duration = Duration::from_ms(60_000);
 
 /// The state that the viewer shares with its features. Each piece of the app's state is stored once, either here or in
 /// a feature.
@@ -100,7 +100,7 @@ pub struct Session {
     checklist: Checklist,
     notice: Option<(Notice, Cause)>,
     pub(crate) url_state: UrlState,
-    shown: Shown,
+    last_shown: LastShown,
     /// The first action that the open view offered in the last snapshot.
     offered_by_view: Option<Offer>,
 
@@ -119,9 +119,9 @@ impl Session {
     pub(crate) fn new(environment: Environment, clock: Clock) -> Self {
         let storage = &environment.storage;
         let mut session = Self {
-            run: Run::of_first_visit(),
+            run: Run::for_first_visit(),
             playback: Playback::Paused,
-            speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::read).unwrap_or_default(),
+            speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
             time: TimeState::default(),
             jump_start: None,
@@ -139,7 +139,7 @@ impl Session {
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),
-            shown: Shown::default(),
+            last_shown: LastShown::default(),
             offered_by_view: None,
             has_input: false,
             parts: Parts::default(),
@@ -179,7 +179,7 @@ impl Session {
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::Switch(mechanism, on) => self.switch(mechanism, on),
             Message::AddNode => self.add_node(),
-            Message::Take(offer) => self.take_offer(offer),
+            Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo => self.undo(),
             Message::CloseTour => self.tour = None,
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
@@ -216,10 +216,10 @@ impl Session {
             }
             BrowserMessage::RetryParts => {
                 for part in self.parts.missing() {
-                    self.load(part);
+                    self.load_part(part);
                 }
             }
-            BrowserMessage::UrlRefused => self.url_state.note_refusal(),
+            BrowserMessage::UrlRefused => self.url_state.on_refused(),
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;
             }
@@ -266,14 +266,14 @@ impl Session {
     }
 
     /// Requests the code of a part, unless it is already installed or requested.
-    pub(crate) fn load(&mut self, part: Part) {
+    pub(crate) fn load_part(&mut self, part: Part) {
         let state = self.parts.state(part);
         if part == Part::Url && state == Some(Loading::Missing) {
             self.url_state.mark_outdated();
         }
         if matches!(state, None | Some(Loading::Missing)) {
             self.parts.set(part, Loading::Requested);
-            self.emit(Effect::Load(part));
+            self.emit(Effect::LoadPart(part));
         }
     }
 }

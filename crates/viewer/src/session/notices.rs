@@ -127,11 +127,11 @@ impl Session {
         let environment = &self.environment;
         let fragment = environment.fragment.as_deref();
         let has_misplaced_parameters = fragment.is_none()
-            && ViewParams::read(&environment.parameters) != ViewParams::default();
+            && ViewParams::parse(&environment.parameters) != ViewParams::default();
         let text = if has_misplaced_parameters {
             text!("The address lacks a # before its ?, so its parameters have no effect.")
                 .to_owned()
-        } else if let Some(name) = fragment.and_then(ViewParams::unknown) {
+        } else if let Some(name) = fragment.and_then(ViewParams::first_unknown) {
             let name = shortened(name, 40);
             text!("The parameter \u{201c}{name}\u{201d} is unknown, and was ignored.")
         } else if let Some(language) = environment.missing_language {

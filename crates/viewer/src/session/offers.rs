@@ -6,7 +6,7 @@ use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, Operation, Person};
 
 use super::advance::has_reads;
-use super::{LONGEST_SKIP, Session};
+use super::{MAX_SKIP, Session};
 use crate::Snapshot;
 use crate::features::merkle::MerkleMessage;
 use crate::features::navigation::RunMessage;
@@ -19,7 +19,7 @@ use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 
 /// The separator between the parts of a merged value.
-const MERGED: &str = "+";
+const MERGE_SEPARATOR: &str = "+";
 
 impl Session {
     /// Lists the actions that the caption offers now, the likeliest first.
@@ -27,7 +27,7 @@ impl Session {
         if !self.may_offer() {
             return Vec::new();
         }
-        if let Some(tour) = self.tour.filter(|tour| !tour.is_left) {
+        if let Some(tour) = self.tour.filter(|tour| !tour.has_user_deviated) {
             return vec![if self.is_at_rest(frame) { tour.next() } else { Offer::SkipAhead }];
         }
         if self.run.timeline.is_in_the_past() {
@@ -58,17 +58,17 @@ impl Session {
 
     /// Whether the user is free to act: the app has controls, and no lesson or story is guiding her.
     fn may_offer(&self) -> bool {
-        !self.is_only_watched() && self.lesson.is_none() && !self.is_story_leading()
+        !self.is_read_only() && self.lesson.is_none() && !self.is_story_in_control()
     }
 
     /// Whether the run is embedded without controls, or is in the second window.
-    pub(crate) fn is_only_watched(&self) -> bool {
+    pub(crate) fn is_read_only(&self) -> bool {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::Screen))
     }
 
     /// Adds the open view's actions to the caption, unless the caption already offers an action, such as a step of the
     /// tour.
-    pub(crate) fn offer(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
+    pub(crate) fn add_offers(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
         if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
             self.offered_by_view = offers.first().copied();
             snapshot.offers = offers;
@@ -96,33 +96,33 @@ impl Session {
     }
 
     fn offers_at_rest(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
-        let own = ring.answer.as_ref().filter(|answer| answer.person.is_some());
+        let user_answer = ring.answer.as_ref().filter(|answer| answer.person.is_some());
         let is_read =
             frame.operation.as_ref().is_some_and(|operation| operation.operation == Operation::Get);
-        if own.is_some_and(has_siblings) {
+        if user_answer.is_some_and(has_siblings) {
             return vec![Offer::Merge];
         }
         if !self.lab().sides().is_empty() {
-            return match own.and_then(|answer| answer.person) {
+            return match user_answer.and_then(|answer| answer.person) {
                 Some(Person::FIRST) if !is_read => vec![Offer::WriteAcross],
                 None if ring.stale.is_empty() => vec![Offer::Write],
                 _ => vec![Offer::Heal],
             };
         }
-        if let Some(down) = ring.stale.iter().find(|node| !frame.nodes[node.index()].up) {
-            return vec![Offer::Restart(*down)];
+        if let Some(down_node) = ring.stale.iter().find(|node| !frame.nodes[node.index()].up) {
+            return vec![Offer::Restart(*down_node)];
         }
         if ring.has_conflict {
             let n = frame.quorum.n();
             let r = frame.quorum.r();
-            return match own.filter(|_| is_read) {
+            return match user_answer.filter(|_| is_read) {
                 Some(answer) if answer.values.is_some() && r < n => vec![Offer::ChangeR(r, n)],
                 Some(_) => Vec::new(),
                 None => vec![Offer::Read],
             };
         }
         match ring.stale.first() {
-            Some(stale) => vec![Offer::ReadFrom(*stale), Offer::CompareTrees],
+            Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::CompareTrees],
             None => Vec::new(),
         }
     }
@@ -137,7 +137,7 @@ impl Session {
     /// Performs an offered action. If the action is the next step of the tour, the tour advances.
     pub(super) fn take_offer(&mut self, offer: Offer) {
         self.complete_seek();
-        let tour = self.tour.filter(|tour| !tour.is_left && tour.next() == offer);
+        let tour = self.tour.filter(|tour| !tour.has_user_deviated && tour.next() == offer);
         let quorum = self.lab().cluster().quorum();
         match offer {
             Offer::ChangeR(_, r) => {
@@ -156,7 +156,7 @@ impl Session {
             Offer::Merge => self.merge(),
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),
             Offer::LoseWrite | Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::LoseWrite),
-            Offer::Partition => self.partition_by_rule(),
+            Offer::Partition => self.partition_selected_or_default(),
             Offer::Heal => _ = self.act(Command::Heal),
             Offer::Crash(node) => _ = self.act(Command::Crash(node)),
             Offer::Restart(node) => _ = self.act(Command::Restart(node)),
@@ -170,13 +170,13 @@ impl Session {
             Offer::EndTour => return self.tour = None,
         }
         if let Some(tour) = tour {
-            self.tour = Some(TourPosition { done: tour.done + 1, ..tour });
+            self.tour = Some(TourPosition { steps_done: tour.steps_done + 1, ..tour });
         }
     }
 
     /// Goes back by one step of the tour. At the beginning of a part, it goes to the previous part.
     pub(super) fn step_back_in_tour(&mut self, tour: TourPosition) {
-        if tour.done > 0 {
+        if tour.steps_done > 0 {
             self.undo();
         } else if let Some(part) = tour.part.checked_sub(1) {
             self.post(RunMessage::OpenTour(part));
@@ -187,8 +187,9 @@ impl Session {
     fn merge(&mut self) {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
-        let value =
-            Some(merged(outcome.versions.iter().filter_map(|version| version.value.as_deref())));
+        let value = Some(merge_values(
+            outcome.versions.iter().filter_map(|version| version.value.as_deref()),
+        ));
         let operation = Operation::Put;
         _ = self.act(Command::Ask {
             person,
@@ -212,9 +213,9 @@ impl Session {
     fn skip_ahead(&mut self) {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.selected_operation().map(|operation| operation.request);
-        let latest = self.run.timeline.now() + LONGEST_SKIP;
+        let limit = self.run.timeline.now() + MAX_SKIP;
         while let Some(next) =
-            self.lab().next_step_to_rest(&key, request).filter(|next| *next <= latest)
+            self.lab().next_step_to_rest(&key, request).filter(|next| *next <= limit)
         {
             self.run.timeline.advance_to(next);
         }
@@ -222,14 +223,14 @@ impl Session {
 }
 
 /// Joins the values of siblings into one value that has each of their parts once.
-pub(crate) fn merged<'value>(values: impl Iterator<Item = &'value str>) -> String {
+pub(crate) fn merge_values<'value>(values: impl Iterator<Item = &'value str>) -> String {
     let mut parts: Vec<&str> = Vec::new();
-    for part in values.flat_map(|value| value.split(MERGED)) {
+    for part in values.flat_map(|value| value.split(MERGE_SEPARATOR)) {
         if !parts.contains(&part) {
             parts.push(part);
         }
     }
-    parts.join(MERGED)
+    parts.join(MERGE_SEPARATOR)
 }
 
 fn has_siblings(answer: &AnswerFrame) -> bool {

@@ -101,7 +101,7 @@ impl Session {
             match opening.cue(self.lab()) {
                 OpeningCue::Run(stretch) => {
                     let before_ms = left_ms;
-                    let has_time = self.run_along(stretch, &mut left_ms, deadline);
+                    let has_time = self.run_stretch(stretch, &mut left_ms, deadline);
                     opening.pass(before_ms - left_ms);
                     if !has_time {
                         break;

@@ -59,7 +59,7 @@ impl Session {
     pub(crate) fn is_playing(&self) -> bool {
         match &self.playback {
             Playback::Playing | Playback::Measuring(_) => true,
-            Playback::Seeking(seek) => seek.then_play(),
+            Playback::Seeking(seek) => seek.plays_on_arrival(),
             Playback::Replaying(replay) => replay.then_play,
             Playback::Paused | Playback::PreparingStory(..) => false,
         }
@@ -115,7 +115,7 @@ impl Session {
     /// Stops time for a step of the user's own. A seek is completed, a replay ends where it is, and a story waits.
     pub(crate) fn stand_still(&mut self) {
         self.complete_seek();
-        self.leave_story();
+        self.suspend_story();
         self.set_playback(Playback::Paused);
         self.time.jump = None;
     }

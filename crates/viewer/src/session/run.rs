@@ -45,7 +45,7 @@ impl Run {
         }
     }
 
-    pub(crate) fn of_first_visit() -> Self {
+    pub(crate) fn for_first_visit() -> Self {
         let Ok(lab) = Lab::open(opening::scenario()) else {
             unreachable!("the scenario of a first visit is valid");
         };
@@ -58,7 +58,7 @@ impl Run {
     }
 
     pub(crate) fn position(&self) -> Position {
-        Position { at: self.timeline.now(), written: self.timeline.lab().entries_written() }
+        Position { at: self.timeline.now(), entry_count: self.timeline.lab().entries_written() }
     }
 
     /// Returns an operation, or `None` if its steps are no longer kept or lie in the future.
@@ -86,7 +86,7 @@ impl Session {
         replay: Option<Replay>,
     ) -> (Run, Option<Replay>) {
         self.complete_seek();
-        let unfinished = match self.playback {
+        let unfinished_replay = match self.playback {
             Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
             _ => None,
         };
@@ -106,16 +106,16 @@ impl Session {
             self.continue_replay(&self.deadline(FIRST_REPLAY_MS));
         }
         self.pacing = Pacing::default();
-        self.note_change(Change::Run);
+        self.record_change(Change::Run);
         self.reset_choices(&previous);
-        (previous, unfinished)
+        (previous, unfinished_replay)
     }
 
     /// Adapts the user's choices to a run that has replaced `previous`.
     fn reset_choices(&mut self, previous: &Run) {
         // A challenge stays open when its run is reset. In all other cases, replacing the run ends the lesson.
         let is_same_scenario = previous.scenario == self.run.scenario;
-        if self.is_taught() || !is_same_scenario {
+        if self.is_lesson_shown() || !is_same_scenario {
             self.set_lesson(None);
         }
         let node_count = self.lab().cluster().nodes().count();
@@ -123,7 +123,7 @@ impl Session {
         self.form.through.take_if(|node| node.index() >= node_count);
         self.twin.take_if(|twin| !twin.exists_in_every_run());
         self.checklist.open_run(self.run.timeline.lab().tasks_done());
-        self.shown.forget_run(self.run.timeline.lab());
+        self.last_shown.forget_run(self.run.timeline.lab());
 
         if previous.origin != self.run.origin {
             FIRST_KEY.clone_into(&mut self.selection.key);
@@ -133,7 +133,7 @@ impl Session {
             self.selection.is_following = true;
             self.select_first_key();
         }
-        let last_written = self.own_last_operation().and_then(|operation| operation.value);
+        let last_written = self.last_user_operation().and_then(|operation| operation.value);
         self.form.value.reset(last_written.as_deref());
     }
 
@@ -147,22 +147,23 @@ impl Session {
     /// Selects the key of the user's last operation if the run came from a link, and otherwise the first key in the
     /// scenario's schedule.
     pub(super) fn select_first_key(&mut self) {
-        let linked = if self.run.origin == Origin::Link { self.own_last_operation() } else { None };
-        let scheduled = || {
+        let linked_operation =
+            if self.run.origin == Origin::Link { self.last_user_operation() } else { None };
+        let scheduled_key = || {
             let request = self.run.scenario.events.iter().find_map(|event| event.command.request());
             request.map(|request| request.key.to_owned())
         };
-        if let Some(key) = linked.map(|operation| operation.key).or_else(scheduled) {
+        if let Some(key) = linked_operation.map(|operation| operation.key).or_else(scheduled_key) {
             self.selection.key = key;
         }
     }
 
-    fn own_last_operation(&self) -> Option<OperationFrame> {
+    fn last_user_operation(&self) -> Option<OperationFrame> {
         self.lab().frame(&Focus::default()).operation
     }
 
     /// Discards the state that a change to the run has invalidated, and queues the change for the features.
-    pub(super) fn note_change(&mut self, change: Change) {
+    pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
             self.jump_start = None;
             self.time.jump = None;

@@ -14,10 +14,10 @@ use crate::{Change, Deadline, Message, format};
 const FIRST_BUDGET_MS: f64 = 24.0;
 
 /// The real time after which the progress of a seek is shown, in milliseconds.
-const PATIENCE_MS: f64 = 150.0;
+const SHOW_PROGRESS_AFTER_MS: f64 = 150.0;
 
 /// The number of events that a forward search processes between two deadline checks.
-const AHEAD_STEPS: u32 = 200;
+const SLICE_EVENTS: u32 = 200;
 
 /// The goal of a seek.
 #[derive(Clone, Copy, Debug)]
@@ -47,10 +47,10 @@ pub(crate) enum Arrival {
     Select(RequestId),
     /// Explain the operation of this mark.
     Explain(Mark),
-    /// Show the story's step with this index, and start time if `plays` is set.
+    /// Show the story's step with this index, and start time if `should_play` is set.
     StoryStep {
         index: usize,
-        plays: bool,
+        should_play: bool,
     },
 }
 
@@ -60,25 +60,25 @@ pub(crate) struct Seek {
     arrival: Arrival,
     began_ms: f64,
     /// The run's time after the first step of the seek. Progress is measured from this time.
-    started: Option<Instant>,
+    progress_origin: Option<Instant>,
     /// The operation that the seek leads to.
     request: Option<RequestId>,
     /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
     /// extend the run.
-    before: Option<Timeline>,
+    saved_timeline: Option<Timeline>,
     /// The landmark that was not found.
-    missed: Option<Landmark>,
+    missed_landmark: Option<Landmark>,
 }
 
 impl Seek {
-    pub(super) const fn then_play(&self) -> bool {
-        matches!(self.arrival, Arrival::StoryStep { plays: true, .. })
+    pub(super) const fn plays_on_arrival(&self) -> bool {
+        matches!(self.arrival, Arrival::StoryStep { should_play: true, .. })
     }
 
     /// Abandons an unfinished seek. A forward search returns to where it began.
     pub(super) fn abandon(self, timeline: &mut Timeline) {
-        if let Some(before) = self.before {
-            *timeline = before;
+        if let Some(saved_timeline) = self.saved_timeline {
+            *timeline = saved_timeline;
         }
     }
 
@@ -87,8 +87,8 @@ impl Seek {
         let has_ended = match self.goal {
             Goal::Moment(to) => timeline.seek_slice(to),
             Goal::Entry(number, at) => timeline.seek_entry_slice(number, at),
-            Goal::Behind(landmark, before) => {
-                match timeline.search_back(landmark, before) {
+            Goal::Behind(landmark, before_entry) => {
+                match timeline.search_back(landmark, before_entry) {
                     SearchBack::Found { at, number, request } => {
                         self.goal = Goal::Entry(number, at);
                         self.request = request;
@@ -96,24 +96,24 @@ impl Seek {
                     SearchBack::ContinueBefore(number) => {
                         self.goal = Goal::Behind(landmark, number)
                     }
-                    SearchBack::Nothing => self.missed = Some(landmark),
+                    SearchBack::Nothing => self.missed_landmark = Some(landmark),
                 }
-                self.missed.is_some()
+                self.missed_landmark.is_some()
             }
-            Goal::Ahead(landmark, until) => match timeline.search_forward(landmark, AHEAD_STEPS) {
+            Goal::Ahead(landmark, until) => match timeline.search_forward(landmark, SLICE_EVENTS) {
                 SearchForward::Found { request, .. } => {
                     self.request = request;
-                    self.before = None;
+                    self.saved_timeline = None;
                     true
                 }
                 SearchForward::NotYet if timeline.now() <= until => false,
                 SearchForward::NotYet | SearchForward::Nothing => {
-                    self.missed = Some(landmark);
+                    self.missed_landmark = Some(landmark);
                     true
                 }
             },
         };
-        self.started.get_or_insert(timeline.now());
+        self.progress_origin.get_or_insert(timeline.now());
         has_ended
     }
 }
@@ -121,7 +121,7 @@ impl Seek {
 impl Session {
     /// Starts a seek that the user has asked for. Any open story is suspended.
     pub(crate) fn seek_for_user(&mut self, goal: Goal, arrival: Arrival) {
-        self.leave_story();
+        self.suspend_story();
         self.seek(goal, arrival);
     }
 
@@ -146,10 +146,10 @@ impl Session {
             goal,
             arrival,
             began_ms: self.now_ms(),
-            started: None,
+            progress_origin: None,
             request,
-            before: matches!(goal, Goal::Ahead(..)).then(|| self.run.timeline.clone()),
-            missed: None,
+            saved_timeline: matches!(goal, Goal::Ahead(..)).then(|| self.run.timeline.clone()),
+            missed_landmark: None,
         })));
         self.continue_seek(&self.deadline(FIRST_BUDGET_MS));
     }
@@ -164,11 +164,11 @@ impl Session {
         if !deadline.repeat(&mut || seek.step(&mut self.run.timeline)) {
             return;
         }
-        let Seek { arrival, request, missed, .. } = **seek;
+        let Seek { arrival, request, missed_landmark, .. } = **seek;
         self.set_playback(Playback::Paused);
-        self.note_change(Change::Seek);
+        self.record_change(Change::Seek);
         self.arrive(arrival, request);
-        if let Some(landmark) = missed {
+        if let Some(landmark) = missed_landmark {
             self.notify_of_moment(describe_missed_landmark(landmark));
         }
     }
@@ -180,18 +180,18 @@ impl Session {
             _ => None,
         };
         match (arrival, request) {
-            (Arrival::StoryStep { index, plays }, _) => {
+            (Arrival::StoryStep { index, should_play }, _) => {
                 self.show_story_step(index);
-                self.set_playing(plays);
+                self.set_playing(should_play);
             }
             (Arrival::Explain(_), Some(request)) => self.post(Message::Explain(request)),
             (_, Some(request)) => {
-                let before = self.selection.shown_key().map(str::to_owned);
-                let after = self.select_operation(request);
-                if let (Some(jump), Some(before), Some(after)) = (&mut jump, before, after)
-                    && before != after
+                let old_key = self.selection.shown_key().map(str::to_owned);
+                let new_key = self.select_operation(request);
+                if let (Some(jump), Some(old_key), Some(new_key)) = (&mut jump, old_key, new_key)
+                    && old_key != new_key
                 {
-                    jump.keys = Some([before, after]);
+                    jump.keys = Some([old_key, new_key]);
                 }
             }
             (_, None) => {}
@@ -241,15 +241,15 @@ impl Session {
             Goal::Moment(at) | Goal::Entry(_, at) => Some(at),
             Goal::Behind(..) | Goal::Ahead(..) => None,
         };
-        let share = match (to, seek.started) {
-            (Some(to), Some(started)) if to > started => {
-                let done = self.run.timeline.now().since(started);
-                done.as_us() as f64 / to.since(started).as_us() as f64
+        let progress = match (to, seek.progress_origin) {
+            (Some(to), Some(origin)) if to > origin => {
+                let done = self.run.timeline.now().since(origin);
+                done.as_us() as f64 / to.since(origin).as_us() as f64
             }
             _ => 0.0,
         };
-        let takes_long = self.now_ms() - seek.began_ms >= PATIENCE_MS;
-        Some(Seeking { to, part: takes_long.then_some(share) })
+        let takes_long = self.now_ms() - seek.began_ms >= SHOW_PROGRESS_AFTER_MS;
+        Some(Seeking { to, progress: takes_long.then_some(progress) })
     }
 }
 

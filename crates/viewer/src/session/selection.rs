@@ -84,7 +84,7 @@ impl Session {
 
     /// Whether the view follows the run, or `None` while a story leads the view.
     pub(super) fn following(&self) -> Option<bool> {
-        (!self.is_story_leading()).then_some(self.selection.is_following)
+        (!self.is_story_in_control()).then_some(self.selection.is_following)
     }
 
     pub(super) fn follows(&self) -> bool {
@@ -92,7 +92,7 @@ impl Session {
     }
 
     fn set_following(&mut self, follows: bool) {
-        self.leave_story();
+        self.suspend_story();
         if !follows {
             return self.selection.hold();
         }

@@ -17,13 +17,13 @@ use crate::{Guide, LayoutMessage, Shortcut, TimeMessage};
 impl Session {
     /// Returns what the keys of a presenter's remote lead through, if anything.
     pub(super) fn guide(&self) -> Option<Guide> {
-        if self.is_taught() {
+        if self.is_lesson_shown() {
             Some(Guide::Lesson)
         } else if self.example.is_some() {
             Some(Guide::Example)
         } else if self.story.is_some() {
             Some(Guide::Story)
-        } else if let Some(tour) = self.tour.filter(|tour| !tour.is_left) {
+        } else if let Some(tour) = self.tour.filter(|tour| !tour.has_user_deviated) {
             Some(Guide::Tour(tour))
         } else if self.opening_stage().is_some_and(|stage| stage != OpeningStage::GoingOn) {
             Some(Guide::Opening)
@@ -42,13 +42,13 @@ impl Session {
             Shortcut::Mark { forward } => self.seek_next_mark(forward),
             Shortcut::ToStart => self.post(TimeMessage::ToStart),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
-            Shortcut::Faster => self.set_speed(self.speed.beside(true)),
-            Shortcut::Slower => self.set_speed(self.speed.beside(false)),
+            Shortcut::Faster => self.set_speed(self.speed.neighbour(true)),
+            Shortcut::Slower => self.set_speed(self.speed.neighbour(false)),
             Shortcut::ShowView(other) => {
                 self.show_view(if other == view { ViewKind::Ring } else { other });
             }
             Shortcut::Ask(verb) => self.request(verb, None),
-            Shortcut::Partition => self.partition_by_rule(),
+            Shortcut::Partition => self.partition_selected_or_default(),
             Shortcut::Heal => self.heal_by_key(),
             Shortcut::Mechanisms => {
                 let is_open = self.layout.panel == Some(SidePanel::Mechanisms);

@@ -5,7 +5,7 @@ use ringside_lab::sorted::sort_by_key;
 use ringside_lab::{Command, Duration, Focus, Lab, NodeId, Person};
 use ringside_language::text;
 
-use super::{Cause, LONGEST_SKIP, Session};
+use super::{Cause, MAX_SKIP, Session};
 use crate::format;
 use crate::pictures::Point;
 use crate::state::notice::Notice;
@@ -27,32 +27,32 @@ impl Session {
     /// During a partition Ann reaches only the first side, and Ben only the other sides, so a chosen coordinator
     /// decides who makes the request. If no coordinator is chosen, a node on the person's side coordinates, preferably
     /// a running replica.
-    pub(crate) fn seat(
+    pub(crate) fn person_and_coordinator(
         &self,
         key: &str,
         person: Person,
         through: Option<NodeId>,
     ) -> (Person, Option<NodeId>) {
         let sides = self.lab().sides();
-        let [own_side, other_side, ..] = sides.as_slice() else {
+        let [ann_side, ben_side, ..] = sides.as_slice() else {
             return (person, through);
         };
         if let Some(node) = through {
-            let person = if own_side.contains(&node) { Person::FIRST } else { Person::SECOND };
+            let person = if ann_side.contains(&node) { Person::FIRST } else { Person::SECOND };
             return (person, through);
         }
-        let side = if person == Person::FIRST { own_side } else { other_side };
+        let side = if person == Person::FIRST { ann_side } else { ben_side };
         let frame = self.lab().frame(&Focus { key: Some(key.to_owned()), operation: None });
         let replicas = frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
         let mut candidates: Vec<NodeId> = replicas.filter(|node| side.contains(node)).collect();
         candidates.extend(side);
-        let running = candidates.iter().find(|node| frame.nodes[node.index()].up);
-        (person, running.or(candidates.first()).copied())
+        let running_node = candidates.iter().find(|node| frame.nodes[node.index()].up);
+        (person, running_node.or(candidates.first()).copied())
     }
 
     /// Returns the command that partitions the selected nodes from the others, or `None` if one side would be empty.
     /// Without selected nodes, it splits the replicas of the frame's key.
-    pub(super) fn partition(&self, frame: &Frame) -> Option<Command> {
+    pub(super) fn partition_command(&self, frame: &Frame) -> Option<Command> {
         let mut side = self.selection.nodes.to_vec();
         if side.is_empty() {
             let replicas =
@@ -65,9 +65,9 @@ impl Session {
         (!side.is_empty() && side.len() < frame.nodes.len()).then_some(Command::Partition(side))
     }
 
-    pub(super) fn partition_by_rule(&mut self) {
+    pub(super) fn partition_selected_or_default(&mut self) {
         self.complete_seek();
-        if let Some(command) = self.partition(&self.lab().frame(&self.selection.focus())) {
+        if let Some(command) = self.partition_command(&self.lab().frame(&self.selection.focus())) {
             _ = self.act(command);
         } else {
             let text = text!("Select some nodes on the ring, but not all, to cut them off.");
@@ -90,12 +90,12 @@ impl Session {
     pub(super) fn skip_to_suspicion(&mut self) {
         self.complete_seek();
         self.end_replay();
-        self.leave_story();
+        self.suspend_story();
         // Keep the selected key. Otherwise the selection would follow the workload to another key during the skip.
         self.selection.hold();
         let from = self.run.timeline.now();
-        let latest = self.challenge_end().unwrap_or(from + LONGEST_SKIP);
-        while self.lab().is_fault_unnoticed() && self.run.timeline.now() + SUSPICION_STEP < latest {
+        let limit = self.challenge_end().unwrap_or(from + MAX_SKIP);
+        while self.lab().is_fault_unnoticed() && self.run.timeline.now() + SUSPICION_STEP < limit {
             self.run.timeline.advance_to(self.run.timeline.now() + SUSPICION_STEP);
         }
         if !self.lab().is_fault_unnoticed() {
@@ -138,18 +138,20 @@ fn minority_side(nodes: &[NodeId], replicas: &[NodeId]) -> Vec<NodeId> {
         for first in 0..count {
             let side = (first..first + size).map(|index| nodes[index % count]);
             // If both sides have the same size, Ann gets the side with the lowest-numbered node.
-            let is_anns = 2 * size == count && side.clone().min() == nodes.iter().copied().min();
-            let held = side.filter(|node| replicas.contains(node)).count();
+            let is_ann_side =
+                2 * size == count && side.clone().min() == nodes.iter().copied().min();
+            let replica_count = side.filter(|node| replicas.contains(node)).count();
             let from_bottom = (2 * first + size).abs_diff(count + 1);
-            let rank = (held.abs_diff(replicas.len() / 2), count - size, from_bottom, first);
-            if size > 0 && !is_anns && best.is_none_or(|best| rank < best) {
+            let rank =
+                (replica_count.abs_diff(replicas.len() / 2), count - size, from_bottom, first);
+            if size > 0 && !is_ann_side && best.is_none_or(|best| rank < best) {
                 best = Some(rank);
             }
         }
     }
-    let Some((_, others, _, first)) = best else { return Vec::new() };
+    let Some((_, other_side_size, _, first)) = best else { return Vec::new() };
     let mut side: Vec<NodeId> =
-        (first..first + count - others).map(|index| nodes[index % count]).collect();
+        (first..first + count - other_side_size).map(|index| nodes[index % count]).collect();
     sort_by_key(&mut side, |node| *node);
     side
 }

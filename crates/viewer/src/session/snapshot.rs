@@ -19,11 +19,11 @@ use crate::state::timeline_position::{Ticks, TimelinePosition};
 use crate::{Snapshot, ViewFrame, ViewModel};
 
 /// The maximum number of messages in flight that a snapshot lists.
-const LISTED_FLIGHTS: usize = 12;
+const MAX_LISTED_FLIGHTS: usize = 12;
 
 /// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
 #[derive(Debug, Default)]
-pub(super) struct Shown {
+pub(super) struct LastShown {
     operation: Option<RequestId>,
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
@@ -31,33 +31,33 @@ pub(super) struct Shown {
     ticks: Rc<Ticks>,
     /// The inputs that `ticks` was computed from: the furthest moment, the number of marks, and the number of the last
     /// mark.
-    ticks_source: Option<(Instant, usize, Option<u64>)>,
+    ticks_inputs: Option<(Instant, usize, Option<u64>)>,
 }
 
-impl Shown {
+impl LastShown {
     /// Forgets the previous run. Scheduled commands that `lab` has already refused will not be reported.
     pub(super) fn forget_run(&mut self, lab: &Lab) {
         self.operation = None;
         self.refusal = lab.refusals().last().cloned();
-        self.ticks_source = None;
+        self.ticks_inputs = None;
     }
 }
 
 impl Session {
     /// Returns the operation that the last snapshot showed.
     pub(crate) const fn shown_operation(&self) -> Option<RequestId> {
-        self.shown.operation
+        self.last_shown.operation
     }
 
     /// Assigns marks to the selected key's values in a view, so that their shapes differ from each other and from the
     /// values on the ring.
-    pub(crate) fn mark_values(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
+    pub(crate) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         let Some(key) = &snapshot.frame.key else { return };
-        if !self.shown.marks.has_all(&key.key, values) {
-            let mut all = shown_values(&snapshot.frame, &snapshot.ring);
-            all.extend(values);
-            Rc::make_mut(&mut self.shown.marks).assign(&key.key, &all);
-            snapshot.marks = self.shown.marks.clone();
+        if !self.last_shown.marks.has_all(&key.key, values) {
+            let mut all_values = shown_values(&snapshot.frame, &snapshot.ring);
+            all_values.extend(values);
+            Rc::make_mut(&mut self.last_shown.marks).assign(&key.key, &all_values);
+            snapshot.marks = self.last_shown.marks.clone();
         }
     }
 
@@ -71,12 +71,12 @@ impl Session {
             self.store(StorageKey::Checklist, &self.checklist.written());
         }
         if let Some(refusal) = &refusal
-            && self.shown.refusal.as_ref() != Some(refusal)
+            && self.last_shown.refusal.as_ref() != Some(refusal)
         {
             self.report_schedule_refusal(refusal);
         }
-        self.shown.refusal = refusal;
-        self.check_message_speed();
+        self.last_shown.refusal = refusal;
+        self.update_message_speed();
     }
 
     /// Returns the run at the current moment, without the data that features add.
@@ -85,7 +85,7 @@ impl Session {
         let frame = self.selected_frame();
         let opening = self.opening_stage();
         let ring = self.ring_frame(&frame);
-        self.note_shown(&frame, &ring);
+        self.record_shown(&frame, &ring);
         let position = self.timeline_position();
         let lab = self.lab();
         let reader = match self.selection.shown_key() {
@@ -98,24 +98,24 @@ impl Session {
         Snapshot {
             offers: self.offers(&frame, &ring),
             ring: Rc::new(ring),
-            marks: self.shown.marks.clone(),
+            marks: self.last_shown.marks.clone(),
             has_several_keys: lab.holds_several_keys(),
             overdue_keys: lab.overdue_keys(),
             members: lab.members(),
             grouped_nodes: grouped_nodes(lab, &frame),
             drawn_line: self.drawn_line(&sides),
             sides,
-            partition: self.partition(&frame),
+            partition: self.partition_command(&frame),
             frame,
             opening,
-            reads: lab.reads_in_force(),
+            read_counts: lab.reads_in_force(),
             reader,
             flights: self.listed_flights(),
-            flying: lab.in_flight().count(),
+            in_flight_count: lab.in_flight().count(),
             pace: self.pacing.fixed.pace(),
-            passed: self.pacing.automatic.skipped(lab.now()),
+            skipped_time: self.pacing.automatic.skipped(lab.now()),
             position,
-            replayed: match self.playback {
+            replay_progress: match self.playback {
                 Playback::Replaying(replay) => {
                     Some(lab.now().as_ms() / replay.until.as_ms().max(1.0))
                 }
@@ -131,12 +131,12 @@ impl Session {
             view_frame: ViewFrame::Nothing,
             diagram: None,
             view_sentence: None,
-            leading_sentence: None,
+            override_sentence: None,
             example: None,
             lesson: None,
             find: None,
             advisor: None,
-            is_presented: false,
+            has_second_window: false,
         }
     }
 
@@ -146,12 +146,12 @@ impl Session {
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
         let mut ring = self.lab().ring_frame(frame, narration);
         if ring.topic == Topic::UnnoticedFault && self.skips_idle_time() {
-            let skips = if frame.cuts.is_empty() {
+            let skip_text = if frame.cuts.is_empty() {
                 text!("Time skips ahead until the other nodes suspect the failed node.")
             } else {
                 text!("Time skips ahead until the nodes suspect each other.")
             };
-            skips.clone_into(&mut ring.caption.detail);
+            skip_text.clone_into(&mut ring.caption.detail);
         }
         ring
     }
@@ -184,15 +184,15 @@ impl Session {
         }
     }
 
-    fn note_shown(&mut self, frame: &Frame, ring: &RingFrame) {
+    fn record_shown(&mut self, frame: &Frame, ring: &RingFrame) {
         if let Some(key) = &frame.key {
             let values = shown_values(frame, ring);
-            if !self.shown.marks.has_all(&key.key, &values) {
-                Rc::make_mut(&mut self.shown.marks).assign(&key.key, &values);
+            if !self.last_shown.marks.has_all(&key.key, &values) {
+                Rc::make_mut(&mut self.last_shown.marks).assign(&key.key, &values);
             }
         }
         let request = frame.operation.as_ref().map(|operation| operation.request);
-        if request != self.shown.operation
+        if request != self.last_shown.operation
             && let Some(value) = frame
                 .operation
                 .as_ref()
@@ -200,30 +200,33 @@ impl Session {
                 .and_then(|operation| operation.value.as_ref())
         {
             // Propose another value, because writing the same value again would show no change.
-            self.form.value.note_written(value);
+            self.form.value.on_written(value);
         }
-        self.shown.operation = request;
+        self.last_shown.operation = request;
     }
 
     fn timeline_position(&mut self) -> TimelinePosition {
         let timeline = &self.run.timeline;
         let furthest = timeline.furthest();
         let last_mark = timeline.marks().next_back().map(|mark| mark.number);
-        let source = Some((furthest, timeline.marks().len(), last_mark));
-        if self.shown.ticks_source != source && self.layout.panel == Some(SidePanel::Time) {
-            self.shown.ticks_source = source;
-            self.shown.ticks = Rc::new(Ticks::new(timeline.marks(), furthest));
+        let ticks_inputs = Some((furthest, timeline.marks().len(), last_mark));
+        if self.last_shown.ticks_inputs != ticks_inputs
+            && self.layout.panel == Some(SidePanel::Time)
+        {
+            self.last_shown.ticks_inputs = ticks_inputs;
+            self.last_shown.ticks = Rc::new(Ticks::new(timeline.marks(), furthest));
         }
-        let line = timeline.columns();
+        let columns = timeline.columns();
         let alerts = timeline.marks().filter(|mark| mark.kind == MarkKind::Alert).map(|mark| {
-            line.partition_point(|column| column.entry <= mark.number).saturating_sub(1)
+            columns.partition_point(|column| column.entry <= mark.number).saturating_sub(1)
         });
         TimelinePosition {
             alerts: alerts.collect(),
-            behind: line.partition_point(|column| column.entry < timeline.lab().entries_written()),
-            line: Rc::new(line.to_vec()),
+            behind: columns
+                .partition_point(|column| column.entry < timeline.lab().entries_written()),
+            line: Rc::new(columns.to_vec()),
             furthest,
-            ticks: self.shown.ticks.clone(),
+            ticks: self.last_shown.ticks.clone(),
             runs: self.run.branches.names(),
             shown: self.run.branches.shown(),
         }
@@ -237,20 +240,20 @@ impl Session {
             (Reverse(is_selected), Reverse(flight.held.is_some()), flight.arrives, flight.id)
         };
         let is_playing = self.is_playing();
-        let mut listed: Vec<InFlight> = Vec::with_capacity(LISTED_FLIGHTS + 1);
+        let mut listed: Vec<InFlight> = Vec::with_capacity(MAX_LISTED_FLIGHTS + 1);
         for flight in self.lab().in_flight().filter(|flight| !is_playing || flight.held.is_some()) {
             let index = listed.partition_point(|other| rank(other) < rank(&flight));
             listed.insert(index, flight);
-            listed.truncate(LISTED_FLIGHTS);
+            listed.truncate(MAX_LISTED_FLIGHTS);
         }
         listed
     }
 
     pub(crate) fn moving_messages(&self) -> Vec<ShownMessage> {
         let mut messages =
-            self.lab().shown_messages(self.selection.shown_key(), self.shown.operation);
+            self.lab().shown_messages(self.selection.shown_key(), self.last_shown.operation);
         if self.are_messages_too_fast()
-            || self.is_hurrying()
+            || self.is_fast_forwarding()
             || matches!(self.playback, Playback::Measuring(_))
         {
             messages.retain(|message| message.flight.held.is_some());
@@ -261,11 +264,13 @@ impl Session {
 
 /// Lists the values of the selected key that the ring shows.
 fn shown_values<'view>(frame: &'view Frame, ring: &'view RingFrame) -> Vec<&'view str> {
-    let held = ring.holders.iter().flat_map(|holder| &holder.versions);
-    let mut values: Vec<&str> = held.filter_map(|version| version.value.as_deref()).collect();
+    let held_versions = ring.holders.iter().flat_map(|holder| &holder.versions);
+    let mut values: Vec<&str> =
+        held_versions.filter_map(|version| version.value.as_deref()).collect();
     if let Some(answer) = &ring.answer {
-        let answered = answer.values.iter().flatten().chain(&answer.missed).chain([&answer.parent]);
-        values.extend(answered.filter_map(Option::as_deref));
+        let answer_values =
+            answer.values.iter().flatten().chain(&answer.missed).chain([&answer.parent]);
+        values.extend(answer_values.filter_map(Option::as_deref));
         values.extend(frame.operation.as_ref().and_then(|operation| operation.value.as_deref()));
     }
     values

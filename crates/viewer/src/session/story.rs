@@ -12,11 +12,11 @@ use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
 /// While a workload runs, a step's operation stays selected at later steps for at most this virtual time.
-const ANSWER_KEPT: Duration = Duration::from_ms(2_000);
+const MAX_ANSWER_AGE: Duration = Duration::from_ms(2_000);
 
 impl Session {
-    pub(crate) fn is_story_leading(&self) -> bool {
-        self.story.as_ref().is_some_and(StoryState::leads)
+    pub(crate) fn is_story_in_control(&self) -> bool {
+        self.story.as_ref().is_some_and(StoryState::is_in_control)
     }
 
     /// Whether a story is open and the user has not changed its run.
@@ -27,8 +27,8 @@ impl Session {
     /// Whether a built-in scenario tells its story when it is opened, which it does if the user has chosen the
     /// automatic pace.
     pub(crate) fn tells_stories(&self) -> bool {
-        let before = self.story.as_ref().and_then(|story| story.speed_before);
-        before.unwrap_or(self.speed).is_automatic
+        let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before);
+        speed_before_story.unwrap_or(self.speed).is_automatic
     }
 
     /// Begins a story at the automatic pace. `prepared_story` is `None` until the times of the story's steps are known.
@@ -36,9 +36,9 @@ impl Session {
         let speed_before = if let Some(story) = &self.story {
             story.speed_before
         } else {
-            let chosen = self.speed;
-            self.speed = chosen.automatic(true);
-            (!chosen.is_automatic).then_some(chosen)
+            let chosen_speed = self.speed;
+            self.speed = chosen_speed.with_automatic(true);
+            (!chosen_speed.is_automatic).then_some(chosen_speed)
         };
         self.story = Some(StoryState {
             prepared: prepared_story,
@@ -68,31 +68,31 @@ impl Session {
     }
 
     /// Suspends the story, because the user has acted on the run or has moved to another time.
-    pub(super) fn leave_story(&mut self) {
+    pub(super) fn suspend_story(&mut self) {
         let Some(story) = &mut self.story else { return };
         if story.prepared.is_none() {
             // The step times that are being computed would not match the changed run.
             self.close_story();
         } else if story.phase == Phase::Followed || self.lesson.is_none() {
             // In a lesson, a finished story keeps its phase, because the lesson continues from the story's end.
-            story.phase = Phase::Left;
+            story.phase = Phase::Suspended;
         }
     }
 
     /// Stops time and suspends the story, because the user has turned to something else.
     pub(crate) fn interrupt_story(&mut self) {
-        if !self.is_story_leading() {
+        if !self.is_story_in_control() {
             return;
         }
         // Finish a seek to a step now. If it finished later, it would switch back to the story's view.
         self.complete_seek();
         self.set_playing(false);
-        self.leave_story();
+        self.suspend_story();
     }
 
-    /// Plays the story for `left_ms` of real time. At a fixed speed, the run pauses only to give time for reading a
+    /// Plays the story for `remaining_ms` of real time. At a fixed speed, the run pauses only to give time for reading a
     /// caption.
-    pub(super) fn play_story(&mut self, mut left_ms: f64, deadline: &Deadline) {
+    pub(super) fn play_story(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         loop {
             let Some(StoryState { prepared: Some(prepared_story), narrator, phase, .. }) =
                 &mut self.story
@@ -109,11 +109,11 @@ impl Session {
                 }
             };
             let stretch =
-                self.speed.ratio().map_or(stretch, |speed| stretch.at_ratio(speed.ratio()));
-            let before_ms = left_ms;
-            let has_time = self.run_along(stretch, &mut left_ms, deadline);
+                self.speed.fixed_speed().map_or(stretch, |speed| stretch.at_ratio(speed.ratio()));
+            let before_ms = remaining_ms;
+            let has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
             if let Some(story) = &mut self.story {
-                story.narrator.add_elapsed(before_ms - left_ms);
+                story.narrator.add_elapsed(before_ms - remaining_ms);
             }
             if !has_time {
                 return;
@@ -122,7 +122,7 @@ impl Session {
     }
 
     /// Seeks to a step of the story, and shows the step on arrival.
-    pub(crate) fn seek_story_step(&mut self, index: usize, plays: bool) {
+    pub(crate) fn seek_story_step(&mut self, index: usize, should_play: bool) {
         let Some(story) = &mut self.story else { return };
         let Some(step) = story
             .prepared
@@ -134,7 +134,7 @@ impl Session {
         let at = step.at;
         story.narrator = Narrator::after(index + 1);
         self.pacing.forget_progress();
-        self.seek(Goal::Moment(at), Arrival::StoryStep { index, plays });
+        self.seek(Goal::Moment(at), Arrival::StoryStep { index, should_play });
     }
 
     /// Shows a step: its caption, its view, its key and its operation.
@@ -147,13 +147,14 @@ impl Session {
         *phase = Phase::Followed;
         let prepared_story = prepared_story.clone();
         let step = &prepared_story.timed_story.steps[index];
-        let own = step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
-        let (request, key) = own
-            .or_else(|| self.operation_beside(step, &prepared_story.timed_story.steps[..index]))
+        let step_operation =
+            step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
+        let (request, key) = step_operation
+            .or_else(|| self.fallback_operation(step, &prepared_story.timed_story.steps[..index]))
             .unzip();
-        if let Some(view) = step.view {
-            self.set_view(view_kind_of(view));
-            self.layout.staleness_chart = match view {
+        if let Some(story_view) = step.view {
+            self.set_view(view_kind_of(story_view));
+            self.layout.staleness_chart = match story_view {
                 View::Staleness => StalenessChart::AfterWrite,
                 View::Slos => StalenessChart::Slos,
                 _ => StalenessChart::OverTime,
@@ -173,17 +174,17 @@ impl Session {
     /// Returns the operation to show for a step that has no operation: the latest answered operation, on the step's key
     /// if the step has a key. Returns `None` to keep a selected operation that belongs to the user or to an earlier
     /// step.
-    fn operation_beside(
+    fn fallback_operation(
         &self,
         step: &TimedStep,
-        earlier: &[TimedStep],
+        earlier_steps: &[TimedStep],
     ) -> Option<(RequestId, String)> {
         if let Some(selected) = self.lab().frame(&self.selection.focus()).operation {
             let is_of_earlier_step =
-                earlier.iter().any(|step| step.request == Some(selected.request));
+                earlier_steps.iter().any(|step| step.request == Some(selected.request));
             // Under a workload, the value in an answer from seconds ago has long been overwritten.
             let is_outdated =
-                self.lab().workload().on && step.at.since(selected.invoked) > ANSWER_KEPT;
+                self.lab().workload().on && step.at.since(selected.invoked) > MAX_ANSWER_AGE;
             if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_outdated {
                 return None;
             }
@@ -193,8 +194,8 @@ impl Session {
     }
 }
 
-const fn view_kind_of(view: View) -> ViewKind {
-    match view {
+const fn view_kind_of(story_view: View) -> ViewKind {
+    match story_view {
         View::Ring => ViewKind::Ring,
         View::Diagram => ViewKind::Messages,
         View::Versions => ViewKind::Versions,

@@ -13,12 +13,12 @@ use crate::state::view::ViewKind;
 use crate::{Change, TimeMessage};
 
 /// How far ahead a step searches for its landmark, in virtual time.
-const STEP_REACH: Duration = Duration::from_ms(10_000);
+const STEP_SEARCH_TIME: Duration = Duration::from_ms(10_000);
 
 impl Session {
     pub(super) fn handle_time(&mut self, message: TimeMessage) {
         match message {
-            TimeMessage::Play(plays) => self.set_playing(plays),
+            TimeMessage::Play(should_play) => self.set_playing(should_play),
             TimeMessage::SetSpeed(speed) => self.set_speed(speed),
             TimeMessage::StepForward(stride) => self.step(stride, true),
             TimeMessage::StepBack(stride) => self.step(stride, false),
@@ -54,7 +54,7 @@ impl Session {
             }
             TimeMessage::ExplainAt(mark) => self.seek_mark(mark, Arrival::Explain(mark)),
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),
-            TimeMessage::Measure => self.measure(),
+            TimeMessage::Measure => self.start_measurement(),
             TimeMessage::SetMarkKind(kind) => self.time.kind = kind,
             TimeMessage::SetStride(stride) => self.time.stride = stride,
             TimeMessage::DismissJump => self.time.jump = None,
@@ -68,7 +68,7 @@ impl Session {
         if let Some(story) = &mut self.story {
             story.speed_before = None;
         }
-        self.store(StorageKey::Speed, &speed.written());
+        self.store(StorageKey::Speed, &speed.encode());
     }
 
     pub(super) fn step(&mut self, stride: Stride, forward: bool) {
@@ -91,12 +91,12 @@ impl Session {
             }
         };
         let timeline = &self.run.timeline;
-        let reach = timeline.now() + STEP_REACH;
+        let search_limit = timeline.now() + STEP_SEARCH_TIME;
         let goal = match landmark {
             _ if !forward => Goal::Behind(landmark, timeline.current_entry()),
-            Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(reach)),
+            Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(search_limit)),
             // All messages of an operation follow soon after its timeouts, so a short search is enough.
-            _ => Goal::Ahead(landmark, reach),
+            _ => Goal::Ahead(landmark, search_limit),
         };
         self.seek_for_user(goal, Arrival::Silent);
     }
@@ -119,7 +119,7 @@ impl Session {
         let mark = if forward { timeline.next_mark(kind) } else { timeline.previous_mark(kind) };
         match mark.copied() {
             Some(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
-            None => self.notify_of_moment(no_mark(kind, forward)),
+            None => self.notify_of_moment(describe_missing_mark(kind, forward)),
         }
     }
 
@@ -164,14 +164,14 @@ impl Session {
         }
         self.run.undo.clear();
         self.tour = None;
-        self.note_change(Change::Branch);
-        self.shown.forget_run(self.run.timeline.lab());
+        self.record_change(Change::Branch);
+        self.last_shown.forget_run(self.run.timeline.lab());
         self.select_own_operation();
     }
 }
 
 /// Returns the notice that there is no later or earlier mark of this kind, or of any kind for `None`.
-fn no_mark(kind: Option<MarkKind>, forward: bool) -> String {
+fn describe_missing_mark(kind: Option<MarkKind>, forward: bool) -> String {
     match (kind.map(MarkKind::name), forward) {
         (None, true) => text!("No later marks yet.").to_owned(),
         (None, false) => text!("No earlier marks.").to_owned(),

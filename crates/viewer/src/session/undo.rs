@@ -49,7 +49,7 @@ impl Session {
             return self.post(RunMessage::Undo);
         };
         self.complete_seek();
-        self.leave_story();
+        self.suspend_story();
         self.set_playback(Playback::Paused);
         // An action in the past has started a branch, and the run before it is kept.
         if let Some(kept) = self.run.branches.discard_shown(point.branch) {
@@ -58,14 +58,14 @@ impl Session {
             self.run.timeline.undo_commands(
                 point.commands,
                 point.position.at,
-                point.position.written,
+                point.position.entry_count,
             );
         }
         self.run.opening = point.opening;
         self.tour = self.tour.and(point.tour);
         self.form.value = point.value;
-        self.note_change(Change::Branch);
-        self.shown.forget_run(self.run.timeline.lab());
+        self.record_change(Change::Branch);
+        self.last_shown.forget_run(self.run.timeline.lab());
         let nodes = self.lab().cluster().nodes().count();
         self.selection.reset(nodes);
         self.selection.dismissed = point.dismissed;

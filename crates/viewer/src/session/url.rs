@@ -40,9 +40,9 @@ pub(crate) struct PreviousRun {
     pub(crate) entry: HistoryEntry,
     pub(crate) run: Run,
     pub(crate) replay: Option<Replay>,
-    pub(crate) view: ViewParams,
+    pub(crate) view_params: ViewParams,
     /// Whether the browser's Back leads to it. It does not if the browser refused a new entry.
-    pub(crate) is_behind: bool,
+    pub(crate) is_reachable_by_back: bool,
     /// Whether an action of the user has replaced it, and not the browser's history. Undo then returns to it.
     pub(crate) is_undoable: bool,
 }
@@ -67,10 +67,10 @@ impl UrlState {
         self.saved = None;
     }
 
-    pub(crate) fn note_refusal(&mut self) {
+    pub(crate) fn on_refused(&mut self) {
         self.mark_outdated();
         if let Some(previous) = &mut self.previous {
-            previous.is_behind = false;
+            previous.is_reachable_by_back = false;
         }
     }
 }
@@ -99,7 +99,7 @@ impl Session {
     }
 
     /// Shows the view that the parameters of a URL describe.
-    pub(crate) fn adopt(&mut self, params: ViewParams) {
+    pub(crate) fn apply_view_params(&mut self, params: ViewParams) {
         if params.key.is_some() || params.operation.is_some() {
             self.selection.stop_following();
         }
@@ -137,8 +137,8 @@ impl Session {
 
     /// Notes that the URL holds the run and the view as they are now.
     pub(crate) fn mark_url_saved(&mut self) {
-        let view = ViewParams { position: Some(self.run.position()), ..self.view_params() };
-        self.url_state.saved = Some((view, self.run.timeline.furthest()));
+        let view_params = ViewParams { position: Some(self.run.position()), ..self.view_params() };
+        self.url_state.saved = Some((view_params, self.run.timeline.furthest()));
     }
 
     /// Whether the URL is empty, and opens this run as it is.
@@ -151,10 +151,10 @@ impl Session {
         if self.matches_empty_url() || self.embedding() == Some(Embedding::Screen) {
             return false;
         }
-        let Some((view, furthest)) = &self.url_state.saved else { return true };
-        let has_moved =
-            view.position != Some(self.run.position()) || *furthest != self.run.timeline.furthest();
-        *view != ViewParams { position: view.position, ..self.view_params() }
+        let Some((view_params, furthest)) = &self.url_state.saved else { return true };
+        let has_moved = view_params.position != Some(self.run.position())
+            || *furthest != self.run.timeline.furthest();
+        *view_params != ViewParams { position: view_params.position, ..self.view_params() }
             || (has_moved && self.playback.is_paused())
     }
 

@@ -11,7 +11,7 @@ use super::view::ViewKind;
 use crate::pictures::kinds::FamilySet;
 
 /// The default time at which the staleness curve is read out, in milliseconds.
-const FIRST_READ_OUT_MS: f64 = 5.0;
+const DEFAULT_READ_OUT_MS: f64 = 5.0;
 
 /// The parts of the app that are open, and the display preferences.
 #[derive(Clone, Copy, Debug)]
@@ -29,7 +29,7 @@ pub struct Layout {
     /// The open disclosures.
     pub disclosures: Disclosures,
     /// The families of messages that are hidden.
-    pub hidden: FamilySet,
+    pub hidden_families: FamilySet,
     /// The windows on which the SLOs are evaluated.
     pub timescale: Timescale,
     /// The time at which the staleness curve is read out, in milliseconds.
@@ -39,11 +39,11 @@ pub struct Layout {
     /// Whether the Compare view shows the advisor.
     pub is_advisor_open: bool,
     /// Whether Stage, the mode for projectors, is on.
-    pub is_staged: bool,
+    pub is_stage_on: bool,
     /// The colour theme.
     pub theme: Theme,
     /// Which keyboard shortcuts are on.
-    pub keys: KeySettings,
+    pub key_settings: KeySettings,
 }
 
 impl Layout {
@@ -60,14 +60,17 @@ impl Layout {
             dialog: None,
             tab: Tab::Log,
             disclosures,
-            hidden: FamilySet::default(),
+            hidden_families: FamilySet::default(),
             timescale: Timescale::default(),
-            read_out_ms: FIRST_READ_OUT_MS,
+            read_out_ms: DEFAULT_READ_OUT_MS,
             staleness_chart: StalenessChart::OverTime,
             is_advisor_open: false,
-            is_staged: false,
+            is_stage_on: false,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
-            keys: storage.get(StorageKey::KeySettings).map(KeySettings::read).unwrap_or_default(),
+            key_settings: storage
+                .get(StorageKey::KeySettings)
+                .map(KeySettings::read)
+                .unwrap_or_default(),
         }
     }
 }

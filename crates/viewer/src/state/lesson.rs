@@ -39,7 +39,7 @@ impl LessonPosition {
     }
 
     /// Whether the lesson fills the side column. During a challenge, that column shows the controls instead.
-    pub const fn fills_page(&self) -> bool {
+    pub const fn fills_side_column(&self) -> bool {
         !matches!(self.section, Section::Challenge)
     }
 

@@ -42,7 +42,7 @@ pub struct RequestForm {
 impl RequestForm {
     /// Lists the values that the user can choose with one click. A counter has none. For a set, the list begins with up
     /// to two of its members.
-    pub fn picks(&self) -> Vec<&str> {
+    pub fn suggested_values(&self) -> Vec<&str> {
         let members =
             self.members.iter().map(String::as_str).filter(|member| !VALUES.contains(member));
         let count = if self.data_type == Some(DataType::Counter) { 0 } else { VALUES.len() };
@@ -88,45 +88,45 @@ impl RequestForm {
 pub(crate) struct ValueField {
     pub(crate) text: String,
     /// Whether the user has typed the text.
-    is_own: bool,
+    is_typed: bool,
 }
 
 impl Default for ValueField {
     fn default() -> Self {
-        Self { text: first_proposed(), is_own: false }
+        Self { text: first_proposed(), is_typed: false }
     }
 }
 
 impl ValueField {
     /// Creates a field with one of the proposed values.
     pub(crate) fn proposed(text: &str) -> Self {
-        Self { text: text.to_owned(), is_own: false }
+        Self { text: text.to_owned(), is_typed: false }
     }
 
     /// Creates a field with a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
-        Self { text, is_own: true }
+        Self { text, is_typed: true }
     }
 
     /// Proposes the next value if `value`, which was just written, is the current proposal.
-    pub(crate) fn note_written(&mut self, value: &str) {
-        if !self.is_own && self.text == value {
+    pub(crate) fn on_written(&mut self, value: &str) {
+        if !self.is_typed && self.text == value {
             self.text = proposed_after(value);
         }
     }
 
     /// Skips a proposal that a replica already holds, provided that the next proposal is neither held nor equal to
     /// `written`. Two writes that replace the same version then both differ from that version.
-    pub(crate) fn avoid(&mut self, written: &str, is_held: impl Fn(&str) -> bool) {
+    pub(crate) fn skip_held_value(&mut self, written: &str, is_held: impl Fn(&str) -> bool) {
         let next = proposed_after(&self.text);
-        if !self.is_own && is_held(&self.text) && !is_held(&next) && next != written {
+        if !self.is_typed && is_held(&self.text) && !is_held(&next) && next != written {
             self.text = next;
         }
     }
 
     /// Resets the proposal for another run, to the value after the user's last write in that run. A typed text stays.
     pub(crate) fn reset(&mut self, last_put: Option<&str>) {
-        if !self.is_own {
+        if !self.is_typed {
             self.text = last_put.map_or_else(first_proposed, proposed_after);
         }
     }
@@ -134,22 +134,23 @@ impl ValueField {
 
 /// Limits an edited text to `max_chars` characters by dropping the end of the inserted part. Returns the new text, the
 /// cursor position after the inserted part, and the number of characters that were dropped.
-pub fn fitted(before: &str, after: &str, max_chars: usize) -> (String, usize, usize) {
-    let before: Vec<char> = before.chars().collect();
-    let mut after: Vec<char> = after.chars().collect();
-    let surplus = after.len().saturating_sub(max_chars);
-    let same = |pairs: &mut dyn Iterator<Item = (&char, &char)>| {
+pub fn limit_length(old_text: &str, new_text: &str, max_chars: usize) -> (String, usize, usize) {
+    let old_chars: Vec<char> = old_text.chars().collect();
+    let mut new_chars: Vec<char> = new_text.chars().collect();
+    let surplus = new_chars.len().saturating_sub(max_chars);
+    let common_length = |pairs: &mut dyn Iterator<Item = (&char, &char)>| {
         pairs.take_while(|(one, other)| one == other).count()
     };
-    let tail = same(&mut before.iter().rev().zip(after.iter().rev()));
+    let suffix_length = common_length(&mut old_chars.iter().rev().zip(new_chars.iter().rev()));
     // The common prefix must not overlap the common suffix in either text.
-    let head = same(&mut before.iter().zip(&after)).min(before.len().min(after.len()) - tail);
-    let end = after.len() - tail;
-    let kept = end.saturating_sub(surplus).max(head);
-    after.drain(kept..end);
+    let prefix_length = common_length(&mut old_chars.iter().zip(&new_chars))
+        .min(old_chars.len().min(new_chars.len()) - suffix_length);
+    let inserted_end = new_chars.len() - suffix_length;
+    let kept_end = inserted_end.saturating_sub(surplus).max(prefix_length);
+    new_chars.drain(kept_end..inserted_end);
     // A text that was already too long, such as a text from a link, is cut off at the end.
-    after.truncate(max_chars);
-    (after.iter().collect(), kept.min(max_chars), surplus)
+    new_chars.truncate(max_chars);
+    (new_chars.iter().collect(), kept_end.min(max_chars), surplus)
 }
 
 #[cfg(test)]
@@ -158,7 +159,7 @@ mod tests {
 
     #[test]
     fn an_insertion_is_shortened_and_what_stood_there_stays() {
-        let fit = |before: &str, after: &str| fitted(before, after, 6);
+        let fit = |before: &str, after: &str| limit_length(before, after, 6);
         assert_eq!(fit("abc", "abcd"), ("abcd".to_owned(), 4, 0));
         assert_eq!(fit("abcdef", "abXcdef"), ("abcdef".to_owned(), 2, 1));
         assert_eq!(fit("abcd", "abWXYZcd"), ("abWXcd".to_owned(), 4, 2));
@@ -171,9 +172,9 @@ mod tests {
     #[test]
     fn the_next_value_is_proposed_until_the_user_types_one() {
         let mut value = ValueField::default();
-        value.note_written("blue");
+        value.on_written("blue");
         assert_eq!(value.text, "yellow");
-        value.note_written("something else");
+        value.on_written("something else");
         assert_eq!(value.text, "yellow");
         value.reset(Some("yellow"));
         assert_eq!(value.text, "green");
@@ -181,7 +182,7 @@ mod tests {
         assert_eq!(value.text, "blue");
 
         let mut own = ValueField::typed("blue".to_owned());
-        own.note_written("blue");
+        own.on_written("blue");
         own.reset(Some("red"));
         assert_eq!(own.text, "blue");
     }

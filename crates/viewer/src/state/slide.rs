@@ -24,9 +24,10 @@ impl Slide {
 
     /// Reads a slide from its texts.
     pub fn read(texts: &[String]) -> Self {
-        let (sentence, choices) = texts
-            .split_first()
-            .map_or((String::new(), texts), |(sentence, rest)| (sentence.clone(), rest));
+        let (sentence, choices) =
+            texts.split_first().map_or((String::new(), texts), |(sentence, choice_texts)| {
+                (sentence.clone(), choice_texts)
+            });
         let pairs = choices.chunks_exact(2);
         let choices =
             pairs.map(|pair| (pair[0].clone(), pair[1].parse().unwrap_or_default())).collect();

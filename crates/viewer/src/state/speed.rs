@@ -8,7 +8,7 @@ use ringside_language::text;
 pub struct Speed(u8);
 
 /// The fixed speeds as (numerator, denominator), slowest first.
-const DETENTS: [(u32, u32); 25] = [
+const SPEEDS: [(u32, u32); 25] = [
     (1, 1000),
     (1, 500),
     (1, 300),
@@ -48,22 +48,22 @@ impl Speed {
     pub const DEFAULT: Self = Self(6);
 
     /// The index of the fastest speed.
-    pub const LAST: u8 = DETENTS.len() as u8 - 1;
+    pub const LAST_INDEX: u8 = SPEEDS.len() as u8 - 1;
 
     /// Returns the speed at this index, or the fastest speed if the index is too large.
-    pub fn detent(number: u8) -> Self {
-        Self(number.min(Self::LAST))
+    pub fn from_index(index: u8) -> Self {
+        Self(index.min(Self::LAST_INDEX))
     }
 
     /// Returns the index of the speed.
-    pub const fn number(self) -> u8 {
+    pub const fn index(self) -> u8 {
         self.0
     }
 
     /// Returns the next faster speed, or `self` if it is the fastest.
     #[must_use]
     pub fn faster(self) -> Self {
-        Self::detent(self.0 + 1)
+        Self::from_index(self.0 + 1)
     }
 
     /// Returns the next slower speed, or `self` if it is the slowest.
@@ -74,34 +74,34 @@ impl Speed {
 
     /// The virtual time that passes per unit of real time.
     pub fn ratio(self) -> f64 {
-        let (numerator, denominator) = DETENTS[usize::from(self.0)];
+        let (numerator, denominator) = SPEEDS[usize::from(self.0)];
         f64::from(numerator) / f64::from(denominator)
     }
 
     /// Formats the speed for the screen, such as `1/50×` or `20×`.
-    pub fn short(self) -> String {
-        match DETENTS[usize::from(self.0)] {
+    pub fn label(self) -> String {
+        match SPEEDS[usize::from(self.0)] {
             (numerator, 1) => format!("{numerator}×"),
             (numerator, denominator) => format!("{numerator}/{denominator}×"),
         }
     }
 
     /// Formats the speed for a URL, such as `1-50` or `20`.
-    pub fn written(self) -> String {
-        match DETENTS[usize::from(self.0)] {
+    pub fn encode(self) -> String {
+        match SPEEDS[usize::from(self.0)] {
             (numerator, 1) => numerator.to_string(),
             (numerator, denominator) => format!("{numerator}-{denominator}"),
         }
     }
 
-    /// Parses the output of [`Speed::written`]. Returns `None` for any other text.
-    pub fn read(text: &str) -> Option<Self> {
-        (0..=Self::LAST).map(Self).find(|speed| speed.written() == text)
+    /// Parses the output of [`Speed::encode`]. Returns `None` for any other text.
+    pub fn parse(text: &str) -> Option<Self> {
+        (0..=Self::LAST_INDEX).map(Self).find(|speed| speed.encode() == text)
     }
 
     /// Formats the speed for a screen reader, such as `1/50 of real time` or `20 times real time`.
-    pub fn spoken(self) -> String {
-        match DETENTS[usize::from(self.0)] {
+    pub fn spoken_label(self) -> String {
+        match SPEEDS[usize::from(self.0)] {
             (1, 1) => text!("real time").to_owned(),
             (numerator, 1) => text!("{numerator} times real time"),
             (numerator, denominator) => text!("{numerator}/{denominator} of real time"),
@@ -114,7 +114,7 @@ impl Speed {
 pub struct Tempo(u8);
 
 /// Each factor as its label, its text in a URL, and its value, slowest first.
-const TEMPI: [(&str, &str, f64); 5] = [
+const TEMPO_FACTORS: [(&str, &str, f64); 5] = [
     ("1/4×", "1-4", 0.25),
     ("1/2×", "1-2", 0.5),
     ("1×", "1", 1.0),
@@ -130,32 +130,32 @@ impl Default for Tempo {
 
 impl Tempo {
     /// The index of the highest factor.
-    pub const LAST: u8 = TEMPI.len() as u8 - 1;
+    pub const LAST_INDEX: u8 = TEMPO_FACTORS.len() as u8 - 1;
 
     /// Returns the factor at this index, or the highest factor if the index is too large.
-    pub fn detent(number: u8) -> Self {
-        Self(number.min(Self::LAST))
+    pub fn from_index(index: u8) -> Self {
+        Self(index.min(Self::LAST_INDEX))
     }
 
     /// Returns the index of the factor.
-    pub const fn number(self) -> u8 {
+    pub const fn index(self) -> u8 {
         self.0
     }
 
     /// Returns the next higher or lower factor, or `self` if there is none.
     #[must_use]
-    pub fn beside(self, faster: bool) -> Self {
-        Self::detent(if faster { self.0 + 1 } else { self.0.saturating_sub(1) })
+    pub fn neighbour(self, faster: bool) -> Self {
+        Self::from_index(if faster { self.0 + 1 } else { self.0.saturating_sub(1) })
     }
 
     /// Returns the factor by which the automatic pace is sped up.
     pub fn factor(self) -> f64 {
-        TEMPI[usize::from(self.0)].2
+        TEMPO_FACTORS[usize::from(self.0)].2
     }
 
     /// Formats the factor for the screen, such as `2×`.
-    pub fn short(self) -> &'static str {
-        TEMPI[usize::from(self.0)].0
+    pub fn label(self) -> &'static str {
+        TEMPO_FACTORS[usize::from(self.0)].0
     }
 }
 
@@ -178,14 +178,14 @@ impl Default for SpeedChoice {
 
 /// The name of the automatic pace in URLs and in storage.
 const AUTOMATIC: &str = "auto";
-const FACTOR: char = '~';
+const FACTOR_SEPARATOR: char = '~';
 
 impl SpeedChoice {
     /// Returns the next faster or slower speed of the same kind, or `self` if there is none.
     #[must_use]
-    pub fn beside(self, faster: bool) -> Self {
+    pub fn neighbour(self, faster: bool) -> Self {
         if self.is_automatic {
-            Self { tempo: self.tempo.beside(faster), ..self }
+            Self { tempo: self.tempo.neighbour(faster), ..self }
         } else {
             let fixed = if faster { self.fixed.faster() } else { self.fixed.slower() };
             Self { fixed, ..self }
@@ -194,60 +194,60 @@ impl SpeedChoice {
 
     /// Returns the same choice, switched to the automatic pace or to the fixed speed.
     #[must_use]
-    pub const fn automatic(self, is_automatic: bool) -> Self {
+    pub const fn with_automatic(self, is_automatic: bool) -> Self {
         Self { is_automatic, ..self }
     }
 
     /// Returns the speed of the same kind at this index.
     #[must_use]
-    pub fn at(self, number: u8) -> Self {
+    pub fn with_index(self, index: u8) -> Self {
         if self.is_automatic {
-            Self { tempo: Tempo::detent(number), ..self }
+            Self { tempo: Tempo::from_index(index), ..self }
         } else {
-            Self { fixed: Speed::detent(number), ..self }
+            Self { fixed: Speed::from_index(index), ..self }
         }
     }
 
     /// Formats the speed for the screen, such as `2×` or `1/30×`.
-    pub fn short(self) -> String {
-        if self.is_automatic { self.tempo.short().to_owned() } else { self.fixed.short() }
+    pub fn label(self) -> String {
+        if self.is_automatic { self.tempo.label().to_owned() } else { self.fixed.label() }
     }
 
     /// Formats the speed for a screen reader.
-    pub fn spoken(self) -> String {
+    pub fn spoken_label(self) -> String {
         if self.is_automatic {
-            text!("{factor} the automatic speed", factor = self.tempo.short())
+            text!("{factor} the automatic speed", factor = self.tempo.label())
         } else {
-            self.fixed.spoken()
+            self.fixed.spoken_label()
         }
     }
 
     /// Returns the fixed speed, or `None` if the automatic pace is chosen.
-    pub fn ratio(self) -> Option<Speed> {
+    pub fn fixed_speed(self) -> Option<Speed> {
         (!self.is_automatic).then_some(self.fixed)
     }
 
     /// Formats the choice for a URL and for storage, such as `auto`, `auto~2` or `1-30`.
-    pub fn written(self) -> String {
-        match (self.is_automatic, TEMPI[usize::from(self.tempo.0)].1) {
-            (false, _) => self.fixed.written(),
+    pub fn encode(self) -> String {
+        match (self.is_automatic, TEMPO_FACTORS[usize::from(self.tempo.0)].1) {
+            (false, _) => self.fixed.encode(),
             (true, "1") => AUTOMATIC.to_owned(),
-            (true, factor) => format!("{AUTOMATIC}{FACTOR}{factor}"),
+            (true, factor) => format!("{AUTOMATIC}{FACTOR_SEPARATOR}{factor}"),
         }
     }
 
-    /// Parses the output of [`SpeedChoice::written`]. Returns `None` for any other text.
-    pub fn read(text: &str) -> Option<Self> {
+    /// Parses the output of [`SpeedChoice::encode`]. Returns `None` for any other text.
+    pub fn parse(text: &str) -> Option<Self> {
         let choice = Self::default();
         let Some(factor) = text.strip_prefix(AUTOMATIC) else {
-            return Speed::read(text).map(|fixed| Self { is_automatic: false, fixed, ..choice });
+            return Speed::parse(text).map(|fixed| Self { is_automatic: false, fixed, ..choice });
         };
         if factor.is_empty() {
             return Some(choice);
         }
-        let factor = factor.strip_prefix(FACTOR)?;
-        let number = TEMPI.iter().position(|(_, written, _)| *written == factor)?;
-        Some(Self { tempo: Tempo(number as u8), ..choice })
+        let factor = factor.strip_prefix(FACTOR_SEPARATOR)?;
+        let index = TEMPO_FACTORS.iter().position(|(_, encoded, _)| *encoded == factor)?;
+        Some(Self { tempo: Tempo(index as u8), ..choice })
     }
 
     /// Switches to the speed that `other` has chosen, and keeps the value of `self` for the kind that is not chosen.
@@ -268,41 +268,42 @@ mod tests {
     #[test]
     fn tempi_end_at_both_sides() {
         let one = Tempo::default();
-        assert_eq!((one.factor(), one.short()), (1.0, "1×"));
-        assert_eq!(one.beside(true).beside(true).beside(true).short(), "4×");
-        assert_eq!(one.beside(false).beside(false).beside(false).short(), "1/4×");
+        assert_eq!((one.factor(), one.label()), (1.0, "1×"));
+        assert_eq!(one.neighbour(true).neighbour(true).neighbour(true).label(), "4×");
+        assert_eq!(one.neighbour(false).neighbour(false).neighbour(false).label(), "1/4×");
     }
 
     #[test]
     fn a_choice_is_read_back_and_keeps_what_is_not_chosen() {
         let automatic = SpeedChoice::default();
-        assert_eq!(automatic.written(), "auto");
-        assert_eq!(automatic.beside(true).written(), "auto~2");
-        assert_eq!(automatic.automatic(false).written(), "1-30");
-        for choice in [automatic, automatic.beside(false), automatic.automatic(false).beside(true)]
+        assert_eq!(automatic.encode(), "auto");
+        assert_eq!(automatic.neighbour(true).encode(), "auto~2");
+        assert_eq!(automatic.with_automatic(false).encode(), "1-30");
+        for choice in
+            [automatic, automatic.neighbour(false), automatic.with_automatic(false).neighbour(true)]
         {
-            assert_eq!(SpeedChoice::read(&choice.written()), Some(choice));
+            assert_eq!(SpeedChoice::parse(&choice.encode()), Some(choice));
         }
         for odd in ["", "auto~", "auto~3", "automatic", "1-31"] {
-            assert_eq!(SpeedChoice::read(odd), None, "{odd}");
+            assert_eq!(SpeedChoice::parse(odd), None, "{odd}");
         }
-        let own = SpeedChoice { fixed: Speed::detent(3), ..automatic };
-        assert_eq!(own.adopt(automatic.beside(true)).fixed, Speed::detent(3));
-        assert_eq!(own.adopt(automatic.automatic(false)).ratio(), Some(Speed::DEFAULT));
+        let own = SpeedChoice { fixed: Speed::from_index(3), ..automatic };
+        assert_eq!(own.adopt(automatic.neighbour(true)).fixed, Speed::from_index(3));
+        assert_eq!(own.adopt(automatic.with_automatic(false)).fixed_speed(), Some(Speed::DEFAULT));
     }
 
     #[test]
     fn detents_span_a_thousandth_to_a_thousand_times() {
-        let slowest = Speed::detent(0);
-        let fastest = Speed::detent(u8::MAX);
-        assert_eq!((slowest.short(), fastest.short()), ("1/1000×".into(), "1000×".into()));
+        let slowest = Speed::from_index(0);
+        let fastest = Speed::from_index(u8::MAX);
+        assert_eq!((slowest.label(), fastest.label()), ("1/1000×".into(), "1000×".into()));
         assert_eq!((slowest.slower(), fastest.faster()), (slowest, fastest));
-        assert_eq!((slowest.written(), fastest.written()), ("1-1000".into(), "1000".into()));
-        for number in 1..=Speed::LAST {
-            let speed = Speed::detent(number);
-            assert_eq!(Speed::read(&speed.written()), Some(speed));
-            let ratio = speed.ratio() / Speed::detent(number - 1).ratio();
-            assert!((1.4..2.1).contains(&ratio), "detent {number} is {ratio} times the one before");
+        assert_eq!((slowest.encode(), fastest.encode()), ("1-1000".into(), "1000".into()));
+        for index in 1..=Speed::LAST_INDEX {
+            let speed = Speed::from_index(index);
+            assert_eq!(Speed::parse(&speed.encode()), Some(speed));
+            let ratio = speed.ratio() / Speed::from_index(index - 1).ratio();
+            assert!((1.4..2.1).contains(&ratio), "detent {index} is {ratio} times the one before");
         }
     }
 }

@@ -29,7 +29,7 @@ pub enum Phase {
     /// The story leads the view.
     Followed,
     /// The user has turned to something else, and the story waits.
-    Left,
+    Suspended,
     /// The story is over.
     Over,
 }
@@ -71,7 +71,7 @@ impl StoryState {
     }
 
     /// Returns the next or the previous position, or `None` at either end of the story.
-    pub fn beside(&self, forward: bool) -> Option<StoryPosition> {
+    pub fn neighbour(&self, forward: bool) -> Option<StoryPosition> {
         let last = self.steps().checked_sub(1)?;
         if self.phase == Phase::Over {
             return (!forward).then_some(StoryPosition::Step(last));
@@ -86,11 +86,11 @@ impl StoryState {
 
     /// Whether the story is over, or shows its last step.
     pub fn is_at_end(&self) -> bool {
-        self.phase == Phase::Over || self.beside(true) == Some(StoryPosition::End)
+        self.phase == Phase::Over || self.neighbour(true) == Some(StoryPosition::End)
     }
 
     /// Whether the story sets the pace and chooses what is shown.
-    pub(crate) const fn leads(&self) -> bool {
+    pub(crate) const fn is_in_control(&self) -> bool {
         matches!(self.phase, Phase::Followed) && self.prepared.is_some()
     }
 }

@@ -48,7 +48,7 @@ pub struct Seeking {
     /// The goal, if it is known.
     pub to: Option<Instant>,
     /// The share of the way that is done, from 0 to 1, or `None` before it has taken long.
-    pub part: Option<f64>,
+    pub progress: Option<f64>,
 }
 
 /// The summary of a jump in time.

@@ -35,20 +35,20 @@ pub struct TourPosition {
     /// The index of the part.
     pub part: usize,
     /// The number of its steps that are done.
-    pub(crate) done: usize,
+    pub(crate) steps_done: usize,
     /// Whether the user has acted on her own since the part began.
-    pub is_left: bool,
+    pub has_user_deviated: bool,
 }
 
 impl TourPosition {
     /// Returns the beginning of the part with this index, or of the last part if there is no such part.
     pub(crate) fn start(part: usize) -> Self {
-        Self { part: part.min(PARTS.len() - 1), done: 0, is_left: false }
+        Self { part: part.min(PARTS.len() - 1), steps_done: 0, has_user_deviated: false }
     }
 
     /// Returns the next step.
     pub(crate) fn next(self) -> Offer {
-        match PARTS[self.part].1.get(self.done) {
+        match PARTS[self.part].1.get(self.steps_done) {
             Some(step) => *step,
             None if self.part + 1 < PARTS.len() => Offer::TourPart(self.part + 1),
             None => Offer::EndTour,

@@ -41,7 +41,7 @@ impl ViewKind {
     ];
 
     /// The number of views at the start of the list that always have a tab. The other views are under "More".
-    pub const IN_ROW: usize = 6;
+    pub const TAB_COUNT: usize = 6;
 
     /// Returns the view's name in URLs and in storage.
     pub const fn name(self) -> &'static str {
@@ -93,7 +93,7 @@ impl ViewKind {
     }
 
     /// Returns the keyboard shortcut that opens the view.
-    pub const fn key(self) -> char {
+    pub const fn shortcut_key(self) -> char {
         match self {
             Self::Ring => 'R',
             Self::Messages => 'D',
@@ -123,18 +123,18 @@ impl ViewKind {
     }
 
     /// Finds the view that a keyboard key opens, in upper or lower case.
-    pub fn of_key(key: &str) -> Option<Self> {
+    pub fn from_shortcut_key(key: &str) -> Option<Self> {
         let mut letters = key.chars();
         let (letter, None) = (letters.next()?, letters.next()) else { return None };
-        Self::ALL.into_iter().find(|view| view.key() == letter.to_ascii_uppercase())
+        Self::ALL.into_iter().find(|view| view.shortcut_key() == letter.to_ascii_uppercase())
     }
 
     /// Returns the next or the previous view. The list wraps around.
     #[must_use]
-    pub fn beside(self, forward: bool) -> Self {
-        let here = Self::ALL.iter().position(|view| *view == self).unwrap_or_default();
+    pub fn neighbour(self, forward: bool) -> Self {
+        let index = Self::ALL.iter().position(|view| *view == self).unwrap_or_default();
         let step = if forward { 1 } else { Self::ALL.len() - 1 };
-        Self::ALL[(here + step) % Self::ALL.len()]
+        Self::ALL[(index + step) % Self::ALL.len()]
     }
 
     /// Finds the view that a URL names, by its stored name or by its English title with hyphens.
@@ -145,7 +145,7 @@ impl ViewKind {
             ("hash-ring", Self::HashRing),
         ];
         let mut names = Self::ALL.map(|view| (view.name(), view)).into_iter().chain(aliases);
-        names.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, view)| view)
+        names.find(|(candidate, _)| candidate.eq_ignore_ascii_case(name)).map(|(_, view)| view)
     }
 
     /// Finds a view by its stored name.
@@ -163,12 +163,15 @@ mod tests {
     #[test]
     fn each_view_is_found_by_its_own_key() {
         for view in ViewKind::ALL {
-            assert_eq!(ViewKind::of_key(&view.key().to_string()), Some(view));
-            assert_eq!(ViewKind::of_key(&view.key().to_ascii_lowercase().to_string()), Some(view));
+            assert_eq!(ViewKind::from_shortcut_key(&view.shortcut_key().to_string()), Some(view));
+            assert_eq!(
+                ViewKind::from_shortcut_key(&view.shortcut_key().to_ascii_lowercase().to_string()),
+                Some(view)
+            );
         }
-        assert_eq!(ViewKind::of_key("Shift"), None);
-        assert_eq!(ViewKind::of_key(""), None);
-        assert_eq!(ViewKind::of_key("é"), None);
+        assert_eq!(ViewKind::from_shortcut_key("Shift"), None);
+        assert_eq!(ViewKind::from_shortcut_key(""), None);
+        assert_eq!(ViewKind::from_shortcut_key("é"), None);
         let names: BTreeSet<_> = ViewKind::ALL.into_iter().map(ViewKind::name).collect();
         assert_eq!(names.len(), ViewKind::ALL.len());
     }
@@ -177,8 +180,8 @@ mod tests {
     fn the_list_of_views_wraps_around() {
         let mut view = ViewKind::default();
         for _ in ViewKind::ALL {
-            assert_eq!(view.beside(true).beside(false), view);
-            view = view.beside(true);
+            assert_eq!(view.neighbour(true).neighbour(false), view);
+            view = view.neighbour(true);
         }
         assert_eq!(view, ViewKind::default());
     }

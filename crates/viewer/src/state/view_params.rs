@@ -52,19 +52,19 @@ pub struct Position {
     /// The virtual time.
     pub at: Instant,
     /// The number of journal entries that were written.
-    pub written: u64,
+    pub entry_count: u64,
 }
 
 /// The separator between a setting's name and its value, and between the parts of a position.
-const IS: char = '~';
+const SEPARATOR: char = '~';
 
 impl ViewParams {
     /// Reads the parameters after the run in a fragment.
-    pub fn read(fragment: &str) -> Self {
+    pub fn parse(fragment: &str) -> Self {
         let mut params = Self::default();
-        let Some((run, behind)) = fragment.split_once('?') else { return params };
-        for (name, value) in behind.split('&').filter_map(|parameter| parameter.split_once('=')) {
-            let Some(mut value) = plain(value) else { continue };
+        let Some((run, query)) = fragment.split_once('?') else { return params };
+        for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
+            let Some(mut value) = percent_decode(value) else { continue };
             if !matches!(name, "key" | "twin") {
                 // Only keys and settings can contain spaces. Any other space comes from a mail program that wrapped the
                 // link.
@@ -75,16 +75,16 @@ impl ViewParams {
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
-                    let parts = value.split_once(IS);
+                    let parts = value.split_once(SEPARATOR);
                     params.twin = parts.and_then(|(name, value)| TwinSetting::find(name, value));
                 }
                 "scenario" if run.is_empty() => params.scenario = Some(value),
                 "tour" if run.is_empty() => params.tour = value.parse().ok(),
                 "example" => params.example = value.parse().ok(),
-                "speed" => params.speed = SpeedChoice::read(&value),
+                "speed" => params.speed = SpeedChoice::parse(&value),
                 "lesson" => params.lesson = Some(LessonPosition::read(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
-                "at" => params.position = Position::read(&value),
+                "at" => params.position = Position::parse(&value),
                 _ => {}
             }
         }
@@ -92,8 +92,8 @@ impl ViewParams {
     }
 
     /// Returns the name of the first parameter in a fragment that the app does not know.
-    pub fn unknown(fragment: &str) -> Option<&str> {
-        const KNOWN: [&str; 11] = [
+    pub fn first_unknown(fragment: &str) -> Option<&str> {
+        const KNOWN_NAMES: [&str; 11] = [
             "example",
             "tour",
             "lens",
@@ -109,21 +109,22 @@ impl ViewParams {
         let parameters = fragment.split_once('?')?.1.split('&');
         parameters
             .filter_map(|parameter| Some(parameter.split_once('=')?.0))
-            .find(|name| !KNOWN.contains(name))
+            .find(|name| !KNOWN_NAMES.contains(name))
     }
 
     /// Returns the link of a run with the parameters appended.
-    pub fn behind(&self, run: &str) -> String {
+    pub fn append_to(&self, run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
         let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
-        let twin =
-            self.twin.map(|setting| ("twin", format!("{}{IS}{}", setting.name(), setting.value())));
-        let speed = self.speed.map(|speed| ("speed", speed.written()));
-        let at = self
-            .position
-            .map(|position| ("at", format!("{}{IS}{}", position.at.as_us(), position.written)));
+        let twin = self
+            .twin
+            .map(|setting| ("twin", format!("{}{SEPARATOR}{}", setting.name(), setting.value())));
+        let speed = self.speed.map(|speed| ("speed", speed.encode()));
+        let at = self.position.map(|position| {
+            ("at", format!("{}{SEPARATOR}{}", position.at.as_us(), position.entry_count))
+        });
         let lesson = self.lesson.as_ref().map(|position| ("lesson", position.written()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
@@ -133,45 +134,48 @@ impl ViewParams {
             [scenario, tour, view, key, operation, twin, speed, at, lesson, example, language];
         let parts = parts.into_iter().flatten();
         let parts: Vec<String> =
-            parts.map(|(name, value)| format!("{name}={}", escaped(&value))).collect();
-        let mut view = parts.join("&");
-        if view.ends_with('.') {
+            parts.map(|(name, value)| format!("{name}={}", percent_encode(&value))).collect();
+        let mut query = parts.join("&");
+        if query.ends_with('.') {
             // Escape a final dot, which would be taken for the end of a sentence when the link appears in a text.
-            view.replace_range(view.len() - 1.., "%2E");
+            query.replace_range(query.len() - 1.., "%2E");
         }
-        if ["%20", "%09", "%0A", "%0D"].iter().any(|space| view.ends_with(space)) {
+        if ["%20", "%09", "%0A", "%0D"].iter().any(|space| query.ends_with(space)) {
             // Protect a final encoded space, which would be taken for a space that a mail program added.
-            view.push('&');
+            query.push('&');
         }
-        if view.is_empty() { run.to_owned() } else { format!("{run}?{view}") }
+        if query.is_empty() { run.to_owned() } else { format!("{run}?{query}") }
     }
 }
 
 impl Position {
-    fn read(text: &str) -> Option<Self> {
-        let (at, written) = text.split_once(IS)?;
-        Some(Self { at: Instant::from_us(at.parse().ok()?), written: written.parse().ok()? })
+    fn parse(text: &str) -> Option<Self> {
+        let (at, entry_count) = text.split_once(SEPARATOR)?;
+        Some(Self {
+            at: Instant::from_us(at.parse().ok()?),
+            entry_count: entry_count.parse().ok()?,
+        })
     }
 }
 
 /// Percent-encodes a text, except for letters, digits and `-_.~`.
-fn escaped(text: &str) -> String {
+fn percent_encode(text: &str) -> String {
     let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
-    let write = |byte: u8| match byte {
+    let encode_byte = |byte: u8| match byte {
         byte if is_safe(byte) => char::from(byte).to_string(),
         byte => format!("%{byte:02X}"),
     };
-    text.bytes().map(write).collect()
+    text.bytes().map(encode_byte).collect()
 }
 
 /// Decodes a percent-encoded text, or returns `None` if it is damaged. (The crate `percent-encoding` would
 /// keep a damaged sequence as it is.)
-fn plain(text: &str) -> Option<String> {
+fn percent_decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
-    let mut left = text.bytes();
-    while let Some(byte) = left.next() {
+    let mut input = text.bytes();
+    while let Some(byte) = input.next() {
         let byte = if byte == b'%' {
-            let mut digit = || char::from(left.next()?).to_digit(16);
+            let mut digit = || char::from(input.next()?).to_digit(16);
             (digit()? * 16 + digit()?) as u8
         } else {
             byte
@@ -196,8 +200,9 @@ mod tests {
                 let operation = Some(RequestId(7));
                 let twin = Some(TwinSetting::Loss(0.05));
                 let lesson = Some(LessonPosition::read("hints~01ab23cd"));
-                let speed = SpeedChoice::read("1-200");
-                let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
+                let speed = SpeedChoice::parse("1-200");
+                let position =
+                    Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
                     scenario: None,
                     tour: None,
@@ -211,9 +216,9 @@ mod tests {
                     example: Some(7),
                     language: Some(Language::German),
                 };
-                let fragment = params.behind("AbC-_1");
+                let fragment = params.append_to("AbC-_1");
                 assert!(fragment.starts_with("AbC-_1?lens=") && fragment.is_ascii(), "{fragment}");
-                assert_eq!(ViewParams::read(&fragment), params);
+                assert_eq!(ViewParams::parse(&fragment), params);
             }
         }
     }
@@ -221,12 +226,12 @@ mod tests {
     #[test]
     fn a_url_names_a_scenario_instead_of_a_run() {
         let fragment = "?scenario=two-views&speed=auto~2&lens=gossip&key=k%201";
-        let params = ViewParams::read(&clean_link(fragment));
+        let params = ViewParams::parse(&clean_link(fragment));
         assert_eq!(params.scenario.as_deref(), Some("two-views"));
-        assert_eq!(params.speed, SpeedChoice::read("auto~2"));
+        assert_eq!(params.speed, SpeedChoice::parse("auto~2"));
         assert_eq!((params.view, params.key.as_deref()), (Some(ViewKind::Gossip), Some("k 1")));
-        assert_eq!(ViewParams::read(&params.behind("")), params);
-        assert_eq!(ViewParams::read("AbC?scenario=two-views").scenario, None, "the run decides");
+        assert_eq!(ViewParams::parse(&params.append_to("")), params);
+        assert_eq!(ViewParams::parse("AbC?scenario=two-views").scenario, None, "the run decides");
     }
 
     #[test]
@@ -234,31 +239,31 @@ mod tests {
         let twin = TwinSetting::find("Read repair", "before the reply");
         assert!(twin.is_some());
         let params = ViewParams { twin, ..ViewParams::default() };
-        assert_eq!(ViewParams::read(&params.behind("AbC")), params);
+        assert_eq!(ViewParams::parse(&params.append_to("AbC")), params);
     }
 
     #[test]
     fn a_link_that_was_passed_on_keeps_its_view() {
         let key = Some("a b.".to_owned());
         let by_key = ViewParams { key: key.clone(), ..ViewParams::default() };
-        let position = Some(Position { at: Instant::from_us(1_500_000), written: 4_711 });
+        let position = Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
         let by_position = ViewParams { key, position, ..ViewParams::default() };
         for params in [by_key, by_position] {
-            let link = params.behind("AbC-_1");
+            let link = params.append_to("AbC-_1");
             for passed_on in [format!("<{link}>."), format!("{link}."), format!("{link}%20")] {
-                assert_eq!(ViewParams::read(&clean_link(&passed_on)), params, "{passed_on}");
+                assert_eq!(ViewParams::parse(&clean_link(&passed_on)), params, "{passed_on}");
             }
         }
         let spaced = ViewParams { key: Some("a b ".to_owned()), ..ViewParams::default() };
-        let link = format!("{}.", spaced.behind("AbC-_1"));
-        assert_eq!(ViewParams::read(&clean_link(&link)), spaced, "{link}");
+        let link = format!("{}.", spaced.append_to("AbC-_1"));
+        assert_eq!(ViewParams::parse(&clean_link(&link)), spaced, "{link}");
         let broken = clean_link("AbC?at=150%200000~%0A4711");
-        assert_eq!(ViewParams::read(&broken).position, position);
+        assert_eq!(ViewParams::parse(&broken).position, position);
     }
 
     #[test]
     fn parameters_without_a_meaning_are_ignored() {
-        assert_eq!(ViewParams::default().behind("AbC"), "AbC");
+        assert_eq!(ViewParams::default().append_to("AbC"), "AbC");
         for odd in [
             "AbC",
             "AbC?",
@@ -271,9 +276,9 @@ mod tests {
             "A?twin=~2&twin",
             "A?speed=7-9&at=5&at=~&at=-1~2",
         ] {
-            assert_eq!(ViewParams::read(odd), ViewParams::default(), "{odd}");
+            assert_eq!(ViewParams::parse(odd), ViewParams::default(), "{odd}");
         }
-        let params = ViewParams::read("A?key=%E9&lens=rInG&key=x");
+        let params = ViewParams::parse("A?key=%E9&lens=rInG&key=x");
         assert_eq!((params.view, params.key.as_deref()), (Some(ViewKind::Ring), Some("x")));
     }
 }

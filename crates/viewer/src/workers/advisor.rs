@@ -15,15 +15,15 @@ use super::{Worker, decode, encode};
 /// The number of trials of each prediction. A predicted share is then accurate to 0.3 percentage points.
 const TRIALS: u32 = 100_000;
 /// The numbers of trials after which the worker sends an answer. The first is small, so that a result appears soon.
-const ANSWERED: [u32; 3] = [4_000, 20_000, TRIALS];
+const ANSWER_AFTER_TRIALS: [u32; 3] = [4_000, 20_000, TRIALS];
 /// The number of trials of a slice. Between slices the worker handles the messages that have arrived.
-const SLICE: u32 = 4_000;
+const SLICE_TRIALS: u32 = 4_000;
 /// The seed of all predictions, so that two SLOs are checked against the same trials.
 const SEED: u64 = 1;
 
 /// A request from the viewer to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) enum AdvisorOrder {
+pub(crate) enum AdvisorRequest {
     /// Reads a file.
     Read(Box<FileJob>),
     /// Predicts all choices of N, R and W. It replaces any unfinished prediction.
@@ -88,7 +88,7 @@ pub struct FileContent {
 
 impl FileContent {
     /// Returns empty content for a file that cannot be read until the user answers a question.
-    pub fn asking(question: Unread) -> Self {
+    pub fn with_question(question: Unread) -> Self {
         let tags = if question.setting == Some(Setting::Tag) {
             question.choices.clone()
         } else {
@@ -104,7 +104,7 @@ impl FileContent {
     }
 
     /// Whether the open question or any note is about this setting.
-    pub fn asks(&self, setting: Setting) -> bool {
+    pub fn asks_about(&self, setting: Setting) -> bool {
         let question = self.models.as_ref().err().map(|error| error.setting);
         self.notes
             .iter()
@@ -131,7 +131,7 @@ impl FileJob {
             }),
             // If a setting may have caused the error, keep the file, so that the user can change the setting.
             Err(error) if error.setting.is_some() || options != Options::default() => {
-                Ok(FileContent::asking(error))
+                Ok(FileContent::with_question(error))
             }
             Err(error) => Err(error.reason),
         }
@@ -142,7 +142,7 @@ impl FileJob {
 #[derive(Debug, Default)]
 pub struct AdvisorWorker {
     /// The requests that have not been started.
-    requests: VecDeque<(u32, AdvisorOrder)>,
+    requests: VecDeque<(u32, AdvisorRequest)>,
     /// The unfinished prediction. A newer request replaces it.
     prediction: Option<Prediction>,
 }
@@ -157,8 +157,8 @@ struct Prediction {
 }
 
 impl Worker for AdvisorWorker {
-    fn receive(&mut self, order: &[u8]) {
-        self.requests.push_back(decode(order));
+    fn receive(&mut self, request: &[u8]) {
+        self.requests.push_back(decode(request));
     }
 
     fn is_busy(&self) -> bool {
@@ -167,7 +167,7 @@ impl Worker for AdvisorWorker {
 
     fn work(&mut self) -> Option<Vec<u8>> {
         let answer = match self.requests.pop_front() {
-            Some((number, order)) => (number, self.begin(number, order)?),
+            Some((number, request)) => (number, self.begin(number, request)?),
             None => self.predict()?,
         };
         Some(encode(&answer))
@@ -176,10 +176,10 @@ impl Worker for AdvisorWorker {
 
 impl AdvisorWorker {
     /// Starts a request, and returns its answer if the answer is available immediately.
-    fn begin(&mut self, number: u32, order: AdvisorOrder) -> Option<AdvisorAnswer> {
-        let job = match order {
-            AdvisorOrder::Read(job) => return Some(AdvisorAnswer::Read(job.read())),
-            AdvisorOrder::Advise(job) => job,
+    fn begin(&mut self, number: u32, request: AdvisorRequest) -> Option<AdvisorAnswer> {
+        let job = match request {
+            AdvisorRequest::Read(job) => return Some(AdvisorAnswer::Read(job.read())),
+            AdvisorRequest::Advise(job) => job,
         };
         self.prediction = None;
         match job.advisor() {
@@ -192,9 +192,9 @@ impl AdvisorWorker {
     /// Runs the next slice of trials, and returns an answer if one is due.
     fn predict(&mut self) -> Option<(u32, AdvisorAnswer)> {
         let Prediction { number, advisor, trials } = self.prediction.as_mut()?;
-        advisor.run(*trials..*trials + SLICE);
-        *trials += SLICE;
-        let answer = ANSWERED
+        advisor.run(*trials..*trials + SLICE_TRIALS);
+        *trials += SLICE_TRIALS;
+        let answer = ANSWER_AFTER_TRIALS
             .contains(trials)
             .then(|| (*number, AdvisorAnswer::Advised(Ok(advisor.advice()))));
         if *trials >= TRIALS {
@@ -207,8 +207,8 @@ impl AdvisorWorker {
 impl AdviceJob {
     /// Creates the advisor for this job, without running any trials.
     fn advisor(self) -> Result<Advisor, String> {
-        let Self { deployment, slo, n: [least, greatest], down } = self;
-        let advisor = Advisor::new(deployment, slo, least..=greatest, down, SEED);
+        let Self { deployment, slo, n: [min_n, max_n], down } = self;
+        let advisor = Advisor::new(deployment, slo, min_n..=max_n, down, SEED);
         advisor.map_err(|error| error.to_string())
     }
 }
@@ -231,11 +231,11 @@ mod tests {
             n: [2, 3],
             down: 1,
         };
-        let order = AdvisorOrder::Advise(Box::new(job.clone()));
-        let bytes = postcard::to_allocvec(&order).expect("bytes");
-        assert_eq!(postcard::from_bytes(&bytes), Ok(order));
+        let request = AdvisorRequest::Advise(Box::new(job.clone()));
+        let bytes = postcard::to_allocvec(&request).expect("bytes");
+        assert_eq!(postcard::from_bytes(&bytes), Ok(request));
         let mut advisor = job.advisor().expect("possible");
-        advisor.run(0..SLICE);
+        advisor.run(0..SLICE_TRIALS);
         let advice = advisor.advice();
         assert_eq!(advice.rows.len(), 4 + 9);
         let bytes = postcard::to_allocvec(&advice).expect("bytes");
@@ -254,7 +254,7 @@ mod tests {
         let bytes = postcard::to_allocvec(&content).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));
         assert!(content.models.expect("halves").all.len() > 1);
-        assert!(file("latency\n1").read().is_ok_and(|content| content.asks(Setting::Unit)));
+        assert!(file("latency\n1").read().is_ok_and(|content| content.asks_about(Setting::Unit)));
         let error = file("hello").read().expect_err("no latencies");
         assert!(error.starts_with("line 1: "), "{error}");
     }

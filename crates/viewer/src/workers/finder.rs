@@ -9,10 +9,10 @@ use super::prover::{LIMITS, STEP};
 use super::{Worker, decode, encode};
 
 /// The number of journal entries in a slice. Between slices the worker handles the messages that have arrived.
-const SLICE: u64 = 30_000;
+const SLICE_ENTRIES: u64 = 30_000;
 
 /// The number of model-checking steps in a slice.
-const ORDER_STEPS: u32 = 20;
+const MODEL_CHECK_STEPS: u32 = 20;
 
 /// A search to carry out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,8 +48,8 @@ pub struct Finder {
 }
 
 impl Worker for Finder {
-    fn receive(&mut self, order: &[u8]) {
-        let (number, job) = decode(order);
+    fn receive(&mut self, request: &[u8]) {
+        let (number, job) = decode(request);
         self.search = Some((number, FindWork::new(job)));
     }
 
@@ -59,7 +59,7 @@ impl Worker for Finder {
 
     fn work(&mut self) -> Option<Vec<u8>> {
         let (number, search) = self.search.as_mut()?;
-        let answer = search.slice()?;
+        let answer = search.run_slice()?;
         let bytes = encode(&(*number, &answer));
         if !matches!(answer, FindAnswer::Searched(_)) {
             self.search = None;
@@ -86,7 +86,7 @@ impl FindWork {
 
     /// Runs the next slice, and returns an answer if there is something new to report. Every answer except
     /// [`FindAnswer::Searched`] is final.
-    fn slice(&mut self) -> Option<FindAnswer> {
+    fn run_slice(&mut self) -> Option<FindAnswer> {
         self.advance().unwrap_or_else(|reason| Some(FindAnswer::Impossible(reason)))
     }
 
@@ -94,13 +94,13 @@ impl FindWork {
         let scan = match &mut self.scan {
             Some(scan) => scan,
             none => {
-                let (scan, model_check) = self.job.searches()?;
+                let (scan, model_check) = self.job.build_searches()?;
                 self.model_check = model_check;
                 none.insert(scan)
             }
         };
         if let Some((question, inquiry)) = &mut self.model_check {
-            match (0..ORDER_STEPS).find_map(|_| inquiry.advance(STEP)) {
+            match (0..MODEL_CHECK_STEPS).find_map(|_| inquiry.advance(STEP)) {
                 None => return Ok(None),
                 Some(ModelCheckResult::Possible { run, .. }) => {
                     return Ok(Some(FindAnswer::Shortest(*question, run)));
@@ -109,11 +109,11 @@ impl FindWork {
                 Some(_) => self.model_check = None,
             }
         }
-        let before = scan.searched();
-        let progress = scan.advance(SLICE).map_err(|error| error.to_string())?;
+        let searched_before = scan.searched();
+        let progress = scan.advance(SLICE_ENTRIES).map_err(|error| error.to_string())?;
         Ok(match progress {
             Progress::Searching => {
-                (scan.searched() > before).then(|| FindAnswer::Searched(scan.searched()))
+                (scan.searched() > searched_before).then(|| FindAnswer::Searched(scan.searched()))
             }
             Progress::Found(found) => Some(FindAnswer::Found(Box::new(found))),
             Progress::Nothing => Some(FindAnswer::Nothing),
@@ -123,13 +123,13 @@ impl FindWork {
 
 impl FindJob {
     /// Builds the search through seeds, and the model check if the condition and the run support one.
-    fn searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), String> {
+    fn build_searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), String> {
         let (mut lab, moment) = Lab::open_link(&self.link).map_err(|error| error.to_string())?;
         lab.advance_to(moment);
         let condition = parse(&[&self.condition]).map_err(|error| error.to_string())?;
-        let asked = Question::of_moment(&condition).zip(ModelSetup::of_run(&lab).ok());
-        let model_check =
-            asked.map(|(question, setting)| (question, Inquiry::new(&setting, question, LIMITS)));
+        let model_check_input = Question::of_moment(&condition).zip(ModelSetup::of_run(&lab).ok());
+        let model_check = model_check_input
+            .map(|(question, setting)| (question, Inquiry::new(&setting, question, LIMITS)));
         let scenario = scenario_of(&lab);
         let query = Query::new(&scenario, condition, None).map_err(|error| error.to_string())?;
         Ok((Scan::new(query, scenario.seed, self.seeds), model_check))
@@ -153,7 +153,7 @@ mod tests {
         let mut work = FindWork::new(job);
         let mut progress = Vec::new();
         loop {
-            match work.slice() {
+            match work.run_slice() {
                 None => {}
                 Some(FindAnswer::Searched(seeds)) => progress.push(seeds),
                 Some(last) => return (last, progress),

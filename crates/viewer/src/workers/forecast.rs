@@ -41,7 +41,7 @@ pub(crate) enum Purpose {
 
 /// A request from the viewer to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) enum Order {
+pub(crate) enum PredictorRequest {
     /// The job for the staleness curve, with the number of the request, which the answer repeats. It replaces any
     /// unfinished job for the curve.
     Curve(u32, Box<Job>),
@@ -53,7 +53,7 @@ pub(crate) enum Order {
 /// An answer of the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Answer {
-    pub(crate) order: u32,
+    pub(crate) request_number: u32,
     /// The curve or the row that the answer is for.
     pub(crate) purpose: Purpose,
     /// The forecast, or the reason why the job is invalid.
@@ -89,18 +89,18 @@ impl From<PredictionReport> for Forecast {
 }
 
 /// The number of trials of the first slice, which is small so that the app soon shows a result.
-const FIRST_SLICE: u32 = 50_000;
+const FIRST_SLICE_TRIALS: u32 = 50_000;
 
 /// The number of trials of each further slice. Between slices the worker handles the messages that have arrived.
 /// Browsers delay a timer by four milliseconds once timers are nested five deep, and at this size a million trials
 /// finish before that happens.
-const SLICE: u32 = 240_000;
+const SLICE_TRIALS: u32 = 240_000;
 
 /// A job in progress.
 #[derive(Debug)]
-pub(crate) struct Work {
+pub(crate) struct RunningJob {
     /// The number of the request that contained the job.
-    order: u32,
+    request_number: u32,
     purpose: Purpose,
     job: Job,
     /// The prediction so far, or the reason why the job is invalid. It is `None` until the first slice, because a
@@ -108,21 +108,21 @@ pub(crate) struct Work {
     prediction: Option<Result<Prediction, String>>,
 }
 
-impl Work {
+impl RunningJob {
     /// Wraps a job, without starting it.
-    pub(crate) const fn new(order: u32, purpose: Purpose, job: Job) -> Self {
-        Self { order, purpose, job, prediction: None }
+    pub(crate) const fn new(request_number: u32, purpose: Purpose, job: Job) -> Self {
+        Self { request_number, purpose, job, prediction: None }
     }
 
     /// Runs the next slice, and returns whether the job is finished. An invalid job finishes immediately.
-    pub(crate) fn slice(&mut self) -> bool {
+    pub(crate) fn run_slice(&mut self) -> bool {
         let job = &self.job;
         let Ok(prediction) = self.prediction.get_or_insert_with(|| job.prediction()) else {
             return true;
         };
-        let done = prediction.trials();
-        let slice = if done == 0 { FIRST_SLICE } else { SLICE };
-        prediction.run(done..done.saturating_add(slice).min(job.trials));
+        let trials_done = prediction.trials();
+        let slice_trials = if trials_done == 0 { FIRST_SLICE_TRIALS } else { SLICE_TRIALS };
+        prediction.run(trials_done..trials_done.saturating_add(slice_trials).min(job.trials));
         prediction.trials() >= job.trials
     }
 
@@ -130,7 +130,7 @@ impl Work {
     pub(crate) fn answer(&self) -> Option<Answer> {
         let forecast = |prediction: &Prediction| prediction.report().into();
         let outcome = self.prediction.as_ref()?.as_ref().map(forecast).map_err(Clone::clone);
-        Some(Answer { order: self.order, purpose: self.purpose, outcome })
+        Some(Answer { request_number: self.request_number, purpose: self.purpose, outcome })
     }
 }
 
@@ -165,7 +165,7 @@ mod tests {
             levels: Levels::default(),
             legs: Preset::LnkdDisk.legs(),
             times_ms: vec![0.0, 10.0],
-            trials: FIRST_SLICE + SLICE + 7,
+            trials: FIRST_SLICE_TRIALS + SLICE_TRIALS + 7,
             seed: 1,
         }
     }
@@ -173,14 +173,17 @@ mod tests {
     #[test]
     fn slices_give_the_same_result_as_one_run() {
         let job = job();
-        let mut work = Work::new(5, Purpose::Curve, job.clone());
+        let mut work = RunningJob::new(5, Purpose::Curve, job.clone());
         assert_eq!(work.answer(), None);
-        let slices = (1..9).find(|_| work.slice());
+        let slices = (1..9).find(|_| work.run_slice());
         assert_eq!(slices, Some(3));
         let mut at_once = job.prediction().expect("a possible job");
         at_once.run(0..job.trials);
-        let expected =
-            Answer { order: 5, purpose: Purpose::Curve, outcome: Ok(at_once.report().into()) };
+        let expected = Answer {
+            request_number: 5,
+            purpose: Purpose::Curve,
+            outcome: Ok(at_once.report().into()),
+        };
         assert_eq!(work.answer(), Some(expected));
     }
 
@@ -194,19 +197,20 @@ mod tests {
 
     #[test]
     fn an_impossible_job_is_answered_with_the_reason() {
-        let mut work = Work::new(1, Purpose::Row(3), Job { r: 4, ..job() });
-        assert!(work.slice());
+        let mut work = RunningJob::new(1, Purpose::Row(3), Job { r: 4, ..job() });
+        assert!(work.run_slice());
         let reason = work.answer().map(|answer| answer.outcome.expect_err("R above N"));
         assert_eq!(reason.as_deref(), Some("r is 4, but must be from 1 to 3"));
     }
 
     #[test]
     fn requests_and_answers_survive_encoding_and_decoding() {
-        let order = Order::Rows(7, vec![job(), Job { legs: Preset::Wan.legs(), ..job() }]);
+        let order =
+            PredictorRequest::Rows(7, vec![job(), Job { legs: Preset::Wan.legs(), ..job() }]);
         let bytes = postcard::to_allocvec(&order).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes), Ok(order));
-        let mut work = Work::new(7, Purpose::Row(1), job());
-        work.slice();
+        let mut work = RunningJob::new(7, Purpose::Row(1), job());
+        work.run_slice();
         let answer = work.answer().expect("a slice has run");
         let bytes = postcard::to_allocvec(&answer).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes), Ok(answer));

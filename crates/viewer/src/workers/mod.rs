@@ -43,7 +43,7 @@ impl WorkerKind {
 /// A worker. It works in slices, so that a newer request can replace an unfinished request.
 pub trait Worker {
     /// Receives the request of an [`Effect::SendToWorker`](crate::Effect::SendToWorker).
-    fn receive(&mut self, order: &[u8]);
+    fn receive(&mut self, request: &[u8]);
 
     /// Whether a request is unfinished.
     fn is_busy(&self) -> bool;

@@ -2,21 +2,21 @@
 
 use std::collections::VecDeque;
 
-use super::forecast::{Answer, Order, Purpose, Work};
+use super::forecast::{Answer, PredictorRequest, Purpose, RunningJob};
 use super::{Worker, decode, encode};
 
 /// The predictor. It runs the job of the curve before the jobs of the rows.
 #[derive(Debug, Default)]
 pub struct Predictor {
     /// The curve's job, and whether an answer of it was already posted.
-    curve: Option<(Work, bool)>,
+    curve: Option<(RunningJob, bool)>,
     /// The unfinished jobs of the rows of Compare, in their order.
-    rows: VecDeque<Work>,
+    rows: VecDeque<RunningJob>,
 }
 
 impl Worker for Predictor {
-    fn receive(&mut self, order: &[u8]) {
-        self.take(decode(order));
+    fn receive(&mut self, request: &[u8]) {
+        self.accept(decode(request));
     }
 
     fn is_busy(&self) -> bool {
@@ -24,20 +24,21 @@ impl Worker for Predictor {
     }
 
     fn work(&mut self) -> Option<Vec<u8>> {
-        self.slice().map(|answer| encode(&answer))
+        self.run_slice().map(|answer| encode(&answer))
     }
 }
 
 impl Predictor {
     /// Accepts a request, which replaces any older request of the same kind.
-    fn take(&mut self, order: Order) {
-        match order {
-            Order::Curve(number, job) => {
-                self.curve = Some((Work::new(number, Purpose::Curve, *job), false));
+    fn accept(&mut self, request: PredictorRequest) {
+        match request {
+            PredictorRequest::Curve(number, job) => {
+                self.curve = Some((RunningJob::new(number, Purpose::Curve, *job), false));
             }
-            Order::Rows(number, jobs) => {
+            PredictorRequest::Rows(number, jobs) => {
                 let rows = (0..).map(Purpose::Row).zip(jobs);
-                self.rows = rows.map(|(purpose, job)| Work::new(number, purpose, job)).collect();
+                self.rows =
+                    rows.map(|(purpose, job)| RunningJob::new(number, purpose, job)).collect();
             }
         }
     }
@@ -45,9 +46,9 @@ impl Predictor {
     /// Runs a slice of the first job. Returns the answer to post, or `None` if there is none: only the first
     /// slice of a curve and finished jobs are answered. The early answer lets a changed setting soon show its
     /// effect.
-    fn slice(&mut self) -> Option<Answer> {
+    fn run_slice(&mut self) -> Option<Answer> {
         if let Some((work, posted)) = &mut self.curve {
-            let ready = work.slice();
+            let ready = work.run_slice();
             let answer = if ready || !*posted { work.answer() } else { None };
             *posted = true;
             if ready {
@@ -56,7 +57,7 @@ impl Predictor {
             return answer;
         }
         let work = self.rows.front_mut()?;
-        if !work.slice() {
+        if !work.run_slice() {
             return None;
         }
         self.rows.pop_front()?.answer()

@@ -135,7 +135,7 @@ const DISCLOSURES: [(&str, Disclosure); 13] = [
 
 /// Returns the view of a URL.
 fn view(fragment: &str) -> ViewParams {
-    ViewParams::read(&clean_link(fragment))
+    ViewParams::parse(&clean_link(fragment))
 }
 
 fn open(fragment: &str) -> Tab {
@@ -153,8 +153,8 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
         key: Some("colour".to_owned()),
         operation: Some(RequestId(281_474_976_710_656)),
         twin: Some(TwinSetting::R(2)),
-        speed: SpeedChoice::read("1-30"),
-        position: Some(Position { at: Instant::from_us(1_500_000), written: 4_711 }),
+        speed: SpeedChoice::parse("1-30"),
+        position: Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 }),
         ..ViewParams::default()
     };
     for row in LINKS.lines() {
@@ -213,7 +213,7 @@ fn every_value_in_a_url_keeps_its_meaning() {
     for (text, is_automatic, factor) in SPEEDS {
         let speed = view(&format!("?speed={text}")).speed;
         let speed = speed.unwrap_or_else(|| panic!("speed={text} is no speed"));
-        let found = speed.ratio().map_or_else(|| speed.tempo.factor(), Speed::ratio);
+        let found = speed.fixed_speed().map_or_else(|| speed.tempo.factor(), Speed::ratio);
         assert_eq!((speed.is_automatic, found), (is_automatic, factor), "speed={text}");
     }
     for (key, plain) in
@@ -229,7 +229,7 @@ fn every_value_in_a_url_keeps_its_meaning() {
 }
 
 #[test]
-fn the_parameters_before_the_fragment_embed_the_page() {
+fn the_parameters_before_the_fragment_embed_the_app() {
     for (parameters, embedding) in [
         ("?embed=1", Embedding::Acting),
         ("?embed=1&readonly=1", Embedding::ReadOnly),
@@ -277,7 +277,7 @@ fn stored_preferences_are_read() {
         ("off", false, false),
         ("off remote", false, true),
     ] {
-        assert_eq!(stored("ringside.keys", text).layout.keys, KeySettings { on, remote });
+        assert_eq!(stored("ringside.keys", text).layout.key_settings, KeySettings { on, remote });
     }
     for (tag, language) in [("en", Language::English), ("de", Language::German)] {
         assert_eq!(stored("ringside.language", tag).language, language);

@@ -52,7 +52,7 @@ fn the_buttons_of_a_counter_count_and_a_link_repeats_them() {
     assert_eq!((states(&tab).columns.len(), states(&tab).inputs.len()), (2, 2));
     click(&mut tab, Message::Request(Verb::Delete));
     assert_eq!(value(&tab), "1");
-    assert_eq!(states(&tab).truth, "The confirmed updates give 1.");
+    assert_eq!(states(&tab).true_value_text, "The confirmed updates give 1.");
     assert_eq!(Browser::default().open(&tab.share()).values_at(NodeId(1)), ["1"]);
 }
 
@@ -80,7 +80,7 @@ fn the_members_of_a_set_can_be_picked() {
     let mut tab = Tab::scenario("removed-stays");
     tab.play_to(Instant::from_us(13_000_000));
     tab.type_key("cart");
-    assert_eq!(tab.model().form.picks(), ["pen", "blue", "yellow"]);
+    assert_eq!(tab.model().form.suggested_values(), ["pen", "blue", "yellow"]);
 }
 
 #[test]

@@ -20,7 +20,7 @@ fn an_untouched_visit_stops_at_a_stale_read_and_loads_nothing() {
     assert_says(tab.caption(), "The read gets blue, a stale value.");
     tab.wait_ms(5_000);
     assert_eq!(tab.fragment(), "");
-    assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::Load(_))));
+    assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::LoadPart(_))));
     assert!(!tab.wants_frame);
 }
 
@@ -30,7 +30,7 @@ fn a_greater_r_cures_the_stale_read() {
     tab.send(Shortcut::Stride { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
     tab.wait_until(|model| model.snapshot.ring.caption.headline == "The read gets green.");
-    assert_eq!(tab.model().snapshot.reads, (0, 1));
+    assert_eq!(tab.model().snapshot.read_counts, (0, 1));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     tab.send(TimeMessage::Measure);
     assert!(tab.cluster().workload.on);
     tab.wait_until(|model| !model.playing);
-    let (stale, reads) = tab.model().snapshot.reads;
+    let (stale, reads) = tab.model().snapshot.read_counts;
     assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
     assert!(!tab.cluster().workload.on);
 }

@@ -17,7 +17,7 @@ fn open_question(tab: &Tab) -> Question {
     else {
         panic!("no run of a lesson is open");
     };
-    lesson.runs[run].questions[progress.open().expect("a question is open")].clone()
+    lesson.runs[run].questions[progress.open_question().expect("a question is open")].clone()
 }
 
 fn sorted(values: impl Iterator<Item = String>) -> Vec<String> {

@@ -54,11 +54,11 @@ fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     assert!(tab.model().playing && tab.model().slide.is_none());
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
     let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
-    let solved = frame.solved.clone().expect("the answer is known");
+    let solved = frame.solution.clone().expect("the answer is known");
     assert!(
         solved.answer.right().is_some() && tab.now() >= solved.shown_at() && !tab.model().playing
     );
-    assert_eq!(frame.progress.as_ref().and_then(|progress| progress.picked), Some(1));
+    assert_eq!(frame.progress.as_ref().and_then(|progress| progress.picked_choice), Some(1));
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::harness::{Browser, C, Tab, assert_says};
 
 fn loaded(tab: &Tab) -> Vec<Part> {
     let loaded_parts = tab.effects.iter().filter_map(|effect| match effect {
-        Effect::Load(part) => Some(*part),
+        Effect::LoadPart(part) => Some(*part),
         _ => None,
     });
     loaded_parts.collect()

@@ -156,7 +156,7 @@ fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
     tab.look(ViewKind::Merkle);
     tab.open_panel(SidePanel::Details);
     let line = merkle(&tab)
-        .lines
+        .recent_exchanges
         .iter()
         .rfind(|line| line.began > Instant::ZERO)
         .cloned()

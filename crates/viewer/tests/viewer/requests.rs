@@ -17,7 +17,7 @@ fn a_click_on_write_reaches_the_store_and_the_view_in_one_call() {
     assert_eq!(tab.operation().value.as_deref(), Some("blue"));
     let effects: Vec<_> = std::iter::from_fn(|| tab.viewer.poll_effect()).collect();
     assert_eq!(effects.iter().filter(|effect| **effect == Effect::Paint).count(), 1);
-    assert!(!effects.iter().any(|effect| matches!(effect, Effect::Load(_))), "{effects:?}");
+    assert!(!effects.iter().any(|effect| matches!(effect, Effect::LoadPart(_))), "{effects:?}");
 }
 
 #[test]
@@ -144,7 +144,7 @@ fn the_view_follows_the_run_until_the_user_makes_a_request() {
     tab.set_speed("auto~4");
     tab.play();
     tab.wait_until(|model| {
-        model.snapshot.frame.operation.is_some() && model.snapshot.passed.is_some()
+        model.snapshot.frame.operation.is_some() && model.snapshot.skipped_time.is_some()
     });
     assert!(tab.operation().key.starts_with('k'));
     assert_eq!((tab.model().following, tab.model().form.key.as_str()), (Some(true), "colour"));

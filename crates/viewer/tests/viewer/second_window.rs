@@ -57,12 +57,12 @@ fn the_room_sees_the_question_of_a_lesson() {
 #[test]
 fn the_first_window_knows_when_the_second_one_is_gone() {
     let (mut teacher, mut room) = presented();
-    assert!(teacher.model().snapshot.is_presented);
+    assert!(teacher.model().snapshot.has_second_window);
     room.deliver(WindowMessage::Closing);
     room.pass_posts_to(&mut teacher);
-    assert!(!teacher.model().snapshot.is_presented);
+    assert!(!teacher.model().snapshot.has_second_window);
     teacher.send(WindowMessage::Open);
     teacher.deliver(WindowMessage::Blocked);
-    assert!(!teacher.model().snapshot.is_presented);
+    assert!(!teacher.model().snapshot.has_second_window);
     assert_says(teacher.notice(), "has blocked the second window");
 }

@@ -28,7 +28,7 @@ fn keys_write_read_partition_and_heal() {
 fn keys_move_time() {
     let mut tab = Tab::scenario("partition");
     tab.send(Shortcut::Faster);
-    assert_eq!(tab.model().speed.written(), "2");
+    assert_eq!(tab.model().speed.encode(), "2");
     tab.send(Shortcut::Slower);
     tab.send(Shortcut::PlayOrPause);
     tab.wait_ms(3_050);

@@ -95,11 +95,11 @@ fn the_speed_decides_whether_a_scenario_tells_its_story_and_outlives_the_visit()
     tab.send(StoryMessage::Tell);
     assert!(tab.model().speed.is_automatic);
     tab.send(StoryMessage::Close);
-    assert_eq!(tab.model().speed.written(), "1");
+    assert_eq!(tab.model().speed.encode(), "1");
     tab.set_speed("auto~2");
     tab.open_built_in("crash");
     tab.wait_until(|model| shown(model) == Some(0));
-    assert_eq!(tab.browser.clone().open("").model().speed.written(), "auto~2");
+    assert_eq!(tab.browser.clone().open("").model().speed.encode(), "auto~2");
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn the_user_can_look_around_and_continue_the_story() {
     tab.send(StoryMessage::Next);
     assert_eq!((shown(&tab.model()), tab.model().playing), (Some(2), true));
     tab.look(ViewKind::Messages);
-    assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Left), true));
+    assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Suspended), true));
     tab.send(StoryMessage::Resume(StoryPosition::Step(2)));
     assert_eq!((tab.model().layout.view, tab.model().playing), (ViewKind::Ring, true));
 }
@@ -122,7 +122,10 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
     tab.send(StoryMessage::Previous);
     let then = tab.moment();
     tab.click_write();
-    assert_eq!((phase(&tab), tab.model().snapshot.position.runs.len()), (Some(Phase::Left), 1));
+    assert_eq!(
+        (phase(&tab), tab.model().snapshot.position.runs.len()),
+        (Some(Phase::Suspended), 1)
+    );
     tab.send(StoryMessage::Resume(StoryPosition::Step(1)));
     assert_says(tab.notice(), "without your changes");
     assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::Followed)));

@@ -63,7 +63,7 @@ fn the_teacher_can_leave_the_tour_play_on_and_come_back() {
     assert_eq!(offers(&tab), [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.click_write();
-    assert!(tab.model().tour.is_some_and(|tour| tour.is_left) && !tab.is_up(C));
+    assert!(tab.model().tour.is_some_and(|tour| tour.has_user_deviated) && !tab.is_up(C));
     tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);
     tab.send(Offer::TourPart(3));
     assert!(tab.is_up(C) && offers(&tab) == [Offer::Crash(C)]);

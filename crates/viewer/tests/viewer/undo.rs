@@ -111,7 +111,7 @@ fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
     tab.click_write();
     tab.wait_ms(30_000);
     assert_says(tab.caption(), "Ann\u{2019}s write succeeds.");
-    assert_eq!(tab.model().snapshot.reads, (0, 0), "the opening's read is cancelled");
+    assert_eq!(tab.model().snapshot.read_counts, (0, 0), "the opening's read is cancelled");
 }
 
 #[test]
@@ -144,9 +144,9 @@ fn skipped_time_is_reported_for_a_few_seconds() {
     let mut tab = at_first_answer();
     tab.send(Message::Switch(Mechanism::SloppyQuorum, true));
     tab.click_partition();
-    tab.wait_until(|model| model.snapshot.passed.is_some_and(|passed| passed.to.is_some()));
+    tab.wait_until(|model| model.snapshot.skipped_time.is_some_and(|passed| passed.to.is_some()));
     tab.wait_ms(3_500);
-    assert_eq!(tab.model().snapshot.passed, None);
+    assert_eq!(tab.model().snapshot.skipped_time, None);
 }
 
 #[test]

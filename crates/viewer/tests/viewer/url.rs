@@ -53,7 +53,7 @@ fn a_reload_while_time_runs_loses_nothing_and_neither_does_one_in_the_past() {
     let now = tab.viewer.lab().now();
     tab.reload();
     let model = tab.model();
-    assert_eq!((tab.now(), model.playing, model.speed.written().as_str()), (now, false, "2"));
+    assert_eq!((tab.now(), model.playing, model.speed.encode().as_str()), (now, false, "2"));
     assert_eq!(model.origin, Origin::BuiltIn("healthy"));
     let last = tab.moment();
     tab.scrub_to(paused.0);
@@ -71,8 +71,8 @@ fn a_long_link_is_replayed_over_several_frames() {
     let browser = Browser::default();
     browser.work_ms.set(20.0);
     let mut other = browser.open(&tab.share());
-    assert!(other.model().snapshot.replayed.is_some_and(|share| share < 1.0));
-    other.wait_until(|model| model.snapshot.replayed.is_none());
+    assert!(other.model().snapshot.replay_progress.is_some_and(|share| share < 1.0));
+    other.wait_until(|model| model.snapshot.replay_progress.is_none());
     assert_eq!((other.moment(), other.model().playing), (tab.moment(), false));
 }
 

@@ -64,9 +64,9 @@ fn a_twin_that_is_behind_catches_up_in_a_pause_without_frames() {
     tab.frame();
     tab.browser.work_ms.set(30.0);
     tab.look(ViewKind::Twins);
-    assert!(twins(&tab).part.is_some() && !tab.wants_frame);
+    assert!(twins(&tab).catch_up_progress.is_some() && !tab.wants_frame);
     tab.wait_until(
-        |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.part.is_none()),
+        |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.catch_up_progress.is_none()),
     );
     assert!(ringside_viewer::features::twins::other_run(&tab.viewer).is_some());
     tab.look(ViewKind::Ring);
@@ -82,7 +82,7 @@ fn a_branch_is_compared_with_the_run_that_it_left() {
     tab.look(ViewKind::Twins);
     tab.send(TwinsMessage::Compare(CompareWith::Run(1)));
     tab.play_to(at_ms(9_000));
-    let first = twins(&tab).first.clone().expect("the runs differ");
+    let first = twins(&tab).first_difference.clone().expect("the runs differ");
     tab.send(TimeMessage::ToOperation(first.both_answered_at, first.request));
     assert_eq!((tab.now(), tab.operation().request), (first.both_answered_at, first.request));
     tab.send(TimeMessage::SwitchBranch(0));
@@ -102,7 +102,7 @@ fn the_next_difference_shows_two_different_answers() {
     for _ in 0..3 {
         tab.send(TwinsMessage::ToNextDifference);
         tab.wait_until(
-            |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.part.is_none()),
+            |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.catch_up_progress.is_none()),
         );
         assert_says(tab.caption(), "Only R differs, and so does this answer.");
         assert!(!seen.contains(&tab.operation().request));
@@ -185,7 +185,7 @@ fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
     let request = arrows(&tab).remove(0);
     tab.outcome();
     tab.wait_ms(3_000);
-    assert!(arrows(&tab).contains(&request) && !tab.scene().moves);
+    assert!(arrows(&tab).contains(&request) && !tab.scene().is_animated);
 }
 
 #[test]
@@ -273,5 +273,5 @@ fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     tab.play_for_ms(2_000);
     let details = tab.model().snapshot.readings.details.clone().expect("the lens is open");
     let in_force = details.by_quorum.iter().find(|figures| figures.quorum == tab.cluster().quorum);
-    assert_eq!(in_force.map(|figures| figures.reads), Some(tab.model().snapshot.reads.1));
+    assert_eq!(in_force.map(|figures| figures.reads), Some(tab.model().snapshot.read_counts.1));
 }

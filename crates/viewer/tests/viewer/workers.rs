@@ -58,7 +58,7 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
         story.step().expect("a step is shown").step.caption,
         "A read misses the last write."
     );
-    assert_eq!(tab.model().snapshot.reads.0, 1, "one read is stale");
+    assert_eq!(tab.model().snapshot.read_counts.0, 1, "one read is stale");
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn the_prediction_follows_r() {
     assert!(fresh_at_once(&tab.model()) > Some(0.999));
     while tab.run_worker(WorkerKind::Predictor) {}
     let predictions = tab.model().snapshot.predictions.clone();
-    assert_eq!(predictions.previous.as_ref().map(|(quorum, _)| quorum.r()), Some(1));
+    assert_eq!(predictions.previous_curve.as_ref().map(|(quorum, _)| quorum.r()), Some(1));
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
     let mut tab = Tab::quiet();
     tab.look(ViewKind::Compare);
     tab.send(LayoutMessage::ShowAdvisor(true));
-    tab.send(AdvisorMessage::Set(Field::Greatest, "2".to_owned()));
+    tab.send(AdvisorMessage::Set(Field::MaxN, "2".to_owned()));
     tab.send(AdvisorMessage::Use(LatencySource::Preset(Preset::LnkdSsd)));
     tab.run_worker_until(WorkerKind::Advisor, |model| {
         model.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())

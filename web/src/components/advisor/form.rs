@@ -29,7 +29,7 @@ pub(super) fn text_field(
     hint: &'static str,
 ) -> Html {
     html! {
-        <AdvisorTextField {field} {label} text={state.text(field).to_owned()} {hint} problem={state.problem(field)} />
+        <AdvisorTextField {field} {label} text={state.text(field).to_owned()} {hint} problem={state.field_error(field)} />
     }
 }
 
@@ -65,9 +65,9 @@ pub(super) fn Form(props: &FormProps) -> Html {
         <div class="advisor-form" role="group" aria-label={text!("SLO")}>
             { text_field(state, Field::Slo, text!("SLO"),
                 text!("Separate the parts with commas: 95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms, write p99 <= 50ms, replicas >= 2")) }
-            { number(Field::Least, text!("N from"), 1, MAX_REPLICAS) }
-            { number(Field::Greatest, text!("N to"), 1, MAX_REPLICAS) }
-            { number(Field::Down, text!("Replicas down"), 0, MAX_DOWN) }
+            { number(Field::MinN, text!("N from"), 1, MAX_REPLICAS) }
+            { number(Field::MaxN, text!("N to"), 1, MAX_REPLICAS) }
+            { number(Field::ReplicasDown, text!("Replicas down"), 0, MAX_DOWN) }
             { text_field(state, Field::WriteEvery, text!("Key written every"), text!("on average")) }
             { text_field(state, Field::Nodes, text!("Nodes"), text!("if you know it")) }
             { select_field(&runtime, state, Field::ReadsTo, text!("A read asks"), asked.map(|(id, name)| Choice::new(id, name)).into()) }

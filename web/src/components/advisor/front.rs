@@ -7,7 +7,7 @@ use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Plot, Point, PointSeries, Stroke};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, AdviceRow};
-use ringside_viewer::features::advisor::quorum;
+use ringside_viewer::features::advisor::quorum_of;
 use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
@@ -21,7 +21,7 @@ const LEAST_MS: f64 = 0.001;
 pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> Html {
     let on_front = advice.rows.iter().filter(|row| row.is_on_front);
     let names: Vec<String> =
-        on_front.filter_map(quorum).map(|quorum| format!("({})", sizes(quorum))).collect();
+        on_front.filter_map(quorum_of).map(|quorum| format!("({})", sizes(quorum))).collect();
     html! {
         <figure class="chart">
             <ChartCanvas plot={Rc::new(plot(advice, selected))} {theme} paint_index={0}
@@ -38,13 +38,13 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let point = |(row, ms): (&AdviceRow, f64)| {
         let value = row.whole.p_stale.high;
         let label =
-            quorum(row).filter(|quorum| row.is_on_front || Some(*quorum) == selected).map(sizes);
+            quorum_of(row).filter(|quorum| row.is_on_front || Some(*quorum) == selected).map(sizes);
         let at = ms.max(LEAST_MS);
         Point { at, value, low: value, high: value, is_faint: !row.is_on_front, label }
     };
     // The selected one is first, so that it keeps its label.
     let rows = |is_selected| {
-        advice.slowness().filter(move |(row, _)| (quorum(row) == selected) == is_selected)
+        advice.slowness().filter(move |(row, _)| (quorum_of(row) == selected) == is_selected)
     };
     let points: Vec<Point> = rows(true).chain(rows(false)).map(point).collect();
     let latencies = || points.iter().map(|point| point.at);

@@ -175,10 +175,10 @@ fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
     ];
     html! {
         <div class="advisor-form">
-            if content.asks(Setting::Format) || !job.format.is_empty() {
+            if content.asks_about(Setting::Format) || !job.format.is_empty() {
                 { select(Field::Format, text!("Read it as"), text!("Choose\u{2026}"), Format::ALL.map(|format| Choice::new(format.id(), format.name())).into()) }
             }
-            if content.asks(Setting::Unit) || !job.unit.is_empty() {
+            if content.asks_about(Setting::Unit) || !job.unit.is_empty() {
                 { select(Field::Unit, text!("Time unit"), text!("Choose\u{2026}"), Unit::ALL.map(|unit| Choice::new(unit.symbol(), unit.name())).into()) }
             }
             if !columns.is_empty() {

@@ -4,7 +4,7 @@ use ringside_lab::Quorum;
 use ringside_lab::staleness::QuorumFigures;
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, AdviceRow, Band, FreshAfter};
-use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, quorum};
+use ringside_viewer::features::advisor::{AdvisorMessage, AdvisorState, quorum_of};
 use ringside_viewer::format;
 use yew::prelude::*;
 
@@ -24,7 +24,7 @@ pub(super) fn choices(
     in_force: Quorum,
 ) -> Html {
     let row = |row: &AdviceRow| {
-        let quorum = quorum(row)?;
+        let quorum = quorum_of(row)?;
         Some(ChoiceRow {
             quorum,
             title: row.reasons().join("; "),
@@ -34,7 +34,7 @@ pub(super) fn choices(
     let runtime = runtime.clone();
     html! {
         <ChoiceTable heads={heads(advice)} rows={advice.rows.iter().filter_map(row).collect::<Vec<_>>()} {in_force}
-            first={FIRST_ROWS} selected={state.selected(advice).and_then(quorum)}
+            first={FIRST_ROWS} selected={state.selected_row(advice).and_then(quorum_of)}
             on_press={move |quorum| runtime.send(AdvisorMessage::Select(quorum))} />
     }
 }

@@ -6,7 +6,7 @@ use ringside_lab::Quorum;
 use ringside_language::{count, text};
 use ringside_planning::advisor::{Advice, AdviceRow};
 use ringside_viewer::Snapshot;
-use ringside_viewer::features::advisor::{AdvisorState, Field, quorum};
+use ringside_viewer::features::advisor::{AdvisorState, Field, quorum_of};
 use ringside_viewer::format::thousands;
 use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
@@ -84,7 +84,7 @@ fn found(
     in_force: Quorum,
     theme: Theme,
 ) -> Html {
-    let selected = state.selected(advice);
+    let selected = state.selected_row(advice);
     let save = |format: AdviceFormat| {
         let (runtime, advice) = (runtime.clone(), advice.clone());
         let on_click = Callback::from(move |_: MouseEvent| {
@@ -110,7 +110,7 @@ fn found(
             if let Some(row) = selected {
                 <Details state={SharedAdvisorState(state.clone())} advice={advice.clone()} row={row.clone()} />
             }
-            { front(advice, selected.and_then(quorum), theme) }
+            { front(advice, selected.and_then(quorum_of), theme) }
         </>
     }
 }

@@ -46,7 +46,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
         <section class="card requests" aria-label={text!("Your requests")}>
             <div class="requests-row">
                 <span class="picks">
-                    { for form.picks().into_iter().map(pick) }
+                    { for form.suggested_values().into_iter().map(pick) }
                     <button type="button" aria-label={more.title()} title={more.title()}
                         onclick={runtime.sends(LayoutMessage::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
                 </span>

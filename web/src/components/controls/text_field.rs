@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::state::notice::Notice;
-use ringside_viewer::state::request_form::fitted;
+use ringside_viewer::state::request_form::limit_length;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -43,7 +43,7 @@ pub(super) fn TextField(props: &TextFieldProps) -> Html {
             let input =
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             let Some(input) = input else { return };
-            let (text, cursor, left_out) = fitted(&before, &input.value(), max_length);
+            let (text, cursor, left_out) = limit_length(&before, &input.value(), max_length);
             if left_out > 0 {
                 input.set_value(&text);
                 // The browser counts in units of UTF-16.

@@ -65,9 +65,11 @@ fn matrix(peer_views: &PeerViews) -> Html {
         listed.iter().map(|node| peer_views.truths[*node].node.to_string()).collect();
     let cell = |observer: usize, subject: usize| match &peer_views.rows[observer] {
         Some(row) if is_wrong(observer, subject) => {
-            text!("{belief} (wrong)", belief = Opinion::of(&row[subject]).word())
+            text!("{belief} (wrong)", belief = Opinion::from_peer_view(&row[subject]).label())
         }
-        Some(row) if observer != subject => Opinion::of(&row[subject]).word().to_owned(),
+        Some(row) if observer != subject => {
+            Opinion::from_peer_view(&row[subject]).label().to_owned()
+        }
         _ => "\u{2013}".to_owned(),
     };
     let row = |(observer, name): (&usize, &String)| {

@@ -24,12 +24,15 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     let mut exchanges = vec![(automatic.to_owned(), MerkleMessage::Choose(None).into())];
     exchanges.extend(
         frame
-            .lines
+            .recent_exchanges
             .iter()
             .map(|line| (exchange_name(line), MerkleMessage::Choose(Some(line.exchange)).into())),
     );
-    let chosen =
-        frame.lines.iter().find(|line| Some(line.exchange) == frame.chosen).map(exchange_name);
+    let chosen = frame
+        .recent_exchanges
+        .iter()
+        .find(|line| Some(line.exchange) == frame.chosen_exchange)
+        .map(exchange_name);
     html! {
         <>
             { select(runtime, text!("Exchange"), exchanges, chosen.as_deref().unwrap_or(automatic)) }

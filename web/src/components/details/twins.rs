@@ -67,7 +67,7 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
             |(name, figure): &Figure| vec![name.text().to_owned(), figure(shown), figure(twin)];
         Some(text_table(title, &[text!("Metric"), &one, &other], figures.iter().map(row).collect()))
     };
-    let first = twins.first_answer.as_ref().or(twins.first.as_ref());
+    let first = twins.first_answer_difference.as_ref().or(twins.first_difference.as_ref());
     html! {
         <>
             <div class="details-row">{ choosers(runtime, twins, position) }</div>
@@ -117,7 +117,7 @@ fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) 
 }
 
 fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
-    let head = if twins.first_answer.is_some() {
+    let head = if twins.first_answer_difference.is_some() {
         text!("First different answer")
     } else {
         text!("First difference in latency only")
@@ -154,7 +154,7 @@ fn stale_share(side: &Side) -> String {
 /// Describes how the twin differs from the shown run.
 fn comparison(twins: &TwinsFrame) -> String {
     match twins.versus {
-        Some(CompareWith::Setting(setting)) if twins.here == Some(setting) => text!(
+        Some(CompareWith::Setting(setting)) if twins.shown_setting == Some(setting) => text!(
             "Both have {knob} = {value} now: choose another value for the twin.",
             knob = setting.title(),
             value = setting.shown_value()

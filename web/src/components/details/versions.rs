@@ -49,7 +49,7 @@ pub(super) fn states(frame: &StatesFrame) -> Html {
         <>
             { text_table(text!("All states"), &[text!("Value"), text!("State"), text!("Held by")], rows) }
             if frame.result.is_some() {
-                <p>{ &frame.truth }</p>
+                <p>{ &frame.true_value_text }</p>
             }
         </>
     }

@@ -49,7 +49,7 @@ pub(crate) fn diagram_details(runtime: &Runtime, model: &ViewModel) -> Html {
             <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
                 gone={frame.chosen_is_gone} explains={model.time.why.is_some()} />
             <Signs />
-            <Legend hidden={model.layout.hidden} {on_toggle} />
+            <Legend hidden={model.layout.hidden_families} {on_toggle} />
         </>
     }
 }

@@ -65,7 +65,7 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
     html! {
         <>
             <fieldset class="find-choices" disabled={is_searching}>
-                <Select label={text!("A run in which")} {choices} value={state.chosen.to_string()}
+                <Select label={text!("A run in which")} {choices} value={state.chosen_index.to_string()}
                     on_choose={change(|text| FindMessage::Choose(text.parse().unwrap_or_default()))} />
                 if can_be_limited {
                     <div class="find-key">
@@ -91,7 +91,7 @@ fn progress(state: &FindState) -> Html {
             let seeds = format::thousands(u64::from(*seeds));
             text!("{seeds} of {all} searched", all = describe_seed_limit())
         }
-        FindPhase::Nothing => {
+        FindPhase::NotFound => {
             text!("No such run was found among {seeds}.", seeds = describe_seed_limit())
         }
         FindPhase::Impossible(reason) => text!("This can\u{2019}t be searched: {reason}."),

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::BuiltIn;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Choice, Question, Text};
-use ringside_viewer::features::lessons::Solved;
+use ringside_viewer::features::lessons::Solution;
 use ringside_viewer::format;
 use ringside_viewer::state::view_params::ViewParams;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(super) struct Outcome<'a> {
     /// The choice of the viewer.
     pub(super) picked: Option<usize>,
     /// The answer, once it is known.
-    pub(super) solved: Option<Rc<Solved>>,
+    pub(super) solved: Option<Rc<Solution>>,
     /// Explains the operation that is shown, if any.
     pub(super) on_why: Option<Callback<MouseEvent>>,
     /// Leads on.
@@ -109,11 +109,11 @@ fn idea(text: &Text, choice: &Choice) -> Html {
 /// Returns the URL that plays the story of a built-in scenario.
 fn story_url(name: &str) -> String {
     let params = ViewParams { scenario: Some(name.to_owned()), ..ViewParams::default() };
-    with_fragment(&params.behind(""))
+    with_fragment(&params.append_to(""))
 }
 
 /// Describes how the answer was found.
-fn evidence(solved: &Solved) -> String {
+fn evidence(solved: &Solution) -> String {
     let (shown, until) = (solved.shown_at(), solved.until);
     if shown < until {
         text!("Found by simulating ahead: decided at {moment}.", moment = format::moment(shown))

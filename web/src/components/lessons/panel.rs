@@ -44,7 +44,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">
             { heading(translated(lesson.text.get("title")), &whereabouts(lesson, &frame.position.section), on_close) }
-            if model.snapshot.is_presented {
+            if model.snapshot.has_second_window {
                 <details class="lesson-notes" open=true>
                     <summary>{ text!("Notes") }</summary>
                     <ul>{ for lesson.text.list("note").map(|note| html! { <li>{ translated(note) }</li> }) }</ul>
@@ -94,18 +94,18 @@ fn run(
     index: usize,
     progress: &Progress,
 ) -> Html {
-    let Some((open, stage)) = progress.open().zip(progress.stage) else {
+    let Some((open, stage)) = progress.open_question().zip(progress.stage) else {
         return between(
             runtime,
             model,
-            progress.asked() < lesson.runs[index].questions.len(),
+            progress.asked_count() < lesson.runs[index].questions.len(),
             index + 1 < lesson.runs.len(),
         );
     };
     let before: usize = lesson.runs[..index].iter().map(|run| run.questions.len()).sum();
     let number = text!(
         "Question {number} of {all}",
-        number = before + progress.asked(),
+        number = before + progress.asked_count(),
         all = lesson.questions()
     );
     let asked = &lesson.runs[index].questions[open];
@@ -117,8 +117,8 @@ fn run(
         text: &lesson.text,
         question: asked,
         number,
-        picked: progress.picked,
-        solved: frame.solved.clone(),
+        picked: progress.picked_choice,
+        solved: frame.solution.clone(),
         on_why: operation.map(|operation| runtime.sends(Message::Explain(operation.request))),
         on_next: runtime.sends(LessonMessage::Next),
     })

@@ -69,7 +69,7 @@ fn choice(
     act: &Callback<LessonMessage>,
 ) -> Html {
     let on_pick = act.reform(move |_: Event| LessonMessage::Pick(index));
-    let is_picked = progress.picked == Some(index);
+    let is_picked = progress.picked_choice == Some(index);
     html! {
         <label class={classes!("lesson-choice", is_picked.then_some("is-picked"))}>
             <input type="radio" form={FORM} name="lesson-choice" checked={is_picked} disabled={stage != QuestionStage::Choose}

@@ -50,11 +50,11 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
             }
         }
         Tab::Flights => html! {
-            <MessageList flights={snapshot.flights.clone()} flying={snapshot.flying} picked={*picked}
+            <MessageList flights={snapshot.flights.clone()} flying={snapshot.in_flight_count} picked={*picked}
                 clogs={snapshot.frame.clogs.clone()} now={snapshot.frame.now} playing={*playing} />
         },
     };
-    let flying = text!("In flight {number}", number = snapshot.flying);
+    let flying = text!("In flight {number}", number = snapshot.in_flight_count);
     html! {
         <section class="panel lists" aria-labelledby="lists-heading">
             <h2 id="lists-heading" class="visually-hidden">{ text!("Events and messages") }</h2>

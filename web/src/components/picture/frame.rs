@@ -63,7 +63,7 @@ pub(crate) fn view_frame(
             <div class="view-tools">
                 <>{ for tools.into_iter().map(button) }</>
                 // An embedded run has no panels, and a lesson needs their place.
-                if model.embedding.is_none() && !model.is_taught() {
+                if model.embedding.is_none() && !model.is_lesson_shown() {
                     <button type="button" class="view-details" aria-expanded={is_open.to_string()}
                         onclick={runtime.sends(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
                         { text!("Details") }

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use ringside_language::text;
-use ringside_viewer::pictures::scene::{InnerRing, Letters, Rect, Scene, Size};
+use ringside_viewer::pictures::scene::{InnerRing, Rect, Scene, Size, TextStyle};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{Snapshot, Viewer};
@@ -82,7 +82,7 @@ fn messages(ring: &InnerRing, unit_px: f64, playing: bool) -> Html {
 fn merge_button(runtime: &Runtime, bounds: Rect, unit_px: f64) -> Html {
     let corner = bounds.corner();
     let [left, top, width, height, letters] =
-        [corner.x, corner.y, bounds.width, bounds.height, Letters::Note.size()]
+        [corner.x, corner.y, bounds.width, bounds.height, TextStyle::Note.size()]
             .map(|length| length * unit_px);
     let style = format!(
         "left:{left:.1}px;top:{top:.1}px;width:{width:.1}px;height:{height:.1}px;font-size:{letters:.1}px"
@@ -115,7 +115,7 @@ impl ScenePainter {
         let height = f64::from(room.client_height().max(1));
         let to_fit = |size: Size| (width / size.width).min(height / size.height);
         let unit_px = to_fit(USUAL)
-            .max(least_px.unwrap_or_default() / Letters::Note.size())
+            .max(least_px.unwrap_or_default() / TextStyle::Note.size())
             .min(to_fit(LEAST));
         self.fit.set((
             Size { width: (width / unit_px).floor(), height: (height / unit_px).floor() },
@@ -129,7 +129,7 @@ impl Painter for ScenePainter {
     fn paint(&self, viewer: &Viewer) {
         let snapshot = viewer.model().snapshot.clone();
         let mut last = self.last.borrow_mut();
-        if last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.moves) {
+        if last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.is_animated) {
             return;
         }
         let (size, unit_px) = self.fit.get();

@@ -1,7 +1,7 @@
 //! The shapes of a scene as SVG.
 
-use ringside_viewer::pictures::ring::pair;
-use ringside_viewer::pictures::scene::{Align, Letters, Shape, ShapeGroup, Text, TextColour};
+use ringside_viewer::pictures::ring::svg_point;
+use ringside_viewer::pictures::scene::{Align, Shape, ShapeGroup, Text, TextColour, TextStyle};
 use yew::prelude::*;
 
 use crate::components::widgets::Picture;
@@ -24,7 +24,7 @@ fn shape(key: usize, shape: &Shape) -> Html {
         Shape::ScaledPath(paint, d, origin, unit) => path(
             paint.class(),
             d.clone().into(),
-            Some(format!("translate({}) scale({unit:.3})", pair(*origin))),
+            Some(format!("translate({}) scale({unit:.3})", svg_point(*origin))),
         ),
         Shape::Value(mark, area) => {
             let (class, d) = match mark {
@@ -32,7 +32,7 @@ fn shape(key: usize, shape: &Shape) -> Html {
                 None => ("is-deleted", Picture::Tombstone.path()),
             };
             let transform =
-                format!("translate({}) scale({:.2})", pair(area.corner()), area.width / 16.0);
+                format!("translate({}) scale({:.2})", svg_point(area.corner()), area.width / 16.0);
             html! { <path {key} class={classes!("shape", class)} {d} {transform} /> }
         }
         Shape::Box(paint, area, radius) => {
@@ -46,10 +46,10 @@ fn shape(key: usize, shape: &Shape) -> Html {
 }
 
 fn text(key: usize, text: &Text) -> Html {
-    let letters = match text.letters {
-        Letters::Note => "is-note",
-        Letters::Hash => "is-hash",
-        Letters::StrongNote | Letters::Word | Letters::Big | Letters::Huge => "is-strong",
+    let letters = match text.style {
+        TextStyle::Note => "is-note",
+        TextStyle::Hash => "is-hash",
+        TextStyle::StrongNote | TextStyle::Word | TextStyle::Big | TextStyle::Huge => "is-strong",
     };
     let tone = match text.tone {
         TextColour::Plain => None,
@@ -63,7 +63,7 @@ fn text(key: usize, text: &Text) -> Html {
     };
     html! {
         <text {key} class={classes!(letters, tone)} x={number(text.at.x)} y={number(text.at.y)} text-anchor={anchor}
-            font-size={number(text.letters.size())}>{ &text.content }</text>
+            font-size={number(text.style.size())}>{ &text.content }</text>
     }
 }
 

@@ -18,7 +18,7 @@ use crate::runtime::Runtime;
 pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
     let tools = match &model.snapshot.view_frame {
         // A lesson and an embedded run show only the picture.
-        _ if model.is_taught() || model.embedding.is_some() => Vec::new(),
+        _ if model.is_lesson_shown() || model.embedding.is_some() => Vec::new(),
         _ if let Some(model) =
             model.snapshot.example.as_ref().and_then(|example| example.model) =>
         {

@@ -8,7 +8,7 @@ use ringside_viewer::format;
 use yew::prelude::*;
 
 use super::drawing::{label, mark, path, values};
-use ringside_viewer::pictures::ring::{Arrangement, CLIENT, Seat, pair};
+use ringside_viewer::pictures::ring::{Arrangement, CLIENT_RADIUS, Seat, svg_point};
 
 /// The most votes that are drawn one by one.
 const VOTES_MAX: usize = 5;
@@ -35,7 +35,7 @@ pub(super) fn client(
     let answer = answer.filter(|answer| seat_of(ring, answer) == seat);
     let Seat { centre, radius, note } = ring.seats[seat];
     // The circle of a small seat is scaled down, but its letters keep their size, so fewer fit.
-    let scale = radius / CLIENT;
+    let scale = radius / CLIENT_RADIUS;
     let letters = (ANSWER_LETTERS_MAX as f64 * scale) as usize;
     let who = match answer {
         Some(answer) => answer.person.map_or_else(|| text!("a client").to_owned(), Person::name),
@@ -56,12 +56,12 @@ pub(super) fn client(
     html! {
         <g>
             <g class={classes!("client", is_warning.then_some("is-warning"))}
-                transform={format!("translate({}) scale({scale:.2})", pair(centre))} style={format!("--scale:{:.2}", scale.max(LEAST_SCALE))}>
-                <circle class="disc is-large" r={CLIENT.to_string()} />
+                transform={format!("translate({}) scale({scale:.2})", svg_point(centre))} style={format!("--scale:{:.2}", scale.max(LEAST_SCALE))}>
+                <circle class="disc is-large" r={CLIENT_RADIUS.to_string()} />
                 { face }
             </g>
             if let (Some(position), Some(answer)) = (note, answer) {
-                <g transform={format!("translate({})", pair(position))}>{ other_value(answer) }</g>
+                <g transform={format!("translate({})", svg_point(position))}>{ other_value(answer) }</g>
             }
         </g>
     }

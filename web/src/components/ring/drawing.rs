@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::client::client;
 use super::node_look::NodeLook;
 use crate::components::widgets::{Picture, mark_of};
-use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, HOLDER_RADIUS, Spot, WIDTH, pair};
+use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, HOLDER_RADIUS, Spot, WIDTH, svg_point};
 
 /// The maximum number of characters of a value that fit inside a node's disc.
 const LETTERS_MAX: usize = 7;
@@ -53,12 +53,13 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
         props;
     let asked = ring.answer.as_ref().and_then(|answer| answer.coordinator);
     let way = |(from, to): &(NodeId, NodeId)| {
-        Some(arrangement.way(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
+        Some(arrangement.message_path(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
     // A node that is drawn away from its position on the ring gets a line to that position.
     let inside = arrangement.spots.iter().filter(|spot| spot.anchor != spot.centre);
-    let tethers: Vec<String> =
-        inside.map(|spot| format!("M{}L{}", pair(spot.anchor), pair(spot.centre))).collect();
+    let tethers: Vec<String> = inside
+        .map(|spot| format!("M{}L{}", svg_point(spot.anchor), svg_point(spot.centre)))
+        .collect();
     let node = |look: &NodeLook| {
         Some(node(props, arrangement.spot(look.id)?, look, asked == Some(look.id)))
     };
@@ -79,7 +80,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
             }
             { path("severed is-link", links.iter().filter_map(way).collect()) }
             if let Some(spot) = asked.and_then(|node| arrangement.spot(node)) {
-                { path("wire is-used", format!("M{}L{}", pair(arrangement.seats[arrangement.seat_of(spot.node)].centre), pair(spot.centre))) }
+                { path("wire is-used", format!("M{}L{}", svg_point(arrangement.seats[arrangement.seat_of(spot.node)].centre), svg_point(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
             <g>{ for (0..arrangement.seats.len()).map(|seat| client(arrangement, seat, ring.answer.as_ref(), props.person)) }</g>
@@ -112,7 +113,7 @@ fn node(props: &RingDrawingProps, spot: &Spot, look: &NodeLook, is_asked: bool) 
         holder.and_then(|holder| holder.fallback_for).map(|_| "is-fallback"),
     );
     html! {
-        <g key={look.id.0} {class} transform={format!("translate({})", pair(spot.centre))}>
+        <g key={look.id.0} {class} transform={format!("translate({})", svg_point(spot.centre))}>
             if let Some(holder) = holder {
                 <g transform={format!("scale({:.2})", spot.radius / HOLDER_RADIUS)}>
                     if holder.is_written {
@@ -242,7 +243,7 @@ pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html 
 
 /// Renders the coloured shape that represents a value, or a tombstone for `None`.
 pub(super) fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
-    let corner = pair(Point { x: x - size / 2.0, y: y - size / 2.0 });
+    let corner = svg_point(Point { x: x - size / 2.0, y: y - size / 2.0 });
     let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |mark| {
         (mark.hue.class(), mark.outline.path())
     });

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::components::widgets::use_focus_inside;
 use crate::runtime::use_runtime;
-use ringside_viewer::pictures::ring::over;
+use ringside_viewer::pictures::ring::overlay_style;
 
 /// The node, and its place.
 #[derive(PartialEq, Properties)]
@@ -56,7 +56,7 @@ pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuPr
     ];
     html! {
         <div ref={menu} class={classes!("menu", "node-menu", (position.y > 0.0).then_some("is-upward"))} tabindex="-1"
-            style={over(*position, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
+            style={overlay_style(*position, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
             { for entries.map(entry) }
             <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
                 { text!("Links, clock, leave \u{2026}") }

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::drawing::{path, view_box};
 use crate::components::widgets::{Picture, icon, value_mark};
 use crate::runtime::{Painter, Runtime, use_runtime};
-use ringside_viewer::pictures::ring::{Arrangement, over};
+use ringside_viewer::pictures::ring::{Arrangement, overlay_style};
 
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]
@@ -34,15 +34,15 @@ pub(crate) fn FlyingMessages(FlyingMessagesProps { ring, playing }: &FlyingMessa
         move || drop(painter)
     });
     let placed = || {
-        messages
-            .iter()
-            .filter_map(|shown| Some((shown, ring.way(shown.flight.from, shown.flight.to)?)))
+        messages.iter().filter_map(|shown| {
+            Some((shown, ring.message_path(shown.flight.from, shown.flight.to)?))
+        })
     };
     let wires = placed().filter(|(shown, _)| shown.contents.is_some()).map(|(_, way)| way.path());
     html! {
         <>
             <svg class="ring-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires.collect()) }</svg>
-            <div>{ for placed().map(|(shown, way)| message(&runtime, shown, over(way.at(shown.part), 13.0), *playing)) }</div>
+            <div>{ for placed().map(|(shown, way)| message(&runtime, shown, overlay_style(way.at(shown.part), 13.0), *playing)) }</div>
         </>
     }
 }

@@ -20,7 +20,7 @@ use super::menu::NodeMenu;
 use super::messages::FlyingMessages;
 use super::node_look::{look, name};
 use crate::runtime::{Runtime, use_runtime};
-use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, over, pair};
+use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, overlay_style, svg_point};
 
 /// The minimum length of a dragged line that partitions the ring, in picture units. Shorter drags count as accidents.
 const CUT_MIN: f64 = 120.0;
@@ -79,7 +79,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, model, &ring, node, is_watched)) }</div>
                 if let Some((request, seat)) = asked {
-                    <button type="button" class="over handle" style={over(seat.centre, seat.radius)}
+                    <button type="button" class="over handle" style={overlay_style(seat.centre, seat.radius)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.sends(Message::Explain(request))} />
                 }
@@ -129,7 +129,7 @@ fn handle(
         }
     };
     Some(html! {
-        <button key={id.0} type="button" class="over handle" style={over(spot.centre, spot.radius)} {disabled} {onclick}
+        <button key={id.0} type="button" class="over handle" style={overlay_style(spot.centre, spot.radius)} {disabled} {onclick}
             aria-label={name(&model.snapshot, node)} aria-pressed={model.selection.nodes.contains(&id).to_string()} />
     })
 }
@@ -158,7 +158,7 @@ fn Ground(BackgroundProps { ring }: &BackgroundProps) -> Html {
                 ("pointermove", Some((from, _))) => line.set(Some((from, here()))),
                 (end, Some((from, _))) => {
                     line.set(None);
-                    let side = ring.beyond(from, here());
+                    let side = ring.smaller_side(from, here());
                     if end == "pointerup" && from.distance(here()) >= CUT_MIN && !side.is_empty() {
                         runtime.send(Message::DrawPartition(side, [from, here()]));
                     }
@@ -171,7 +171,7 @@ fn Ground(BackgroundProps { ring }: &BackgroundProps) -> Html {
         <svg class="ring-ground" viewBox={view_box()} aria-hidden="true" onpointerdown={&on_pointer}
             onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
             if let Some((from, to)) = line.filter(|(from, to)| from != to) {
-                { path("severed is-link", format!("M{}L{}", pair(from), pair(to))) }
+                { path("severed is-link", format!("M{}L{}", svg_point(from), svg_point(to))) }
             }
         </svg>
     }

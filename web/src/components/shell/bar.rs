@@ -42,14 +42,14 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 </span>
             }
             { notices(runtime, model) }
-            if !model.is_taught() {
+            if !model.is_lesson_shown() {
                 { undo_and_reset(runtime, model.can_undo) }
             }
             <button type="button" aria-haspopup="dialog" onclick={runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>
             <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.sends(RunMessage::CopyLink)}>{ text!("Share") }</button>
-            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_staged.to_string()}
+            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}
                 onclick={runtime.sends(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
             { main_menu(runtime, model) }

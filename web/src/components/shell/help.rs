@@ -92,7 +92,11 @@ fn row_of(row: &Row, on: bool) -> Html {
 }
 
 fn view_row(view: ViewKind, on: bool) -> Html {
-    line(vec![view.key().to_string()], format!("{}: {}", view.title(), view.tooltip()), !on)
+    line(
+        vec![view.shortcut_key().to_string()],
+        format!("{}: {}", view.title(), view.tooltip()),
+        !on,
+    )
 }
 
 fn line(keys: Vec<String>, does: String, off: bool) -> Html {

@@ -45,7 +45,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
         <>
             <div>
                 <small>{ text!("Inspect") }</small>
-                { for ViewKind::ALL[ViewKind::IN_ROW..].iter().map(view_entry) }
+                { for ViewKind::ALL[ViewKind::TAB_COUNT..].iter().map(view_entry) }
                 { for [Operation, Guarantees, Slos, Log].map(panel) }
             </div>
             <div>

@@ -21,7 +21,7 @@ pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             // A live region must be in the document before its text changes, or screen readers miss the change.
             <div role="status" aria-live="polite">
-                if let Some(share) = model.snapshot.replayed {
+                if let Some(share) = model.snapshot.replay_progress {
                     <p class="notice">
                         <span>{ text!("Replaying the linked run\u{2026}") }</span>
                         <progress max="1" value={format!("{share:.2}")} aria-label={text!("Replaying the run")} />

@@ -41,7 +41,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
             <div class="caption-acts">
                 { story_bar }
                 <div id={CHOICES} />
-                if matches!(model.embedding, None | Some(Embedding::Acting)) && !model.is_taught() && snapshot.example.is_none() {
+                if matches!(model.embedding, None | Some(Embedding::Acting)) && !model.is_lesson_shown() && snapshot.example.is_none() {
                     { offers(runtime, model) }
                 }
             </div>
@@ -57,7 +57,7 @@ fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
         // The rules of a lesson come at its end, and not with each run.
         let is_over = story.phase == Phase::Over && model.lesson.is_none();
         match (&story.prepared, story.step()) {
-            _ if story.phase == Phase::Left => {}
+            _ if story.phase == Phase::Suspended => {}
             (Some(timed), _) if is_over => {
                 let rules: Vec<&str> =
                     timed.story.rules.iter().map(|rule| translated(rule)).collect();
@@ -140,7 +140,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
             if let Some(tour) = model.tour {
-                if tour.is_left {
+                if tour.has_user_deviated {
                     <button type="button" class="link" onclick={runtime.sends(Offer::TourPart(tour.part))}>
                         { text!("Back to the tour") }
                     </button>

@@ -40,14 +40,15 @@ pub(crate) fn ViewTabs(props: &ViewTabsProps) -> Html {
             }
         }
     });
-    let has_tab = |(view, index): &(ViewKind, usize)| *index < ViewKind::IN_ROW || *view == shown;
+    let has_tab =
+        |(view, index): &(ViewKind, usize)| *index < ViewKind::TAB_COUNT || *view == shown;
     let tab = |view: ViewKind| {
         let chosen = view == shown;
         let on_click = runtime.sends(LayoutMessage::ShowView(view));
         html! {
             <button key={view.name()} type="button" role="tab" id={view.tab_id()}
-                title={format!("{} ({})", view.tooltip(), view.key())}
-                aria-keyshortcuts={format!("Alt+{0} {0}", view.key())}
+                title={format!("{} ({})", view.tooltip(), view.shortcut_key())}
+                aria-keyshortcuts={format!("Alt+{0} {0}", view.shortcut_key())}
                 aria-selected={chosen.to_string()} aria-controls={VIEW_BODY}
                 tabindex={if chosen { "0" } else { "-1" }} onclick={on_click}>
                 { view.title() }
@@ -90,10 +91,10 @@ fn switch_by_key(
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
         let view = match keys::within(KeyScope::Tabs, &event.key()) {
-            Some(Navigation::Previous) => shown.beside(false),
-            Some(Navigation::Next) => shown.beside(true),
+            Some(Navigation::Previous) => shown.neighbour(false),
+            Some(Navigation::Next) => shown.neighbour(true),
             Some(Navigation::First) => ViewKind::Ring,
-            Some(Navigation::Last) => ViewKind::Ring.beside(false),
+            Some(Navigation::Last) => ViewKind::Ring.neighbour(false),
             _ => return,
         };
         event.prevent_default();

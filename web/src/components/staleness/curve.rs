@@ -25,10 +25,10 @@ pub(super) fn curve(model: &ViewModel) -> Html {
     let Some(details) = &model.snapshot.readings.details else { return Html::default() };
     let quorum = model.snapshot.frame.quorum;
     let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
-    let shown = predictions.curve_of().unwrap_or(quorum);
+    let shown = predictions.curve_quorum().unwrap_or(quorum);
     let name = |other| format::quorum_label(shown, other);
     let previous =
-        predictions.previous.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
+        predictions.previous_curve.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
     let slowest_ms = predictions.slowest_ms(quorum.n()).unwrap_or(UNPREDICTED_MS);
     let plot = Rc::new(freshness.plot(&name(shown), previous, slowest_ms));

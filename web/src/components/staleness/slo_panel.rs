@@ -78,7 +78,7 @@ fn describe_window(window_ms: f64, compression: f64, speed: Option<Speed>) -> St
     };
     text!(
         "{window} At {speed}, the window takes {time} to pass. Run faster to see alerts.",
-        speed = speed.short(),
+        speed = speed.label(),
         time = configured_duration_ms(passes_ms)
     )
 }

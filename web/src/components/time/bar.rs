@@ -81,7 +81,7 @@ pub(crate) fn TimeBar(props: &TimeBarProps) -> Html {
 
 /// Describes how much of the run lies ahead, or that this is its furthest moment.
 fn describe_time_ahead(now: Instant, furthest: Instant, seeking: Option<Seeking>) -> String {
-    if seeking.is_some_and(|seeking| seeking.part.is_some()) {
+    if seeking.is_some_and(|seeking| seeking.progress.is_some()) {
         return text!("seeking\u{2026}").to_owned();
     }
     if furthest > now {

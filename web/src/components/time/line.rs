@@ -21,7 +21,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     } else {
         (Picture::Play, text!("Play"))
     };
-    let ((old, reads), quorum) = (snapshot.reads, snapshot.frame.quorum);
+    let ((old, reads), quorum) = (snapshot.read_counts, snapshot.frame.quorum);
     let [whole, milli, micro] = format::clock(snapshot.frame.now);
     let counted = if reads < READS_FOR_A_RATE {
         count!(reads, "{old} of # read", "{old} of # reads")
@@ -42,7 +42,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             <div class="line-track">
                 <div class="line-marks">
                     <Columns line={position.line.clone()} behind={position.behind} alerts={position.alerts.clone()} />
-                    if snapshot.opening.is_none() && !model.is_taught() && model.embedding.is_none() {
+                    if snapshot.opening.is_none() && !model.is_lesson_shown() && model.embedding.is_none() {
                         { plans(runtime, &snapshot.frame) }
                     }
                 </div>
@@ -57,14 +57,14 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             </p>
             <p class="line-clock">
                 { format::seconds(snapshot.frame.now) }
-                if let Some(passed) = snapshot.passed {
+                if let Some(passed) = snapshot.skipped_time {
                     <small>{ text!("{time} skipped", time = format::measured_duration(passed.length(snapshot.frame.now))) }</small>
                 }
             </p>
             <span class="visually-hidden" role="timer" aria-label={text!("Virtual time")}>
                 { format!("{whole}{}{milli}{micro} s", number(".")) }
             </span>
-            if !model.is_taught() {
+            if !model.is_lesson_shown() {
                 <button type="button" class="line-measure" onclick={runtime.sends(TimeMessage::Measure)}>
                     { if model.lesson.is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
                 </button>

@@ -41,7 +41,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     // In a run of length zero the thumb stands at the end.
     let most = position.furthest.as_us().max(1);
     let value = if position.furthest == Instant::ZERO { most } else { shown.as_us() };
-    let progress = seeking.and_then(|seeking| seeking.part);
+    let progress = seeking.and_then(|seeking| seeking.progress);
     html! {
         <div class="scrubber" style={format!("--part:{part:.5}")}>
             <TickRows ticks={position.ticks.clone()} {part} />

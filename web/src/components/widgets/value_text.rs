@@ -20,7 +20,7 @@ pub(crate) fn set_marks(marks: &Rc<ValueMarks>) {
 
 /// Returns the mark with which a value is drawn.
 pub(crate) fn mark_of(value: &str) -> ValueMark {
-    MARKS.with_borrow(|marks| marks.of(value))
+    MARKS.with_borrow(|marks| marks.mark_of(value))
 }
 
 /// Renders the mark of a value, for a place where the value stands beside it.

@@ -18,11 +18,11 @@ pub enum Field {
     /// The SLO that a choice of N, R and W has to meet.
     Slo,
     /// The smallest N to consider.
-    Least,
+    MinN,
     /// The largest N to consider.
-    Greatest,
+    MaxN,
     /// The number of a key's replicas that may be down.
-    Down,
+    ReplicasDown,
     /// The mean time between two writes of a key.
     WriteEvery,
     /// The number of nodes; empty if it is not known.
@@ -39,14 +39,14 @@ pub enum Field {
     Location,
     /// The consistency level of the measured operations; empty if it is not known.
     Level,
-    /// The replicas that a read is sent to, `all` or `quorum`; empty to use the default of the chosen latencies.
+    /// The replicas that a read is sent to, `choices` or `quorum`; empty to use the default of the chosen latencies.
     ReadsTo,
     /// The column that holds the times, if the file is a table.
     Column,
 }
 
 /// The number of fields.
-const FIELDS: usize = 14;
+const FIELD_COUNT: usize = 14;
 
 /// Where the advisor's latencies come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,18 +93,18 @@ pub(super) enum Edit {
 #[derive(Clone, Debug)]
 pub struct AdvisorState {
     /// The text of each field, indexed by `Field`.
-    fields: [String; FIELDS],
+    fields: [String; FIELD_COUNT],
     /// The file that was read last.
     pub file: Option<LatencyFile>,
     /// The latencies in use.
     pub latencies: Option<(LatencySource, Rc<Models>)>,
     /// The latest advice, or the error that prevented it.
     pub advice: Option<Result<Rc<Advice>, String>>,
-    selected: Option<Quorum>,
+    selected_quorum: Option<Quorum>,
     /// The scenarios of the runs that were opened with the current latencies.
-    opened: Vec<Rc<Scenario>>,
+    opened_scenarios: Vec<Rc<Scenario>>,
     /// The measurements from those runs, for each N, R and W.
-    measured: Vec<QuorumFigures>,
+    measurements: Vec<QuorumFigures>,
 }
 
 impl AdvisorState {
@@ -119,9 +119,9 @@ impl AdvisorState {
             file: None,
             latencies: None,
             advice: None,
-            selected: None,
-            opened: Vec::new(),
-            measured: Vec::new(),
+            selected_quorum: None,
+            opened_scenarios: Vec::new(),
+            measurements: Vec::new(),
         }
     }
 
@@ -145,10 +145,10 @@ impl AdvisorState {
     /// Returns a message if the text is not a positive number.
     pub fn nodes(&self) -> Result<Option<u16>, String> {
         let text = self.text(Field::Nodes).trim();
-        let number = || text.parse().ok().filter(|count: &u16| *count > 0);
+        let parse_count = || text.parse().ok().filter(|count: &u16| *count > 0);
         match text {
             "" => Ok(None),
-            _ => number()
+            _ => parse_count()
                 .map(Some)
                 .ok_or_else(|| text!("\u{201c}{text}\u{201d} is not a number of nodes")),
         }
@@ -167,8 +167,11 @@ impl AdvisorState {
     }
 
     fn reads_to(&self) -> Option<ReadsTo> {
-        let all = [("all", ReadsTo::All), ("quorum", ReadsTo::Quorum)];
-        all.into_iter().find(|choice| choice.0 == self.text(Field::ReadsTo)).map(|choice| choice.1)
+        let choices = [("all", ReadsTo::All), ("quorum", ReadsTo::Quorum)];
+        choices
+            .into_iter()
+            .find(|choice| choice.0 == self.text(Field::ReadsTo))
+            .map(|choice| choice.1)
     }
 
     /// Returns how the latencies were measured, or `None` if a field is invalid.
@@ -184,16 +187,16 @@ impl AdvisorState {
     }
 
     /// Returns the error message for a field, or `None` if its text is valid.
-    pub fn problem(&self, field: Field) -> Option<String> {
+    pub fn field_error(&self, field: Field) -> Option<String> {
         match field {
             Field::Slo => self.slo().err(),
             Field::WriteEvery => self.duration(field).err(),
             Field::Nodes => self.nodes().err(),
             Field::RoundTrip => self.round_trip().err(),
             Field::Level => self.level().err(),
-            Field::Least
-            | Field::Greatest
-            | Field::Down
+            Field::MinN
+            | Field::MaxN
+            | Field::ReplicasDown
             | Field::Unit
             | Field::Tag
             | Field::Column
@@ -222,23 +225,23 @@ impl AdvisorState {
         // N cannot exceed the number of nodes.
         let max_replicas = deployment.max_replicas();
         let [one, other] =
-            [number(Field::Least)?.min(max_replicas), number(Field::Greatest)?.min(max_replicas)];
-        let n = [one.min(other), one.max(other)];
-        let down = number(Field::Down)?;
-        Some(AdviceJob { deployment, slo: self.slo().ok()?, n, down })
+            [number(Field::MinN)?.min(max_replicas), number(Field::MaxN)?.min(max_replicas)];
+        let n_range = [one.min(other), one.max(other)];
+        let down = number(Field::ReplicasDown)?;
+        Some(AdviceJob { deployment, slo: self.slo().ok()?, n: n_range, down })
     }
 
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
     /// changed. `reading` is the job that is still running, if any.
     pub fn file_job(&self, reading: Option<&FileJob>) -> Option<FileJob> {
-        let latest = &*self.file.as_ref()?.job;
-        let job = reading.unwrap_or(latest);
-        if !Rc::ptr_eq(&job.bytes, &latest.bytes) {
+        let last_job = &*self.file.as_ref()?.job;
+        let job = reading.unwrap_or(last_job);
+        if !Rc::ptr_eq(&job.bytes, &last_job.bytes) {
             // A new file is being read, but the unit and the series in the form belong to the previous file.
             return None;
         }
         let text = |field| self.text(field).to_owned();
-        let next = FileJob {
+        let next_job = FileJob {
             format: text(Field::Format),
             unit: text(Field::Unit),
             tag: text(Field::Tag),
@@ -246,34 +249,36 @@ impl AdvisorState {
             setup: self.setup()?,
             ..job.clone()
         };
-        let choices =
+        let options =
             |job: &FileJob| [&job.format, &job.unit, &job.tag, &job.column].map(String::clone);
-        (choices(&next) != choices(job) || next.setup != job.setup).then_some(next)
+        (options(&next_job) != options(job) || next_job.setup != job.setup).then_some(next_job)
     }
 
     pub(super) fn apply(&mut self, edit: Edit) {
         match edit {
-            Edit::Use(source, legs) => self.take(source, legs.into()),
-            Edit::UseFile => self.take_file(),
+            Edit::Use(source, legs) => self.use_latencies(source, legs.into()),
+            Edit::UseFile => self.use_file_latencies(),
             Edit::Read(job, content) => {
                 if self.file.as_ref().is_none_or(|file| !Rc::ptr_eq(&file.job.bytes, &job.bytes)) {
                     self.fields[Field::Location as usize].clear();
                     self.fields[Field::Level as usize].clear();
                 }
-                let before = self.file.take().filter(|file| file.job.name == job.name);
-                let columns = match (&content.models, &before) {
-                    (Err(question), _) if content.asks(Setting::Column) => question.choices.clone(),
+                let previous_file = self.file.take().filter(|file| file.job.name == job.name);
+                let columns = match (&content.models, &previous_file) {
+                    (Err(question), _) if content.asks_about(Setting::Column) => {
+                        question.choices.clone()
+                    }
                     (_, Some(file)) if !job.column.is_empty() => file.columns.clone(),
                     _ => Vec::new(),
                 };
-                let before = before.filter(|_| !job.tag.is_empty());
-                let tags = before.map_or_else(|| content.tags.clone(), |file| file.tags);
+                let previous_file = previous_file.filter(|_| !job.tag.is_empty());
+                let tags = previous_file.map_or_else(|| content.tags.clone(), |file| file.tags);
                 self.fields[Field::Column as usize].clone_from(&job.column);
                 self.fields[Field::Format as usize].clone_from(&job.format);
                 self.fields[Field::Unit as usize].clone_from(&job.unit);
                 self.fields[Field::Tag as usize].clone_from(&job.tag);
                 self.file = Some(LatencyFile { job, content: Rc::new(content), tags, columns });
-                self.take_file();
+                self.use_file_latencies();
             }
             Edit::Set(field, text) => {
                 if matches!(field, Field::WriteEvery | Field::Nodes | Field::ReadsTo) {
@@ -282,15 +287,15 @@ impl AdvisorState {
                 self.fields[field as usize] = text;
             }
             Edit::Advised(advice) => self.advice = Some(advice.map(Rc::new)),
-            Edit::Select(quorum) => self.selected = Some(quorum),
+            Edit::Select(quorum) => self.selected_quorum = Some(quorum),
         }
     }
 
     /// Uses the latencies of the file, if they could be read. Otherwise it drops the latencies of any earlier file,
     /// because the form would show them under the new file's name.
-    fn take_file(&mut self) {
+    fn use_file_latencies(&mut self) {
         match self.file.as_ref().map(|file| file.content.models.clone()) {
-            Some(Ok(models)) => self.take(LatencySource::File, models),
+            Some(Ok(models)) => self.use_latencies(LatencySource::File, models),
             _ if matches!(self.latencies, Some((LatencySource::File, _))) => {
                 self.latencies = None;
                 self.advice = None;
@@ -300,54 +305,56 @@ impl AdvisorState {
     }
 
     /// Switches to other latencies, and discards the advice and the measurements for the previous latencies.
-    fn take(&mut self, source: LatencySource, latencies: Models) {
+    fn use_latencies(&mut self, source: LatencySource, latencies: Models) {
         self.latencies = Some((source, Rc::new(latencies)));
         self.advice = None;
         self.forget_runs();
     }
 
     fn forget_runs(&mut self) {
-        self.opened.clear();
-        self.measured.clear();
+        self.opened_scenarios.clear();
+        self.measurements.clear();
     }
 
     /// Records that a run was opened with the current latencies.
-    pub fn note_run(&mut self, scenario: Rc<Scenario>) {
-        self.opened.push(scenario);
+    pub fn record_opened_run(&mut self, scenario: Rc<Scenario>) {
+        self.opened_scenarios.push(scenario);
     }
 
     /// Whether a run of this scenario was opened with the current latencies.
     pub fn has_opened(&self, scenario: &Scenario) -> bool {
-        self.opened.iter().any(|opened| **opened == *scenario)
+        self.opened_scenarios.iter().any(|opened| **opened == *scenario)
     }
 
     /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
-    pub(super) fn measure(&mut self, lab: &Lab) {
+    pub(super) fn record_measurements(&mut self, lab: &Lab) {
         if lab.by_quorum_since().as_us() > 0 {
             return;
         }
         for figures in
             lab.by_quorum().into_iter().filter(|figures| figures.reads + figures.writes > 0)
         {
-            self.measured.retain(|measured| measured.quorum != figures.quorum);
-            self.measured.push(figures);
+            self.measurements.retain(|measured| measured.quorum != figures.quorum);
+            self.measurements.push(figures);
         }
     }
 
     /// Returns the measurements for an N, R and W, or `None` if no run has used that choice.
     pub fn measured(&self, quorum: Quorum) -> Option<&QuorumFigures> {
-        self.measured.iter().find(|measured| measured.quorum == quorum)
+        self.measurements.iter().find(|measured| measured.quorum == quorum)
     }
 
     /// Returns the selected row, or the best row if none is selected.
-    pub fn selected<'a>(&self, advice: &'a Advice) -> Option<&'a AdviceRow> {
-        let is_it = |row: &&AdviceRow| self.selected.is_some() && quorum(row) == self.selected;
-        advice.rows.iter().find(is_it).or_else(|| advice.rows.first())
+    pub fn selected_row<'a>(&self, advice: &'a Advice) -> Option<&'a AdviceRow> {
+        let is_selected = |row: &&AdviceRow| {
+            self.selected_quorum.is_some() && quorum_of(row) == self.selected_quorum
+        };
+        advice.rows.iter().find(is_selected).or_else(|| advice.rows.first())
     }
 }
 
 /// Returns the N, R and W of a row.
-pub fn quorum(row: &AdviceRow) -> Option<Quorum> {
+pub fn quorum_of(row: &AdviceRow) -> Option<Quorum> {
     Quorum::new(row.facts.n, row.facts.r, row.facts.w).ok()
 }
 
@@ -368,7 +375,7 @@ mod tests {
         let mut state = with_latencies();
         assert_eq!(state.advice_job().expect("all fields are possible").n, [1, 5]);
         state.apply(Edit::Set(Field::Slo, "quick".to_owned()));
-        assert!(state.problem(Field::Slo).is_some_and(|problem| problem.contains("quick")));
+        assert!(state.field_error(Field::Slo).is_some_and(|problem| problem.contains("quick")));
         assert_eq!(state.advice_job(), None);
     }
 
@@ -378,7 +385,7 @@ mod tests {
         state.apply(Edit::Set(Field::Nodes, "3".to_owned()));
         assert_eq!(state.advice_job().expect("a job").n, [1, 3]);
         state.apply(Edit::Set(Field::Nodes, "many".to_owned()));
-        assert!(state.problem(Field::Nodes).is_some());
+        assert!(state.field_error(Field::Nodes).is_some());
     }
 
     fn file() -> FileJob {
@@ -388,7 +395,7 @@ mod tests {
     /// Returns the state after reading a file that does not name its unit.
     fn with_file() -> AdvisorState {
         let mut state = with_latencies();
-        let content = FileContent::asking(Unread {
+        let content = FileContent::with_question(Unread {
             reason: "which unit?".to_owned(),
             setting: Some(Setting::Unit),
             choices: Vec::new(),
@@ -422,7 +429,7 @@ mod tests {
         let mut state = with_file();
         state.apply(Edit::Set(Field::Unit, "us".to_owned()));
         let reading = state.file_job(None).expect("it can be read now");
-        state.apply(Edit::Set(Field::Down, "0".to_owned()));
+        state.apply(Edit::Set(Field::ReplicasDown, "0".to_owned()));
         assert_eq!(state.file_job(Some(&reading)), None);
         state.apply(Edit::Set(Field::Unit, String::new()));
         assert_eq!(state.file_job(Some(&reading)).expect("another unit").unit, "");

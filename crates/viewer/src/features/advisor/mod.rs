@@ -11,12 +11,12 @@ use ringside_planning::advisor::AdviceRow;
 use ringside_planning::latencies::Setup;
 
 use form::Edit;
-pub use form::{AdvisorState, Field, LatencyFile, LatencySource, quorum};
+pub use form::{AdvisorState, Field, LatencyFile, LatencySource, quorum_of};
 
 use super::twins::{CompareWith, TwinsMessage};
 use crate::state::history::Origin;
 use crate::state::view::ViewKind;
-use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorOrder, FileJob};
+use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorRequest, FileJob};
 use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot};
 
@@ -43,11 +43,11 @@ pub struct Advisor {
     /// The form. It is created when it is first needed, with the SLO of the run that is shown at that time.
     state: Option<Rc<AdvisorState>>,
     /// The number of the latest request to the worker.
-    number: u32,
+    request_number: u32,
     /// The job that is reading a file, with the number of its request.
-    reading: Option<(u32, Rc<FileJob>)>,
+    pending_file_job: Option<(u32, Rc<FileJob>)>,
     /// The latest job that predicts the choices of N, R and W, with the number of its request.
-    advising: Option<(u32, AdviceJob)>,
+    latest_advice_job: Option<(u32, AdviceJob)>,
 }
 
 impl Advisor {
@@ -56,33 +56,36 @@ impl Advisor {
     }
 
     /// Sends a request to the worker, and returns the number of the request.
-    fn send(&mut self, session: &mut Session, order: &AdvisorOrder) -> u32 {
-        self.number += 1;
-        session.emit(Effect::SendToWorker(WorkerKind::Advisor, encode(&(self.number, order))));
-        self.number
+    fn send(&mut self, session: &mut Session, request: &AdvisorRequest) -> u32 {
+        self.request_number += 1;
+        session.emit(Effect::SendToWorker(
+            WorkerKind::Advisor,
+            encode(&(self.request_number, request)),
+        ));
+        self.request_number
     }
 
-    fn read(&mut self, session: &mut Session, job: FileJob) {
-        let number = self.send(session, &AdvisorOrder::Read(Box::new(job.clone())));
-        self.reading = Some((number, Rc::new(job)));
+    fn read_file(&mut self, session: &mut Session, job: FileJob) {
+        let number = self.send(session, &AdvisorRequest::Read(Box::new(job.clone())));
+        self.pending_file_job = Some((number, Rc::new(job)));
     }
 
     /// Applies an edit to the form, and asks the worker to read the file or to predict again if the edit requires that.
     fn edit(&mut self, session: &mut Session, edit: Edit) {
         if matches!(edit, Edit::Use(..) | Edit::UseFile | Edit::Read(..)) {
             // These edits discard the advice, so it has to be requested again.
-            self.advising = None;
+            self.latest_advice_job = None;
         }
         Rc::make_mut(self.state(session)).apply(edit);
         let state = self.state(session).clone();
-        if let Some(job) = state.file_job(self.reading.as_ref().map(|(_, job)| &**job)) {
-            self.read(session, job);
+        if let Some(job) = state.file_job(self.pending_file_job.as_ref().map(|(_, job)| &**job)) {
+            self.read_file(session, job);
         }
         if let Some(job) = state.advice_job()
-            && self.advising.as_ref().is_none_or(|(_, ordered)| *ordered != job)
+            && self.latest_advice_job.as_ref().is_none_or(|(_, sent_job)| *sent_job != job)
         {
-            let number = self.send(session, &AdvisorOrder::Advise(Box::new(job.clone())));
-            self.advising = Some((number, job));
+            let number = self.send(session, &AdvisorRequest::Advise(Box::new(job.clone())));
+            self.latest_advice_job = Some((number, job));
         }
     }
 
@@ -98,10 +101,11 @@ impl Advisor {
         self.edit(session, edit);
     }
 
-    fn take_answer(&mut self, session: &mut Session, (number, answer): (u32, AdvisorAnswer)) {
+    fn handle_answer(&mut self, session: &mut Session, (number, answer): (u32, AdvisorAnswer)) {
         match answer {
             AdvisorAnswer::Read(content) => {
-                let Some((_, job)) = self.reading.take_if(|(latest, _)| *latest == number) else {
+                let Some((_, job)) = self.pending_file_job.take_if(|(latest, _)| *latest == number)
+                else {
                     return;
                 };
                 match content {
@@ -114,7 +118,7 @@ impl Advisor {
                 }
             }
             AdvisorAnswer::Advised(advice) => {
-                if self.advising.as_ref().is_some_and(|(latest, _)| *latest == number) {
+                if self.latest_advice_job.as_ref().is_some_and(|(latest, _)| *latest == number) {
                     Rc::make_mut(self.state(session)).apply(Edit::Advised(advice));
                 }
             }
@@ -122,9 +126,12 @@ impl Advisor {
     }
 
     /// Returns the selected row with a scenario that runs it. If the scenario cannot be built, a notice says why.
-    fn selected(&mut self, session: &mut Session) -> Option<(AdviceRow, Scenario)> {
+    fn selected_row_and_scenario(
+        &mut self,
+        session: &mut Session,
+    ) -> Option<(AdviceRow, Scenario)> {
         let state = self.state(session).clone();
-        let row = state.selected(state.advice.as_ref()?.as_ref().ok()?)?;
+        let row = state.selected_row(state.advice.as_ref()?.as_ref().ok()?)?;
         match state.deployment()?.scenario(row) {
             Ok(scenario) => Some((row.clone(), scenario)),
             Err(error) => {
@@ -135,8 +142,8 @@ impl Advisor {
     }
 
     fn run_selected(&mut self, session: &mut Session) {
-        if let Some((_, scenario)) = self.selected(session) {
-            Rc::make_mut(self.state(session)).note_run(Rc::new(scenario.clone()));
+        if let Some((_, scenario)) = self.selected_row_and_scenario(session) {
+            Rc::make_mut(self.state(session)).record_opened_run(Rc::new(scenario.clone()));
             session.open_with_undo(scenario, Origin::Own, true);
         }
     }
@@ -144,16 +151,21 @@ impl Advisor {
     /// Compares the current run with the selected row. It uses a twin if only R or only W differs, and otherwise a
     /// separate run.
     fn compare_selected(&mut self, session: &mut Session) {
-        let Some((row, scenario)) = self.selected(session) else { return };
-        let Some(wanted) = quorum(&row) else {
+        let Some((row, scenario)) = self.selected_row_and_scenario(session) else { return };
+        let Some(advised_quorum) = quorum_of(&row) else {
             unreachable!("the advisor proposes only possible quorums");
         };
-        let has_latencies = self.state(session).has_opened(&session.run.scenario);
-        match differing_setting(session.lab().cluster().quorum(), wanted) {
-            Some(setting) if has_latencies => session.twin = Some(CompareWith::Setting(setting)),
+        let uses_advisor_latencies = self.state(session).has_opened(&session.run.scenario);
+        match differing_setting(session.lab().cluster().quorum(), advised_quorum) {
+            Some(setting) if uses_advisor_latencies => {
+                session.twin = Some(CompareWith::Setting(setting))
+            }
             _ => match Lab::open(scenario) {
                 Ok(lab) => {
-                    session.post(TwinsMessage::CompareAdvised(wanted, Rc::new(Timeline::new(lab))));
+                    session.post(TwinsMessage::CompareAdvised(
+                        advised_quorum,
+                        Rc::new(Timeline::new(lab)),
+                    ));
                 }
                 Err(error) => return session.refuse(error.to_string()),
             },
@@ -166,16 +178,18 @@ impl Feature for Advisor {
     fn handle(&mut self, session: &mut Session, message: Message) {
         let message = match message {
             Message::Advisor(message) => message,
-            Message::WorkerAnswer(_, answer) => return self.take_answer(session, decode(&answer)),
+            Message::WorkerAnswer(_, answer) => {
+                return self.handle_answer(session, decode(&answer));
+            }
             _ => unreachable!("the viewer routes each message to its feature"),
         };
         match message {
             AdvisorMessage::Use(source) => self.use_latencies(session, source),
             AdvisorMessage::ReadFile(name, bytes) => {
                 // The network and the store stay. The other circumstances belong to the previous file.
-                let before = self.state(session).setup().unwrap_or_default();
-                let setup = Setup { measured_at: None, level: None, ..before };
-                self.read(session, FileJob { name, bytes, setup, ..FileJob::default() });
+                let previous_setup = self.state(session).setup().unwrap_or_default();
+                let setup = Setup { measured_at: None, level: None, ..previous_setup };
+                self.read_file(session, FileJob { name, bytes, setup, ..FileJob::default() });
             }
             AdvisorMessage::Set(field, text) => self.edit(session, Edit::Set(field, text)),
             AdvisorMessage::Select(quorum) => {
@@ -192,7 +206,7 @@ impl Feature for Advisor {
         }
         let state = self.state(session);
         if state.has_opened(&session.run.scenario) {
-            Rc::make_mut(state).measure(session.lab());
+            Rc::make_mut(state).record_measurements(session.lab());
         }
         snapshot.advisor = Some(state.clone());
     }

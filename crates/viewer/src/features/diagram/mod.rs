@@ -133,7 +133,7 @@ impl Diagram {
         }
         let width_us = self.state.width.duration().as_us() as f64;
         let scale = Scale::new(room, self.state.begin_us(diagram.now), width_us, lanes.len());
-        let mut subject = Subject::new(diagram, &lanes, scale, session.layout.hidden);
+        let mut subject = Subject::new(diagram, &lanes, scale, session.layout.hidden_families);
         subject.selected = session.shown_operation();
         subject.chosen = self.state.chosen.and_then(|number| diagram.find(number));
         subject.highlighted_nodes = &session.selection.highlighted;
@@ -301,7 +301,7 @@ impl Feature for Diagram {
         }
         let is_opening = self.events.is_none();
         self.gather(session);
-        if is_opening && !session.is_story_leading() && self.misses_operation(session) {
+        if is_opening && !session.is_story_in_control() && self.misses_operation(session) {
             self.fit_operation(session);
         }
     }

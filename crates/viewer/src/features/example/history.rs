@@ -43,7 +43,7 @@ pub struct Card {
     /// The operation in textbook notation.
     pub label: String,
     /// For a read: the index of the card that wrote the value. It is `None` unless the cards are ordered.
-    pub source: Option<usize>,
+    pub source_write: Option<usize>,
     /// Whether the operation is part of the contradiction that the checker found.
     pub is_contradicted: bool,
 }
@@ -67,7 +67,7 @@ impl History {
         Self { record, remark, verdicts, stage: 1 }
     }
 
-    pub(super) fn show(&mut self, model: Model) {
+    pub(super) fn show_model(&mut self, model: Model) {
         self.stage = 2 * usize::from(model == Model::Causal) + 1;
     }
 
@@ -81,7 +81,7 @@ impl History {
     }
 
     /// Adds the verdict to `frame`, and its caption and picture to `snapshot`.
-    pub(super) fn describe(
+    pub(super) fn show(
         &self,
         session: &Session,
         snapshot: &mut Snapshot,
@@ -91,12 +91,12 @@ impl History {
         frame.model = Some(MODELS[index]);
         frame.is_asking = self.stage.is_multiple_of(2);
         let verdict = (!frame.is_asking).then_some(&self.verdicts[index]);
-        let verdict_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
-        snapshot.leading_sentence = Some(match (verdict, index) {
+        let headline_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
+        snapshot.override_sentence = Some(match (verdict, index) {
             (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),
             (None, _) => Caption::new(text!("Is this history causally consistent?"), ""),
-            _ if frame.is_presenting => Caption::new(verdict_of(index), ""),
-            _ => Caption::new(verdict_of(index), verdict_of(1 - index)),
+            _ if frame.is_presenting => Caption::new(headline_of(index), ""),
+            _ => Caption::new(headline_of(index), headline_of(1 - index)),
         });
         frame.notes =
             verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
@@ -127,7 +127,7 @@ impl History {
     fn picture(&self, verdict: Option<&OrderingVerdict>, line: u32) -> HistoryFrame {
         let history = &self.record.history;
         let operations = history.operations();
-        let all: Vec<OperationId> = (0..operations.len() as u32).map(OperationId).collect();
+        let all_ids: Vec<OperationId> = (0..operations.len() as u32).map(OperationId).collect();
         let (order, contradiction, legend) = match verdict {
             Some(OrderingVerdict::Explained(explanations))
                 if let Some(explanation) = self.explanation(explanations, line) =>
@@ -152,29 +152,29 @@ impl History {
                 text!("The history gives only the order within each process.").to_owned(),
             ),
         };
-        let shown = order.unwrap_or(&all);
+        let shown_ids = order.unwrap_or(&all_ids);
         let operation = |id: &OperationId| &operations[id.0 as usize];
         let card = |(index, id): (usize, &OperationId)| {
-            let own = operation(id);
+            let current = operation(id);
             let is_source = |other: &OperationId| {
-                operation(other).key == own.key && operation(other).call.written().is_some()
+                operation(other).key == current.key && operation(other).call.written().is_some()
             };
             Card {
-                lane: own.process as usize,
+                lane: current.process as usize,
                 label: notation(history, *id),
-                source: if order.is_some() && own.call.observed().is_some() {
-                    shown[..index].iter().rposition(is_source)
+                source_write: if order.is_some() && current.call.observed().is_some() {
+                    shown_ids[..index].iter().rposition(is_source)
                 } else {
                     None
                 },
                 is_contradicted: contradiction.contains(id),
             }
         };
-        let processes =
+        let process_count =
             operations.iter().map(|operation| operation.process + 1).max().unwrap_or_default();
         HistoryFrame {
-            processes: (0..processes).map(|process| history.process_name(process)).collect(),
-            cards: shown.iter().take(MAX_CARDS).enumerate().map(card).collect(),
+            processes: (0..process_count).map(|process| history.process_name(process)).collect(),
+            cards: shown_ids.iter().take(MAX_CARDS).enumerate().map(card).collect(),
             is_ordered: order.is_some(),
             legend,
         }

@@ -24,66 +24,67 @@ const LONGEST_FRAME_MS: f64 = 100.0;
 pub(super) struct Lines {
     steps: Vec<Step>,
     /// The time at which the setup is over.
-    begins: Instant,
+    setup_end: Instant,
     answers: Vec<Answer>,
     /// The key to show before any request: the key of the first answer, or else the first preloaded key.
     first_key: Option<String>,
     /// The index of the step that is shown, or `None` before the first step.
-    current: Option<usize>,
+    current_index: Option<usize>,
     /// The start times of the steps whose hidden answers have been revealed.
-    revealed: Vec<Instant>,
+    revealed_starts: Vec<Instant>,
     /// The time at which playback stops, if only one line is being played.
-    stop: Option<Instant>,
+    stop_at: Option<Instant>,
     /// The real time of the last frame while time runs, in milliseconds.
-    frame_ms: Option<f64>,
+    last_frame_ms: Option<f64>,
 }
 
 /// Returns the last instant before a step's commands run.
-const fn before(step: &Step) -> Instant {
+const fn just_before(step: &Step) -> Instant {
     Instant::from_us(step.start.as_us().saturating_sub(1))
 }
 
 impl Lines {
     pub(super) fn new(Example { scenario, steps, begins }: Example) -> Self {
-        let preloaded = scenario.events.iter().find_map(|event| match &event.command {
+        let preloaded_key = scenario.events.iter().find_map(|event| match &event.command {
             Command::Preload { key, .. } => Some(key.clone()),
             _ => None,
         });
         let Ok(answers) = scenario.names.clone().in_texts(|| answers_of(scenario)) else {
             unreachable!("the scenario of an example is checked");
         };
-        let first_key = answers.first().map(|answer| answer.key.clone()).or(preloaded);
+        let first_key = answers.first().map(|answer| answer.key.clone()).or(preloaded_key);
         Self {
             steps,
-            begins,
+            setup_end: begins,
             answers,
             first_key,
-            current: None,
-            revealed: Vec::new(),
-            stop: None,
-            frame_ms: None,
+            current_index: None,
+            revealed_starts: Vec::new(),
+            stop_at: None,
+            last_frame_ms: None,
         }
     }
 
     /// Returns the line at which a new text opens: the last answered line before the first question. Without such a
     /// line it returns the line of that question, or `u32::MAX` if there is no question either.
     pub(super) fn opening_line(&self) -> u32 {
-        let question =
+        let question_line =
             self.steps.iter().find(|step| step.is_question).map_or(u32::MAX, |step| step.line);
         let lines = self.answers.iter().filter_map(|answer| answer.line);
-        lines.filter(|line| *line < question).max().unwrap_or(question)
+        lines.filter(|line| *line < question_line).max().unwrap_or(question_line)
     }
 
     /// Whether the answers of the lines that begin at `start` are hidden.
     fn is_hidden(&self, start: Instant) -> bool {
-        let mut together = self.steps[self.steps.partition_point(|step| step.start < start)..]
+        let mut simultaneous_steps = self.steps
+            [self.steps.partition_point(|step| step.start < start)..]
             .iter()
             .take_while(|step| step.start == start);
-        together.any(|step| step.is_question) && !self.revealed.contains(&start)
+        simultaneous_steps.any(|step| step.is_question) && !self.revealed_starts.contains(&start)
     }
 
-    fn step(&self) -> Option<&Step> {
-        self.steps.get(self.current?)
+    fn current_step(&self) -> Option<&Step> {
+        self.steps.get(self.current_index?)
     }
 
     fn answer_of(&self, step: &Step) -> Option<&Answer> {
@@ -93,9 +94,9 @@ impl Lines {
     /// Seeks to the end of a line, or to its beginning if its answer is hidden. A line without a step counts as the
     /// closest earlier line that has a step.
     pub(super) fn move_to(&mut self, session: &mut Session, line: u32) {
-        self.current = self.steps.partition_point(|step| step.line <= line).checked_sub(1);
-        let moment = self.step().map_or(self.begins, |step| {
-            if self.is_hidden(step.start) { before(step) } else { step.end }
+        self.current_index = self.steps.partition_point(|step| step.line <= line).checked_sub(1);
+        let moment = self.current_step().map_or(self.setup_end, |step| {
+            if self.is_hidden(step.start) { just_before(step) } else { step.end }
         });
         seek(session, moment);
         self.select(session, line);
@@ -104,16 +105,20 @@ impl Lines {
     /// Tells the session which line, key and requests are shown.
     fn select(&self, session: &mut Session, line: u32) {
         let now = session.lab().now();
-        let asked = &self.answers[..self.answers.partition_point(|answer| answer.at <= now)];
-        let own = self.step().and_then(|step| self.answer_of(step));
-        let key = own.or(asked.last()).map(|answer| &answer.key).or(self.first_key.as_ref());
-        let on_key = asked
+        let answers_so_far =
+            &self.answers[..self.answers.partition_point(|answer| answer.at <= now)];
+        let line_answer = self.current_step().and_then(|step| self.answer_of(step));
+        let key = line_answer
+            .or(answers_so_far.last())
+            .map(|answer| &answer.key)
+            .or(self.first_key.as_ref());
+        let key_answers = answers_so_far
             .iter()
             .rev()
             .filter(|answer| Some(&answer.key) == key && !self.is_hidden(answer.at));
         // A write stays in the picture for longer than the reads after it.
         let mut requests: Vec<RequestId> = Vec::new();
-        for requested in on_key.filter_map(Answer::request) {
+        for requested in key_answers.filter_map(Answer::request) {
             let is_last_slot = requests.len() + 1 == MAX_SHOWN;
             if requests.len() < MAX_SHOWN
                 && (!is_last_slot || requested.operation != Operation::Get)
@@ -125,7 +130,7 @@ impl Lines {
         if let Some(key) = key {
             session.selection.key.clone_from(key);
         }
-        session.selection.operation = own
+        session.selection.operation = line_answer
             .filter(|answer| answer.at <= now)
             .and_then(Answer::request)
             .map(|requested| requested.request);
@@ -143,43 +148,46 @@ impl Lines {
     pub(super) fn follow_time(&mut self, session: &mut Session) {
         let now = session.lab().now();
         if !session.is_playing() {
-            self.stop = None;
-            self.frame_ms = None;
+            self.stop_at = None;
+            self.last_frame_ms = None;
         }
-        let started = self.steps.partition_point(|step| step.start <= now).checked_sub(1);
-        let start = started.map(|index| self.steps[index].start);
-        let is_asking =
-            self.step().is_some_and(|step| now == before(step) && self.is_hidden(step.start));
+        let started_index = self.steps.partition_point(|step| step.start <= now).checked_sub(1);
+        let start = started_index.map(|index| self.steps[index].start);
+        let is_asking = self
+            .current_step()
+            .is_some_and(|step| now == just_before(step) && self.is_hidden(step.start));
         if is_asking
-            || (start == self.step().map(|step| step.start)
+            || (start == self.current_step().map(|step| step.start)
                 && start.is_none_or(|start| !self.is_hidden(start)))
         {
             return;
         }
         // A user who moves time past a question has seen its answer.
-        self.revealed.extend(start);
-        self.current = started;
-        self.select(session, self.step().map_or(0, |step| step.line));
+        self.revealed_starts.extend(start);
+        self.current_index = started_index;
+        self.select(session, self.current_step().map_or(0, |step| step.line));
     }
 
     /// Finishes the line that is playing, or reveals the hidden answer, or begins the next line.
     pub(super) fn next(&mut self, session: &mut Session) {
         let now = session.lab().now();
-        match self.step().cloned() {
+        match self.current_step().cloned() {
             Some(step) if self.is_hidden(step.start) => {
-                self.revealed.push(step.start);
+                self.revealed_starts.push(step.start);
                 self.play_step(session, &step);
             }
             Some(step) if now < step.end => self.move_to(session, step.line),
-            shown => {
-                let next = self.steps.partition_point(|step| {
-                    shown.as_ref().is_some_and(|shown| step.start <= shown.start)
+            shown_step => {
+                let next_index = self.steps.partition_point(|step| {
+                    shown_step.as_ref().is_some_and(|shown| step.start <= shown.start)
                 });
-                let Some(start) = self.steps.get(next).map(|step| step.start) else { return };
-                let mut together = self.steps[next..].iter().take_while(|step| step.start == start);
-                let index = next + together.position(|step| step.is_question).unwrap_or_default();
+                let Some(start) = self.steps.get(next_index).map(|step| step.start) else { return };
+                let mut simultaneous_steps =
+                    self.steps[next_index..].iter().take_while(|step| step.start == start);
+                let index = next_index
+                    + simultaneous_steps.position(|step| step.is_question).unwrap_or_default();
                 let step = self.steps[index].clone();
-                self.current = Some(index);
+                self.current_index = Some(index);
                 if self.is_hidden(start) {
                     self.move_to(session, step.line);
                 } else {
@@ -191,8 +199,8 @@ impl Lines {
 
     /// Seeks to the end of the previous line, and hides the answer of the current line again.
     pub(super) fn previous(&mut self, session: &mut Session) {
-        let Some(start) = self.step().map(|step| step.start) else { return };
-        self.revealed.retain(|revealed| *revealed != start);
+        let Some(start) = self.current_step().map(|step| step.start) else { return };
+        self.revealed_starts.retain(|revealed| *revealed != start);
         let line =
             self.steps.iter().rev().find(|step| step.start < start).map_or(0, |step| step.line);
         self.move_to(session, line);
@@ -202,8 +210,8 @@ impl Lines {
         let is_animated = !session.environment.reduced_motion;
         seek(session, if is_animated { step.start } else { step.end });
         self.select(session, step.line);
-        self.stop = Some(step.end);
-        self.frame_ms = None;
+        self.stop_at = Some(step.end);
+        self.last_frame_ms = None;
         session.set_playing(is_animated);
     }
 
@@ -212,16 +220,20 @@ impl Lines {
     /// question.
     pub(super) fn play(&mut self, session: &mut Session, deadline: &Deadline) {
         let now_ms = session.now_ms();
-        let elapsed_ms =
-            self.frame_ms.replace(now_ms).map(|last_ms| (now_ms - last_ms).min(LONGEST_FRAME_MS));
+        let elapsed_ms = self
+            .last_frame_ms
+            .replace(now_ms)
+            .map(|last_ms| (now_ms - last_ms).min(LONGEST_FRAME_MS));
         let now = session.lab().now();
-        if elapsed_ms.is_none() && self.step().is_some_and(|step| self.is_hidden(step.start)) {
+        if elapsed_ms.is_none()
+            && self.current_step().is_some_and(|step| self.is_hidden(step.start))
+        {
             return self.next(session);
         }
         let question =
             self.steps.iter().find(|step| step.start > now && self.is_hidden(step.start));
-        let end = self.steps.last().map_or(self.begins, |step| step.end);
-        let stop = self.stop.or(question.map(before)).unwrap_or(end);
+        let end = self.steps.last().map_or(self.setup_end, |step| step.end);
+        let stop_at = self.stop_at.or(question.map(just_before)).unwrap_or(end);
         let timeline = &mut session.run.timeline;
         deadline.repeat(&mut || {
             let lab = timeline.lab();
@@ -229,20 +241,20 @@ impl Lines {
                 flight.held.is_none()
                     && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
             });
-            let next = if is_moving {
+            let next_time = if is_moving {
                 let us = elapsed_ms.unwrap_or_default() * US_PER_MS * session.speed.tempo.factor();
                 lab.now() + Duration::from_us(us.ceil() as u64)
             } else {
                 let next_line =
                     self.steps.iter().map(|step| step.start).find(|start| *start > lab.now());
-                lab.cluster().next_due().into_iter().chain(next_line).min().unwrap_or(stop)
+                lab.cluster().next_due().into_iter().chain(next_line).min().unwrap_or(stop_at)
             };
-            timeline.advance_to(next.min(stop).max(timeline.now()));
-            is_moving || timeline.now() >= stop
+            timeline.advance_to(next_time.min(stop_at).max(timeline.now()));
+            is_moving || timeline.now() >= stop_at
         });
-        if timeline.now() >= stop {
+        if timeline.now() >= stop_at {
             session.set_playing(false);
-            if let Some(step) = question.filter(|_| self.stop.is_none()) {
+            if let Some(step) = question.filter(|_| self.stop_at.is_none()) {
                 self.move_to(session, step.line);
             }
         }
@@ -256,44 +268,44 @@ impl Lines {
         frame: &mut ExampleFrame,
     ) {
         let now = session.lab().now();
-        let on_key = self
+        let key_requests = self
             .answers
             .iter()
             .filter(|answer| answer.key == session.selection.key)
             .filter_map(Answer::request);
-        let values: Vec<&str> = on_key
+        let values: Vec<&str> = key_requests
             .flat_map(|requested| requested.value.iter().chain(&requested.values))
             .take(12)
             .map(String::as_str)
             .collect();
-        session.mark_values(snapshot, &values);
+        session.assign_value_marks(snapshot, &values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
-            let mut shown = LineAnswer {
+            let mut line_answer = LineAnswer {
                 line: answer.line.unwrap_or_default(),
                 text: answer.summary.clone(),
                 values: Vec::new(),
                 is_warning: false,
             };
             if self.is_hidden(answer.at) {
-                text!("hidden").clone_into(&mut shown.text);
+                text!("hidden").clone_into(&mut line_answer.text);
             } else if frame.is_presenting && answer.ended.is_none_or(|ended| ended > now) {
-                text!("waiting").clone_into(&mut shown.text);
+                text!("waiting").clone_into(&mut line_answer.text);
             } else if let Some(requested) = answer.request() {
-                shown.values.clone_from(&requested.values);
-                shown.is_warning = requested.status != Status::Ok;
+                line_answer.values.clone_from(&requested.values);
+                line_answer.is_warning = requested.status != Status::Ok;
             }
-            frame.answers.push(shown);
+            frame.answers.push(line_answer);
         }
-        frame.is_asking = self.step().is_some_and(|step| self.is_hidden(step.start));
+        frame.is_asking = self.current_step().is_some_and(|step| self.is_hidden(step.start));
         if frame.is_asking || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring) {
-            snapshot.leading_sentence = Some(self.caption(snapshot, frame.is_asking));
+            snapshot.override_sentence = Some(self.caption(snapshot, frame.is_asking));
         }
     }
 
     fn caption(&self, snapshot: &Snapshot, is_asking: bool) -> Caption {
         let now = snapshot.frame.now;
-        let Some(step) = self.step() else {
+        let Some(step) = self.current_step() else {
             let quorum = snapshot.frame.quorum;
             let point = text!(
                 "A write waits for {w} of {n} replicas, and a read for {r}.",
@@ -310,25 +322,25 @@ impl Lines {
         };
         let Some(answer) = self.answer_of(step) else {
             // Requests from earlier lines may end during this line.
-            let ended = self.answers.iter().filter(|answer| {
+            let ended_answers = self.answers.iter().filter(|answer| {
                 answer.at < step.start
                     && answer.ended.is_some_and(|ended| (step.start..=now).contains(&ended))
             });
             return Caption::new(
                 step.sentence.clone(),
-                ended.take(2).map(Answer::sentence).collect::<Vec<_>>().join(" "),
+                ended_answers.take(2).map(Answer::sentence).collect::<Vec<_>>().join(" "),
             );
         };
         // The ring's caption counts the votes of the selected request.
-        let is_counted = snapshot.ring.answer.as_ref().map(|counted| counted.request)
+        let is_shown_on_ring = snapshot.ring.answer.as_ref().map(|ring_answer| ring_answer.request)
             == answer.request().map(|requested| requested.request);
-        let votes = if is_counted && answer.request().is_some() {
+        let votes = if is_shown_on_ring && answer.request().is_some() {
             snapshot.ring.caption.detail.as_str()
         } else {
             ""
         };
         if is_asking {
-            Caption::new(question(answer), text!("Guess first, and then show the answer."))
+            Caption::new(describe_question(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
             Caption::new(format!("{}.", capitalised(&answer.question())), votes)
         } else {
@@ -340,7 +352,7 @@ impl Lines {
     }
 }
 
-fn question(answer: &Answer) -> String {
+fn describe_question(answer: &Answer) -> String {
     let key = format::short_key(&answer.key);
     let Some(requested) = answer.request() else {
         return text!("What does each node hold of {key}?");

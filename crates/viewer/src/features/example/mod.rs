@@ -100,16 +100,16 @@ pub struct Editor {
     text: Rc<str>,
     revision: u32,
     /// The title to use if the text has no title.
-    title: String,
+    default_title: String,
     error: Option<ExampleError>,
     /// The last valid text, while the editor is open.
-    understood: Option<Understood>,
+    last_valid: Option<ParsedText>,
     /// The draft, once it has changed in this visit.
     draft: Option<Draft>,
 }
 
 /// A valid text with its parsed content.
-struct Understood {
+struct ParsedText {
     text: Rc<str>,
     content: Content,
 }
@@ -122,7 +122,7 @@ enum Content {
 /// The text that the user typed last, and the last version of that text that was valid.
 #[derive(Clone)]
 struct Draft {
-    understood: String,
+    valid_text: String,
     text: String,
 }
 
@@ -130,7 +130,7 @@ struct Draft {
 const SEPARATOR: char = '\0';
 
 /// Parses a text, and returns its content with the scenario that runs it.
-fn understand(text: &str, title: &str) -> Result<(Content, Scenario), ExampleError> {
+fn parse_text(text: &str, title: &str) -> Result<(Content, Scenario), ExampleError> {
     if TextbookHistory::is_one(text) {
         let history = TextbookHistory::parse(text)?;
         let scenario = carrier(text, history.title.as_deref().unwrap_or(title));
@@ -144,28 +144,25 @@ fn understand(text: &str, title: &str) -> Result<(Content, Scenario), ExampleErr
 impl Editor {
     fn draft(&self, session: &Session) -> Option<Draft> {
         self.draft.clone().or_else(|| {
-            let (understood, text) =
+            let (valid_text, text) =
                 session.environment.storage.get(StorageKey::Example)?.split_once(SEPARATOR)?;
-            Some(Draft { understood: understood.to_owned(), text: text.to_owned() })
+            Some(Draft { valid_text: valid_text.to_owned(), text: text.to_owned() })
         })
     }
 
     fn store_draft(&mut self, session: &mut Session) {
-        let understood = self
-            .understood
-            .as_ref()
-            .map(|understood| understood.text.to_string())
-            .unwrap_or_default();
-        session.store(StorageKey::Example, &format!("{understood}{SEPARATOR}{}", self.text));
-        self.draft = Some(Draft { understood, text: self.text.to_string() });
+        let valid_text =
+            self.last_valid.as_ref().map(|parsed| parsed.text.to_string()).unwrap_or_default();
+        session.store(StorageKey::Example, &format!("{valid_text}{SEPARATOR}{}", self.text));
+        self.draft = Some(Draft { valid_text, text: self.text.to_string() });
     }
 
     /// Opens the editor in a new entry of the browser's history.
     fn open(&mut self, session: &mut Session, title: &str) {
-        title.clone_into(&mut self.title);
+        title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
         if session.example.is_none() {
-            self.understood = None;
+            self.last_valid = None;
             session.open_with_undo(carrier("", title), Origin::Own, false);
         }
         session.set_lesson(None);
@@ -177,8 +174,8 @@ impl Editor {
     fn start(&mut self, session: &mut Session, starter: Option<usize>) {
         let draft = self.draft(session).filter(|_| starter.is_none());
         let starter = STARTERS[starter.unwrap_or_default().min(STARTERS.len() - 1)].text;
-        self.replace_text(session, draft.as_ref().map_or(starter, |draft| &draft.understood));
-        if let Some(draft) = draft.filter(|draft| draft.text != draft.understood) {
+        self.replace_text(session, draft.as_ref().map_or(starter, |draft| &draft.valid_text));
+        if let Some(draft) = draft.filter(|draft| draft.text != draft.valid_text) {
             self.replace_text(session, &draft.text);
         }
     }
@@ -186,31 +183,31 @@ impl Editor {
     /// Puts another text into the editor, and goes to its first question, or to its end if it has no question.
     fn replace_text(&mut self, session: &mut Session, text: &str) {
         self.revision += 1;
-        if self.understood.is_none() {
-            self.take_text(session, "");
+        if self.last_valid.is_none() {
+            self.set_text(session, "");
         }
-        self.take_text(session, text);
-        let line = match &self.understood {
-            Some(Understood { content: Content::Lines(lines), .. }) => lines.opening_line(),
+        self.set_text(session, text);
+        let line = match &self.last_valid {
+            Some(ParsedText { content: Content::Lines(lines), .. }) => lines.opening_line(),
             _ => 0,
         };
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
     }
 
     /// Sets the editor's text. If the text is valid, its run replaces the run that is shown.
-    fn take_text(&mut self, session: &mut Session, typed: &str) {
+    fn set_text(&mut self, session: &mut Session, typed: &str) {
         let text = normalized(typed);
         self.revision += u32::from(text != typed);
         self.text = text.into();
         self.error = None;
-        match understand(&self.text, &self.title) {
+        match parse_text(&self.text, &self.default_title) {
             Ok((content, scenario)) => {
                 let is_presenting =
                     session.example.as_ref().is_some_and(|position| position.is_presenting);
                 show_run(session, scenario);
                 session.example =
                     Some(ExamplePosition { is_presenting, ..ExamplePosition::default() });
-                self.understood = Some(Understood { text: self.text.clone(), content });
+                self.last_valid = Some(ParsedText { text: self.text.clone(), content });
             }
             Err(error) => self.error = Some(error),
         }
@@ -220,20 +217,20 @@ impl Editor {
     fn resume(&mut self, session: &mut Session, line: u32) {
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
-            text!("My example").clone_into(&mut self.title);
-            self.understood = None;
+            text!("My example").clone_into(&mut self.default_title);
+            self.last_valid = None;
             session.set_view(ViewKind::Messages);
             return self.start(session, None);
         };
-        let Ok((content, compiled)) = understand(&example.text, &scenario.title) else { return };
+        let Ok((content, compiled)) = parse_text(&example.text, &scenario.title) else { return };
         if !compiled.has_same_run(&scenario) || !session.lab().commands().is_empty() {
             return;
         }
-        self.title.clone_from(&scenario.title);
+        self.default_title.clone_from(&scenario.title);
         self.text = example.text.as_str().into();
         self.revision += 1;
         self.error = None;
-        self.understood = Some(Understood { text: self.text.clone(), content });
+        self.last_valid = Some(ParsedText { text: self.text.clone(), content });
         session.example = Some(ExamplePosition::default());
         if line == u32::MAX {
             session.set_view(ViewKind::Messages);
@@ -241,16 +238,16 @@ impl Editor {
         // A reload must not lose the line that was being typed.
         if let Some(draft) = self
             .draft(session)
-            .filter(|draft| draft.understood == example.text && draft.text != example.text)
+            .filter(|draft| draft.valid_text == example.text && draft.text != example.text)
         {
-            self.take_text(session, &draft.text);
+            self.set_text(session, &draft.text);
         }
         self.move_to(session, line);
     }
 
     fn move_to(&mut self, session: &mut Session, line: u32) {
         let line = line.min(self.text.lines().count() as u32 + 1);
-        match self.understood.as_mut().map(|understood| &mut understood.content) {
+        match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
             Some(Content::Lines(lines)) => lines.move_to(session, line),
             Some(Content::History(_)) => {
                 session.example.iter_mut().for_each(|position| position.line = line);
@@ -269,14 +266,14 @@ impl Editor {
             .text
             .split('\n')
             .zip(1..)
-            .map(|(own, number)| if number == line { &corrected } else { own });
+            .map(|(line_text, number)| if number == line { &corrected } else { line_text });
         let text = lines.collect::<Vec<_>>().join("\n");
         self.revision += 1;
         self.edit(session, &text, line);
     }
 
     fn edit(&mut self, session: &mut Session, text: &str, line: u32) {
-        self.take_text(session, text);
+        self.set_text(session, text);
         if self.error.is_none() {
             self.move_to(session, line);
         }
@@ -289,14 +286,14 @@ impl Editor {
             return;
         }
         position.is_presenting = is_presenting;
-        session.layout.is_staged = is_presenting;
+        session.layout.is_stage_on = is_presenting;
         self.revision += 1;
         if is_presenting {
             // Restart the run, because the timeline's marks for its future would give the answers away.
-            self.take_text(session, &self.text.clone());
+            self.set_text(session, &self.text.clone());
             self.move_to(session, 0);
-            if let Some(Understood { content: Content::History(history), .. }) =
-                &mut self.understood
+            if let Some(ParsedText { content: Content::History(history), .. }) =
+                &mut self.last_valid
             {
                 history.begin_presentation();
             }
@@ -304,7 +301,7 @@ impl Editor {
     }
 
     fn step(&mut self, session: &mut Session, is_forward: bool) {
-        match self.understood.as_mut().map(|understood| &mut understood.content) {
+        match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
             Some(Content::Lines(lines)) if is_forward => lines.next(session),
             Some(Content::Lines(lines)) => lines.previous(session),
             Some(Content::History(history)) => history.step(is_forward),
@@ -349,10 +346,10 @@ impl Feature for Editor {
             }
             ExampleMessage::Correct => self.correct(session),
             ExampleMessage::ShowModel(model) => {
-                if let Some(Understood { content: Content::History(history), .. }) =
-                    &mut self.understood
+                if let Some(ParsedText { content: Content::History(history), .. }) =
+                    &mut self.last_valid
                 {
-                    history.show(model);
+                    history.show_model(model);
                 }
             }
             ExampleMessage::Present(is_presenting) => self.present(session, is_presenting),
@@ -368,9 +365,9 @@ impl Feature for Editor {
     fn on_change(&mut self, session: &mut Session, change: Change) {
         // A reset opens the same scenario again.
         let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
-        let is_same =
-            self.understood.as_ref().is_some_and(|understood| Some(&*understood.text) == text);
-        if change == Change::Run && session.example.is_none() && is_same {
+        let is_same_text =
+            self.last_valid.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
+        if change == Change::Run && session.example.is_none() && is_same_text {
             self.resume(session, 0);
         }
     }
@@ -379,7 +376,7 @@ impl Feature for Editor {
         if session.example.is_none() || !session.is_playing() {
             return;
         }
-        match self.understood.as_mut().map(|understood| &mut understood.content) {
+        match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
             Some(Content::Lines(lines)) => lines.play(session, deadline),
             _ => session.set_playing(false),
         }
@@ -391,19 +388,19 @@ impl Feature for Editor {
             session.example = None;
         }
         match &session.example {
-            None => self.understood = None,
-            Some(position) if position.is_presenting && !session.layout.is_staged => {
+            None => self.last_valid = None,
+            Some(position) if position.is_presenting && !session.layout.is_stage_on => {
                 self.present(session, false);
             }
             Some(_) => {}
         }
-        if let Some(Understood { content: Content::Lines(lines), .. }) = &mut self.understood {
+        if let Some(ParsedText { content: Content::Lines(lines), .. }) = &mut self.last_valid {
             lines.follow_time(session);
         }
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let (Some(position), Some(understood)) = (session.example.clone(), &self.understood) else {
+        let (Some(position), Some(parsed)) = (session.example.clone(), &self.last_valid) else {
             return;
         };
         let mut frame = ExampleFrame {
@@ -418,18 +415,18 @@ impl Feature for Editor {
             is_asking: false,
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
-        match &understood.content {
+        match &parsed.content {
             Content::Lines(lines) => lines.show(session, snapshot, &mut frame),
-            Content::History(history) => history.describe(session, snapshot, &mut frame),
+            Content::History(history) => history.show(session, snapshot, &mut frame),
         }
         if self.error.is_some() {
-            let same = self
+            let unchanged_lines = self
                 .text
                 .lines()
-                .zip(understood.text.lines())
+                .zip(parsed.text.lines())
                 .take_while(|(new, old)| new == old)
                 .count();
-            frame.answers.retain(|answer| answer.line as usize <= same);
+            frame.answers.retain(|answer| answer.line as usize <= unchanged_lines);
         }
         snapshot.offers.clear();
         snapshot.example = Some(Rc::new(frame));

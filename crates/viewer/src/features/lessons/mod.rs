@@ -14,7 +14,7 @@ use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_mar
 use progress::Event;
 pub use progress::{Progress, QuestionStage};
 use quiz::Quiz;
-pub use quiz::Solved;
+pub use quiz::Solution;
 
 use super::navigation::RunMessage;
 use crate::state::history::Origin;
@@ -25,7 +25,7 @@ use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
 /// The number of journal entries that a trial or a grader examines between two deadline checks.
-const SLICE: u64 = 4_000;
+const SLICE_ENTRIES: u64 = 4_000;
 
 /// An action in a lesson.
 #[derive(Clone, Debug)]
@@ -64,7 +64,7 @@ pub struct LessonFrame {
     /// Whether the run is shown. A pure arithmetic question is asked without a picture.
     pub has_picture: bool,
     /// The answer to the open question, once it is known.
-    pub solved: Option<Rc<Solved>>,
+    pub solution: Option<Rc<Solution>>,
     /// The grade of the challenge, or the reason why the run can't be graded.
     pub grade: Option<Rc<Result<Grading, String>>>,
     /// Whether the challenge is being run to its end or is being graded.
@@ -75,29 +75,29 @@ pub struct LessonFrame {
 #[derive(Default)]
 pub struct Lessons {
     /// The lessons that were opened from files, and the built-in lessons that have been parsed so far.
-    known: Vec<Arc<Lesson>>,
+    loaded_lessons: Vec<Arc<Lesson>>,
     quiz: Option<Quiz>,
     /// The grader that is still running, and whether to copy the link when it finishes.
     grader: Option<(Grader, bool)>,
     /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the link
     /// afterwards.
-    check_at_end: Option<bool>,
+    grade_at_end: Option<bool>,
     grade: Option<Rc<Result<Grading, String>>>,
 }
 
 impl Lessons {
     /// Finds a lesson by name, among the opened files and the built-in lessons.
     fn find(&mut self, name: &str) -> Option<Arc<Lesson>> {
-        if let Some(lesson) = self.known.iter().find(|lesson| lesson.name == name) {
+        if let Some(lesson) = self.loaded_lessons.iter().find(|lesson| lesson.name == name) {
             return Some(lesson.clone());
         }
         let lesson = Arc::new(built_in(name)?.ok()?);
-        self.known.push(lesson.clone());
+        self.loaded_lessons.push(lesson.clone());
         Some(lesson)
     }
 
     /// Returns the open lesson and the position in it, or `None` if no lesson is open or the lesson does not exist.
-    fn open_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
+    fn current_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
         let position = session.lesson.clone()?;
         Some((self.find(&position.name)?, position))
     }
@@ -106,8 +106,8 @@ impl Lessons {
         match Lesson::parse(text) {
             Ok(lesson) => {
                 let position = LessonPosition::goal(&lesson.name);
-                self.known.retain(|known| known.name != lesson.name);
-                self.known.push(Arc::new(lesson));
+                self.loaded_lessons.retain(|loaded| loaded.name != lesson.name);
+                self.loaded_lessons.push(Arc::new(lesson));
                 self.go_to(session, Some(position));
                 let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {
@@ -136,7 +136,7 @@ impl Lessons {
 
     fn forget_grade(&mut self) {
         self.grader = None;
-        self.check_at_end = None;
+        self.grade_at_end = None;
         self.grade = None;
     }
 
@@ -184,7 +184,7 @@ impl Lessons {
     }
 
     fn next(&mut self, session: &mut Session) {
-        let Some((lesson, position)) = self.open_lesson(session) else { return };
+        let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, &position, 0),
             Section::Run(index) => {
@@ -205,12 +205,12 @@ impl Lessons {
                     session.go_to_challenge_start();
                 }
             }
-            Section::Challenge => self.check(session, false),
+            Section::Challenge => self.grade_challenge(session, false),
         }
     }
 
     fn try_freely(&mut self, session: &mut Session) {
-        if let Some((lesson, _)) = self.open_lesson(session)
+        if let Some((lesson, _)) = self.current_lesson(session)
             && self.open_run(session, lesson.free.scenario(), None)
         {
             session.show_view(ViewKind::Ring);
@@ -231,7 +231,7 @@ impl Lessons {
         let quiz = self.quiz.as_mut()?;
         let questions = &lesson.runs[index].questions;
         let is_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
-        let next_position = session.story.as_ref().and_then(|story| story.beside(true));
+        let next_position = session.story.as_ref().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
             Some(QuestionStage::Choose) if quiz.has_picture(questions) => {
@@ -251,7 +251,7 @@ impl Lessons {
                 session.go_in_story(position?, false);
             }
             Some(QuestionStage::Explain) => {
-                quiz.progress.apply(Event::GoOn);
+                quiz.progress.apply(Event::Continue);
                 session.set_playing(!is_over);
             }
             None if session.story.is_none() => return Some(index),
@@ -262,7 +262,7 @@ impl Lessons {
     }
 
     /// Runs the challenge to its end, and grades it there.
-    fn check(&mut self, session: &mut Session, copies_link: bool) {
+    fn grade_challenge(&mut self, session: &mut Session, should_copy_link: bool) {
         session.complete_seek();
         self.forget_grade();
         if session.challenge.is_none() {
@@ -270,28 +270,28 @@ impl Lessons {
         }
         session.drop_notice_of_action();
         if session.is_challenge_over() {
-            self.begin_grading(session, copies_link);
+            self.begin_grading(session, should_copy_link);
         } else {
-            session.measure();
-            self.check_at_end = Some(copies_link);
+            session.start_measurement();
+            self.grade_at_end = Some(should_copy_link);
         }
     }
 
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
-    fn begin_grading(&mut self, session: &mut Session, copies_link: bool) {
-        let Some((lesson, _)) = self.open_lesson(session) else { return };
+    fn begin_grading(&mut self, session: &mut Session, should_copy_link: bool) {
+        let Some((lesson, _)) = self.current_lesson(session) else { return };
         let grader =
             session.run.timeline.link().map_err(|error| error.to_string()).and_then(|link| {
                 let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
                 Grader::new(lesson, &link).map_err(|refused| refused.to_string())
             });
         match grader {
-            Ok(grader) => self.grader = Some((grader, copies_link)),
+            Ok(grader) => self.grader = Some((grader, should_copy_link)),
             Err(reason) => self.grade = Some(Rc::new(Err(reason))),
         }
     }
 
-    fn apply(&mut self, event: Event) {
+    fn apply_to_quiz(&mut self, event: Event) {
         if let Some(quiz) = &mut self.quiz {
             quiz.progress.apply(event);
         }
@@ -308,10 +308,12 @@ impl Feature for Lessons {
             LessonMessage::OpenFile(file, text) => self.open_file(session, &file, &text),
             LessonMessage::Close => self.go_to(session, None),
             LessonMessage::Next => self.next(session),
-            LessonMessage::Pick(choice) => self.apply(Event::Pick(choice)),
-            LessonMessage::CountHands(choice, hands) => self.apply(Event::Count(choice, hands)),
+            LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
+            LessonMessage::CountHands(choice, hands) => {
+                self.apply_to_quiz(Event::Count(choice, hands))
+            }
             LessonMessage::TryFreely => self.try_freely(session),
-            LessonMessage::CheckAndShare => self.check(session, true),
+            LessonMessage::CheckAndShare => self.grade_challenge(session, true),
             LessonMessage::ShowCalculated(scenario) => {
                 if self.open_run(session, (*scenario).clone(), None) {
                     session.show_view(ViewKind::Versions);
@@ -335,11 +337,12 @@ impl Feature for Lessons {
         if let Some(quiz) = &mut self.quiz {
             quiz.continue_solving(deadline);
         }
-        let graded =
-            self.grader.take_if(|(grader, _)| deadline.repeat(&mut || grader.advance(SLICE)));
-        if let Some((grader, copies_link)) = graded {
+        let finished_grader = self
+            .grader
+            .take_if(|(grader, _)| deadline.repeat(&mut || grader.advance(SLICE_ENTRIES)));
+        if let Some((grader, should_copy_link)) = finished_grader {
             self.grade = Some(Rc::new(Ok(grader.grading())));
-            if copies_link {
+            if should_copy_link {
                 session.post(RunMessage::CopyLink);
             }
         }
@@ -351,7 +354,7 @@ impl Feature for Lessons {
 
     fn update(&mut self, session: &mut Session) {
         self.quiz.take_if(|quiz| session.lesson.as_ref() != Some(&quiz.position));
-        let Some((lesson, position)) = self.open_lesson(session) else { return };
+        let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Challenge if lesson.challenge.is_none() => {
                 session.set_lesson(Some(position.at(Section::Goal)));
@@ -360,10 +363,10 @@ impl Feature for Lessons {
                 if session.challenge.is_none() {
                     session.challenge = lesson.challenge.clone().map(Rc::new);
                 }
-                if let Some(copies_link) = self.check_at_end.take_if(|_| !session.is_playing())
+                if let Some(should_copy_link) = self.grade_at_end.take_if(|_| !session.is_playing())
                     && session.is_challenge_over()
                 {
-                    self.begin_grading(session, copies_link);
+                    self.begin_grading(session, should_copy_link);
                 }
             }
             // Since this run was opened, a file may have replaced the lesson with a shorter version.
@@ -401,9 +404,9 @@ impl Feature for Lessons {
             builds_on,
             has_picture,
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
-            solved: self.quiz.as_ref().and_then(|quiz| quiz.solved.clone()),
+            solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             grade: self.grade.clone(),
-            is_checking: self.check_at_end.is_some() || self.grader.is_some(),
+            is_checking: self.grade_at_end.is_some() || self.grader.is_some(),
         }));
     }
 }

@@ -17,13 +17,13 @@ pub enum QuestionStage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Progress {
     /// The steps of the story after which the questions are asked, in ascending order.
-    steps: Vec<usize>,
+    question_steps: Vec<usize>,
     /// The number of questions asked so far, including the open question.
-    asked: usize,
+    asked_count: usize,
     /// The stage of the open question, or `None` if none is open.
     pub stage: Option<QuestionStage>,
     /// The index of the choice that the student has picked.
-    pub picked: Option<usize>,
+    pub picked_choice: Option<usize>,
     /// The show of hands for each choice, if the class votes.
     pub hands: Vec<u32>,
 }
@@ -46,32 +46,32 @@ pub(super) enum Event {
     /// The run has shown the answer.
     Answered,
     /// The student has read the explanation.
-    GoOn,
+    Continue,
 }
 
 impl Progress {
     /// Creates the progress at the beginning of a run.
-    pub(super) const fn new(steps: Vec<usize>) -> Self {
-        Self { steps, asked: 0, stage: None, picked: None, hands: Vec::new() }
+    pub(super) const fn new(question_steps: Vec<usize>) -> Self {
+        Self { question_steps, asked_count: 0, stage: None, picked_choice: None, hands: Vec::new() }
     }
 
     /// Returns the index of the open question, or `None` if no question is open.
-    pub fn open(&self) -> Option<usize> {
-        self.stage.and(self.asked.checked_sub(1))
+    pub fn open_question(&self) -> Option<usize> {
+        self.stage.and(self.asked_count.checked_sub(1))
     }
 
     /// Returns the number of questions asked so far, including the open question.
-    pub const fn asked(&self) -> usize {
-        self.asked
+    pub const fn asked_count(&self) -> usize {
+        self.asked_count
     }
 
     /// Opens the next question if the story has reached its step.
-    fn ask(&mut self, step: usize) {
-        if self.steps.get(self.asked).is_some_and(|next| *next <= step) {
+    fn ask_if_due(&mut self, step: usize) {
+        if self.question_steps.get(self.asked_count).is_some_and(|next| *next <= step) {
             // The student may have skipped a question.
-            self.asked = self.steps.partition_point(|asked_at| *asked_at <= step);
+            self.asked_count = self.question_steps.partition_point(|asked_at| *asked_at <= step);
             self.stage = Some(QuestionStage::Think);
-            self.picked = None;
+            self.picked_choice = None;
             self.hands.clear();
         }
     }
@@ -79,19 +79,22 @@ impl Progress {
     /// Applies an event. An event that does not fit the current stage is ignored.
     pub(super) fn apply(&mut self, event: Event) {
         match (event, self.stage) {
-            (Event::Reach(step), None) => self.ask(step),
+            (Event::Reach(step), None) => self.ask_if_due(step),
             // The next question waits until the open question has been explained.
             (Event::Reach(step), Some(QuestionStage::Await))
-                if self.steps.get(self.asked).is_some_and(|next| *next <= step) =>
+                if self.question_steps.get(self.asked_count).is_some_and(|next| *next <= step) =>
             {
                 self.stage = Some(QuestionStage::Explain);
             }
             // The student has moved to another step without answering.
             (Event::Reach(step), Some(QuestionStage::Think | QuestionStage::Choose))
-                if self.steps.get(self.asked - 1).is_some_and(|own| *own != step) =>
+                if self
+                    .question_steps
+                    .get(self.asked_count - 1)
+                    .is_some_and(|question_step| *question_step != step) =>
             {
                 self.stage = None;
-                self.ask(step);
+                self.ask_if_due(step);
             }
             (Event::End | Event::Answered, Some(QuestionStage::Await)) => {
                 self.stage = Some(QuestionStage::Explain)
@@ -99,7 +102,7 @@ impl Progress {
             (Event::ShowChoices, Some(QuestionStage::Think)) => {
                 self.stage = Some(QuestionStage::Choose)
             }
-            (Event::Pick(choice), Some(QuestionStage::Choose)) => self.picked = Some(choice),
+            (Event::Pick(choice), Some(QuestionStage::Choose)) => self.picked_choice = Some(choice),
             (Event::Count(choice, hands), Some(QuestionStage::Choose)) => {
                 if self.hands.len() <= choice {
                     self.hands.resize(choice + 1, 0);
@@ -107,7 +110,7 @@ impl Progress {
                 self.hands[choice] = hands;
             }
             (Event::Reveal, Some(QuestionStage::Choose)) => self.stage = Some(QuestionStage::Await),
-            (Event::GoOn, Some(QuestionStage::Explain)) => self.stage = None,
+            (Event::Continue, Some(QuestionStage::Explain)) => self.stage = None,
             _ => {}
         }
     }
@@ -135,7 +138,7 @@ mod tests {
             (Event::Pick(2), Some(QuestionStage::Choose)),
             (Event::Reveal, Some(QuestionStage::Await)),
             (Event::Answered, Some(QuestionStage::Explain)),
-            (Event::GoOn, None),
+            (Event::Continue, None),
         ];
         for end in 1..=acts.len() {
             let made: Vec<Event> = acts[..end].iter().map(|act| act.0).collect();
@@ -147,17 +150,23 @@ mod tests {
     fn a_question_waits_until_the_one_before_is_explained() {
         let begun = [Event::Reach(1), Event::ShowChoices, Event::Reveal, Event::Reach(3)];
         let mut progress = after(&begun);
-        assert_eq!((progress.open(), progress.stage), (Some(0), Some(QuestionStage::Explain)));
-        progress.apply(Event::GoOn);
+        assert_eq!(
+            (progress.open_question(), progress.stage),
+            (Some(0), Some(QuestionStage::Explain))
+        );
+        progress.apply(Event::Continue);
         progress.apply(Event::Reach(3));
-        assert_eq!((progress.open(), progress.stage), (Some(1), Some(QuestionStage::Think)));
+        assert_eq!(
+            (progress.open_question(), progress.stage),
+            (Some(1), Some(QuestionStage::Think))
+        );
     }
 
     #[test]
     fn who_goes_on_without_an_answer_is_not_asked_again() {
         let progress = after(&[Event::Reach(1), Event::Reach(2)]);
-        assert_eq!((progress.asked(), progress.stage), (1, None));
-        assert_eq!(after(&[Event::Reach(1), Event::Reach(3)]).open(), Some(1));
+        assert_eq!((progress.asked_count(), progress.stage), (1, None));
+        assert_eq!(after(&[Event::Reach(1), Event::Reach(3)]).open_question(), Some(1));
     }
 
     #[test]
@@ -179,12 +188,12 @@ mod tests {
                         "{context}"
                     );
                     if story_step.stop {
-                        assert_eq!(progress.open(), Some(explained), "{context}");
+                        assert_eq!(progress.open_question(), Some(explained), "{context}");
                         let acts =
                             [Event::ShowChoices, Event::Pick(0), Event::Reveal, Event::Answered];
                         acts.into_iter().for_each(|act| progress.apply(act));
                         assert_eq!(progress.stage, Some(QuestionStage::Explain), "{context}");
-                        progress.apply(Event::GoOn);
+                        progress.apply(Event::Continue);
                         explained += 1;
                     }
                 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Instant;
 use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 
-use super::SLICE;
+use super::SLICE_ENTRIES;
 use super::progress::{Event, Progress, QuestionStage};
 use crate::state::lesson::LessonPosition;
 use crate::state::slide::Slide;
@@ -14,14 +14,14 @@ use crate::{Deadline, Session};
 
 /// The answer to a question, with the moment up to which the run was continued for it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Solved {
+pub struct Solution {
     /// What the run shows of each choice.
     pub answer: Answer,
     /// The end of the trial.
     pub until: Instant,
 }
 
-impl Solved {
+impl Solution {
     /// Returns the moment that decided the answer: the run shows it from then on.
     pub fn shown_at(&self) -> Instant {
         let right = self.answer.right().and_then(|right| self.answer.findings.get(right));
@@ -35,18 +35,18 @@ pub(super) struct Quiz {
     pub(super) progress: Progress,
     /// The copy of the run that goes ahead to answer the open question, while the student thinks.
     trial: Option<Trial>,
-    pub(super) solved: Option<Rc<Solved>>,
+    pub(super) solution: Option<Rc<Solution>>,
 }
 
 impl Quiz {
     pub(super) fn new(position: LessonPosition, questions: &[Question]) -> Self {
         let progress = Progress::new(questions.iter().map(Question::index).collect());
-        Self { position, progress, trial: None, solved: None }
+        Self { position, progress, trial: None, solution: None }
     }
 
     /// Follows the story: opens the question of its step, and explains the answer once the run has shown it.
     pub(super) fn follow_story(&mut self, session: &mut Session, questions: &[Question]) {
-        let open_before = self.progress.open();
+        let open_before = self.progress.open_question();
         let stage_before = self.progress.stage;
         if let Some(story) = &session.story {
             if let Some(step) = story.shown {
@@ -56,7 +56,7 @@ impl Quiz {
                 self.progress.apply(Event::End);
             }
         }
-        let is_other_question = self.progress.open() != open_before;
+        let is_other_question = self.progress.open_question() != open_before;
         if is_other_question {
             self.begin_trial(session, questions);
         }
@@ -83,10 +83,10 @@ impl Quiz {
         session: &Session,
         questions: &[Question],
     ) -> Option<usize> {
-        let open = self.progress.open()?;
+        let open = self.progress.open_question()?;
         let steps = &session.story.as_ref()?.prepared.as_ref()?.timed_story.steps;
         let decided = || {
-            let at = self.solved.as_ref()?.shown_at();
+            let at = self.solution.as_ref()?.shown_at();
             Some(steps.partition_point(|step| step.at < at).max(questions[open].index() + 1))
         };
         let latest =
@@ -97,17 +97,18 @@ impl Quiz {
     /// Whether the run is shown now. It is hidden during an arithmetic question, and throughout a run that has only
     /// such questions.
     pub(super) fn has_picture(&self, questions: &[Question]) -> bool {
-        match self.progress.open() {
+        match self.progress.open_question() {
             Some(open) => questions[open].has_picture(),
             None => questions.is_empty() || questions.iter().any(Question::has_picture),
         }
     }
 
     fn begin_trial(&mut self, session: &mut Session, questions: &[Question]) {
-        self.solved = None;
+        self.solution = None;
         self.trial = None;
         let prepared_story = session.story.as_ref().and_then(|story| story.prepared.clone());
-        if let (Some(open), Some(prepared_story)) = (self.progress.open(), prepared_story) {
+        if let (Some(open), Some(prepared_story)) = (self.progress.open_question(), prepared_story)
+        {
             match questions[open].ask((*session.run.scenario).clone(), &prepared_story.timed_story)
             {
                 Ok(trial) => self.trial = Some(trial),
@@ -122,16 +123,16 @@ impl Quiz {
 
     pub(super) fn continue_solving(&mut self, deadline: &Deadline) {
         if let Some(trial) =
-            self.trial.take_if(|trial| deadline.repeat(&mut || trial.advance(SLICE)))
+            self.trial.take_if(|trial| deadline.repeat(&mut || trial.advance(SLICE_ENTRIES)))
         {
             let answer = Answer { findings: trial.findings() };
-            self.solved = Some(Rc::new(Solved { answer, until: trial.until() }));
+            self.solution = Some(Rc::new(Solution { answer, until: trial.until() }));
         }
     }
 
     /// Returns the question for the caption and the second window, or `None` once the run continues.
     pub(super) fn slide(&self, lesson: &Lesson, questions: &[Question]) -> Option<Slide> {
-        let question = &questions[self.progress.open()?];
+        let question = &questions[self.progress.open_question()?];
         let mut slide = Slide::new(lesson.text.get(&question.id).to_owned());
         match self.progress.stage? {
             QuestionStage::Think => {}

@@ -123,7 +123,7 @@ fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeSummary) 
             number = line.differing
         ),
     };
-    let detail = if frame.renewed_level != Some(0) {
+    let detail = if frame.updated_level != Some(0) {
         text!("The hashes change from the leaf up.")
     } else if shown.bytes.moved > shown.bytes.full {
         text!("Here the hashes cost more than they save: trees pay off only with many keys.")

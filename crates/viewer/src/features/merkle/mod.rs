@@ -17,9 +17,9 @@ use crate::state::view::ViewKind;
 use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame};
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
-const AHEAD: Duration = Duration::from_ms(10_000);
+const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
 /// The real time that the new hashes of a repair take to rise from the leaf to the root, in milliseconds.
-const RISING_MS: f64 = 1_600.0;
+const HASH_RISE_MS: f64 = 1_600.0;
 
 /// An action in the Merkle trees view.
 #[derive(Clone, Copy, Debug)]
@@ -49,19 +49,19 @@ pub struct MerkleFrame {
     pub deepest_level: u8,
     /// At this level and below, the trees show their current hashes instead of the hashes that were compared. It is
     /// `None` before a repair.
-    pub renewed_level: Option<u8>,
+    pub updated_level: Option<u8>,
     /// The selected key.
     pub key: Option<String>,
     /// The exchange that the user has chosen in the details panel.
-    pub chosen: Option<RequestId>,
+    pub chosen_exchange: Option<RequestId>,
     /// The latest exchanges, newest first.
-    pub lines: Vec<ExchangeSummary>,
+    pub recent_exchanges: Vec<ExchangeSummary>,
 }
 
 impl MerkleFrame {
     /// Returns the hashes to show for a tree node, one for each of the two replicas.
     pub fn hashes(&self, node: &TreeNode) -> [u64; 2] {
-        if self.renewed_level.is_some_and(|level| node.level >= level) {
+        if self.updated_level.is_some_and(|level| node.level >= level) {
             node.hashes_now
         } else {
             node.hashes
@@ -73,7 +73,7 @@ impl MerkleFrame {
         let root = self
             .exchange
             .iter()
-            .flat_map(|shown| &shown.trees)
+            .flat_map(|exchange_frame| &exchange_frame.trees)
             .find_map(|trees| trees.nodes.first());
         root.map(|root| self.hashes(root)).is_some_and(|[one, other]| one != other)
     }
@@ -82,66 +82,85 @@ impl MerkleFrame {
 /// The feature that builds the Merkle trees view.
 #[derive(Debug, Default)]
 pub struct Merkle {
-    chosen: Option<RequestId>,
-    range: Option<usize>,
+    chosen_exchange: Option<RequestId>,
+    chosen_range: Option<usize>,
     /// The last exchange that was shown before its repair, and the real time at which it was last shown unrepaired, in
     /// milliseconds.
-    unrepaired: Option<(RequestId, f64)>,
+    unrepaired_exchange: Option<(RequestId, f64)>,
 }
 
 impl Merkle {
     /// Chooses the trees to show. It prefers an exchange that is being followed, then an exchange that repairs a key,
     /// and then the current trees of two replicas.
-    fn choose(
+    fn choose_trees(
         &self,
         session: &Session,
         key: Option<&KeyFrame>,
-        lines: &[ExchangeSummary],
+        recent_exchanges: &[ExchangeSummary],
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
-        let is_kept = |exchange: &RequestId| lines.iter().any(|line| line.exchange == *exchange);
-        let story_exchange = exchanges_of_story(session).find(is_kept);
-        let mut followed =
-            [self.chosen, story_exchange, session.followed_exchange()].into_iter().flatten();
+        let is_recent =
+            |exchange: &RequestId| recent_exchanges.iter().any(|line| line.exchange == *exchange);
+        let story_exchange = exchanges_of_story(session).find(is_recent);
+        let mut followed_exchanges =
+            [self.chosen_exchange, story_exchange, session.followed_exchange()]
+                .into_iter()
+                .flatten();
         // Keep showing a past repair if the key differs only because a write may still be in flight.
         let is_quiet = !lab.workload().on
             && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
         let is_stale = is_quiet && key.is_some_and(|key| !key.agreed);
-        let repaired =
-            || lines.iter().find(|line| line.has_repaired && !is_stale).map(|line| line.exchange);
-        let exchange =
-            followed.find(is_kept).or_else(|| lab.repairing_exchange()).or_else(repaired);
+        let last_repair = || {
+            recent_exchanges
+                .iter()
+                .find(|line| line.has_repaired && !is_stale)
+                .map(|line| line.exchange)
+        };
+        let exchange = followed_exchanges
+            .find(is_recent)
+            .or_else(|| lab.repairing_exchange())
+            .or_else(last_repair);
         let trees = |range| match exchange {
             Some(exchange) => exchange_trees(lab, exchange, range),
-            None => present_trees(lab, key, range),
+            None => current_trees(lab, key, range),
         };
-        let shown = trees(self.range)?;
+        let exchange_frame = trees(self.chosen_range)?;
         let has_key = |range: &RangeSummary| {
             let [start, end] = range.bounds;
             key.is_some_and(|key| {
                 (key.position - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
             })
         };
-        match shown.ranges.iter().position(|range| range.differs == Some(true) && has_key(range)) {
-            Some(own) if self.range.is_none() && shown.trees.as_ref()?.index != own => {
-                trees(Some(own))
+        match exchange_frame
+            .ranges
+            .iter()
+            .position(|range| range.differs == Some(true) && has_key(range))
+        {
+            Some(key_range)
+                if self.chosen_range.is_none()
+                    && exchange_frame.trees.as_ref()?.index != key_range =>
+            {
+                trees(Some(key_range))
             }
-            _ => Some(shown),
+            _ => Some(exchange_frame),
         }
     }
 
     /// Returns the level that the new hashes of a repair have reached as they rise from the leaf to the root.
-    fn renewed_level(&mut self, session: &Session, shown: &ExchangeFrame) -> Option<u8> {
-        let line = shown.exchange.as_ref()?;
+    fn updated_level(&mut self, session: &Session, exchange_frame: &ExchangeFrame) -> Option<u8> {
+        let line = exchange_frame.exchange.as_ref()?;
         if !line.has_repaired {
-            self.unrepaired = Some((line.exchange, session.now_ms()));
+            self.unrepaired_exchange = Some((line.exchange, session.now_ms()));
             return None;
         }
-        let watched = self
-            .unrepaired
+        let watched_exchange = self
+            .unrepaired_exchange
             .filter(|(exchange, _)| *exchange == line.exchange && session.is_playing());
-        let share = watched.map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / RISING_MS);
-        Some(shown.depth.saturating_sub((share * f64::from(shown.depth)) as u8))
+        let progress =
+            watched_exchange.map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / HASH_RISE_MS);
+        Some(
+            exchange_frame.depth.saturating_sub((progress * f64::from(exchange_frame.depth)) as u8),
+        )
     }
 }
 
@@ -153,14 +172,14 @@ impl Feature for Merkle {
         session.complete_seek();
         let (exchange, goal) = match message {
             MerkleMessage::Choose(exchange) => {
-                self.range = None;
-                return self.chosen = exchange;
+                self.chosen_range = None;
+                return self.chosen_exchange = exchange;
             }
-            MerkleMessage::SetRange(range) => return self.range = Some(range),
+            MerkleMessage::SetRange(range) => return self.chosen_range = Some(range),
             MerkleMessage::LoseWrite => return lost_write::lose_write(session),
             MerkleMessage::StepForward(exchange) => (
                 exchange,
-                Goal::Ahead(Landmark::ExchangeStep(exchange), session.lab().now() + AHEAD),
+                Goal::Ahead(Landmark::ExchangeStep(exchange), session.lab().now() + SEARCH_AHEAD),
             ),
             MerkleMessage::StepBack(exchange) => (
                 exchange,
@@ -185,8 +204,8 @@ impl Feature for Merkle {
 
     fn update(&mut self, session: &mut Session) {
         if !session.shows_details() {
-            self.chosen = None;
-            self.range = None;
+            self.chosen_exchange = None;
+            self.chosen_range = None;
         }
         // At this view's automatic pace, the pacing stops following a finished exchange. Otherwise that is done here.
         let is_paced = session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
@@ -202,56 +221,61 @@ impl Feature for Merkle {
         if session.layout.view != ViewKind::Merkle {
             return;
         }
-        let lines = session.lab().exchanges();
+        let recent_exchanges = session.lab().exchanges();
         let key = snapshot.frame.key.as_ref();
         let settings = snapshot.frame.settings.anti_entropy;
-        let exchange = self.choose(session, key, &lines);
-        let line = exchange.as_ref().and_then(|shown| shown.exchange.as_ref());
-        let compared =
-            exchange.iter().flat_map(|shown| &shown.ranges).any(|range| range.differs.is_some());
+        let exchange = self.choose_trees(session, key, &recent_exchanges);
+        let line = exchange.as_ref().and_then(|exchange_frame| exchange_frame.exchange.as_ref());
+        let is_compared = exchange
+            .iter()
+            .flat_map(|exchange_frame| &exchange_frame.ranges)
+            .any(|range| range.differs.is_some());
         let frame = MerkleFrame {
-            is_compared: compared,
+            is_compared,
             // Show only the roots while the trees wait for an exchange.
             deepest_level: if line.is_none() && settings.on { 0 } else { u8::MAX },
-            renewed_level: exchange.as_ref().and_then(|shown| self.renewed_level(session, shown)),
+            updated_level: exchange
+                .as_ref()
+                .and_then(|exchange_frame| self.updated_level(session, exchange_frame)),
             key: key.map(|key| key.key.clone()),
-            chosen: self.chosen,
+            chosen_exchange: self.chosen_exchange,
             exchange,
-            lines,
+            recent_exchanges,
         };
         snapshot.view_sentence = Some(caption::caption(&frame, settings));
-        session.offer(snapshot, offers(&frame, session.lab()));
+        session.add_offers(snapshot, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
 }
 
 /// Lists the exchanges of the story's steps up to and including the next step, latest first.
 fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
-    let story = session.story.as_ref().filter(|story| story.leads());
+    let story = session.story.as_ref().filter(|story| story.is_in_control());
     let steps = story.and_then(|story| {
         let steps = &story.prepared.as_ref()?.timed_story.steps;
         Some(&steps[..steps.len().min(story.shown? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();
-    let of_exchange =
+    let exchange_steps =
         steps.filter(|step| matches!(step.step.when, Moment::Difference(_) | Moment::Exchanged(_)));
-    of_exchange.filter_map(|step| step.request)
+    exchange_steps.filter_map(|step| step.request)
 }
 
 /// Returns the trees of an exchange. Until its root hashes have arrived, it returns the current roots instead.
 fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
-    let mut shown = lab.exchange(exchange, range)?;
-    if shown.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
-        shown.trees = lab.standing_trees(shown.ends, range).and_then(|present| present.trees);
-        if let Some(trees) = &mut shown.trees {
+    let mut exchange_frame = lab.exchange(exchange, range)?;
+    if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
+        exchange_frame.trees =
+            lab.standing_trees(exchange_frame.ends, range).and_then(|current| current.trees);
+        if let Some(trees) = &mut exchange_frame.trees {
             trees.nodes.truncate(1);
         }
     }
-    Some(shown)
+    Some(exchange_frame)
 }
 
 /// Returns the current trees of two replicas of a key, preferring two replicas that disagree on the key.
-fn present_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Option<ExchangeFrame> {
+fn current_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Option<ExchangeFrame> {
     let ends = if let Some((first, others)) = key.and_then(|key| key.replicas.split_first()) {
         let differing = others.iter().find(|replica| replica.versions != first.versions);
         [first.node, differing.or(others.first())?.node]
@@ -263,11 +287,11 @@ fn present_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Opt
 }
 
 fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
-    let Some(shown) = &frame.exchange else { return Vec::new() };
+    let Some(exchange_frame) = &frame.exchange else { return Vec::new() };
     let is_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
-    match &shown.exchange {
+    match &exchange_frame.exchange {
         Some(line) if lab.is_under_way(line.exchange) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
         None if frame.do_roots_differ() && is_on => Vec::new(),

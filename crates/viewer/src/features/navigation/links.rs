@@ -25,7 +25,7 @@ impl Link {
     /// Reads a fragment, which may have been passed on by mail or chat. The error is the end of a sentence for the user.
     fn read(fragment: &str) -> Result<Self, String> {
         let link = clean_link(fragment);
-        let mut view = ViewParams::read(&link);
+        let mut view = ViewParams::parse(&link);
         if !link.starts_with('?') || view == ViewParams::default() {
             let (lab, moment) = Lab::open_link(&link).map_err(|error| error.to_string())?;
             // A link from the command line has no view. If it carries a typed example, that opens at its end.
@@ -78,7 +78,7 @@ impl Session {
     fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
         let tour = view.tour;
         let has_example = view.example.is_some();
-        self.adopt(view);
+        self.apply_view_params(view);
         if let Some(number) = tour {
             self.begin_tour(number.saturating_sub(1));
         } else if replay.is_none() && !has_example {
@@ -106,7 +106,7 @@ impl Session {
         }
         let Some(fragment) = fragment else {
             let entry = marked.unwrap_or_else(|| self.next_entry(Origin::Own));
-            self.switch_run(Run::of_first_visit(), None, entry);
+            self.switch_run(Run::for_first_visit(), None, entry);
             self.mark_entry();
             return self.begin_opening();
         };

@@ -157,7 +157,7 @@ impl Session {
         self.set_lesson(None);
         self.show_panel(None);
         self.show_view(ViewKind::Ring);
-        self.speed = self.speed.automatic(true);
+        self.speed = self.speed.with_automatic(true);
         self.reset_form();
         self.show_first_value();
         self.tour = Some(TourPosition::start(part));
@@ -215,7 +215,7 @@ impl Session {
         &mut self,
         scenario: Scenario,
         origin: Origin,
-        plays: bool,
+        should_play: bool,
     ) -> bool {
         self.complete_seek();
         let notice = (self.run.has_begun() && !self.is_untouched_opening()).then(|| {
@@ -226,7 +226,7 @@ impl Session {
         if !self.open_scenario(scenario, origin) {
             return false;
         }
-        self.set_playing(plays);
+        self.set_playing(should_play);
         if let Some(notice) = notice {
             self.notify(notice);
         }
@@ -263,22 +263,22 @@ impl Session {
                 self.url_state.fragment = Some(fragment.clone());
                 self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
             }
-            _ => self.url_state.note_refusal(),
+            _ => self.url_state.on_refused(),
         }
     }
 
     /// Shows the run of another history entry, and remembers the previous run.
     fn switch_run(&mut self, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
         self.complete_seek();
-        let view = self.view_params();
+        let view_params = self.view_params();
         let (run, replay) = self.replace_run(run, replay);
-        let left = std::mem::replace(&mut self.url_state.entry, entry);
+        let previous_entry = std::mem::replace(&mut self.url_state.entry, entry);
         self.url_state.previous = Some(Box::new(PreviousRun {
-            entry: left,
+            entry: previous_entry,
             run,
             replay,
-            view,
-            is_behind: true,
+            view_params,
+            is_reachable_by_back: true,
             is_undoable: false,
         }));
         self.url_state.is_too_long = false;
@@ -288,7 +288,7 @@ impl Session {
         if !self.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
             return;
         }
-        match self.url_state.previous.take_if(|previous| !previous.is_behind) {
+        match self.url_state.previous.take_if(|previous| !previous.is_reachable_by_back) {
             Some(previous) => self.restore(*previous, self.url_state.entry),
             None if self.url_state.previous.is_some() => {
                 self.emit(Effect::History(HistoryEffect::Back));
@@ -300,7 +300,7 @@ impl Session {
     /// Shows a previous run in the state in which the user left it.
     fn restore(&mut self, previous: PreviousRun, entry: HistoryEntry) {
         self.switch_run(previous.run, previous.replay, entry);
-        self.adopt(previous.view);
+        self.apply_view_params(previous.view_params);
         // The URL dates from the last pause at best. Save it now, or a reload would lose everything since that pause.
         self.save_url();
     }

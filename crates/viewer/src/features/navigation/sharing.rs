@@ -15,7 +15,7 @@ impl Session {
             Ok(fragment) => fragment,
             Err(error) => return self.refuse(text!("No link was copied: {error}.")),
         };
-        self.emit(Effect::Copy {
+        self.emit(Effect::CopyToClipboard {
             text: format!("{}{}#{fragment}", self.environment.page, self.environment.parameters),
             done: Notice::done(text!("Link copied. It is in the address bar, too.")),
             refused: Notice::done(text!(
@@ -32,7 +32,7 @@ impl Session {
         };
         let url = escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.written()));
         let title = escaped(&format!("Ringside: {}", translated(&self.run.scenario.title)));
-        self.emit(Effect::Copy {
+        self.emit(Effect::CopyToClipboard {
             text: format!(
                 "<iframe src=\"{url}\" width=\"640\" height=\"480\" title=\"{title}\"></iframe>"
             ),
@@ -44,13 +44,14 @@ impl Session {
     /// Puts the run up to the present moment into the address bar, and returns the fragment.
     fn publish(&mut self) -> Result<String, LinkError> {
         self.complete_seek();
-        let view = self.view_params();
+        let view_params = self.view_params();
         let fragment = match self.built_in_of_story() {
             Some(built_in) => {
                 let scenario = Some(built_in.name.to_owned());
-                ViewParams { scenario, language: view.language, ..ViewParams::default() }.behind("")
+                ViewParams { scenario, language: view_params.language, ..ViewParams::default() }
+                    .append_to("")
             }
-            None => view.behind(&self.run.timeline.link()?),
+            None => view_params.append_to(&self.run.timeline.link()?),
         };
         self.replace_url(fragment.clone());
         Ok(fragment)
@@ -58,7 +59,7 @@ impl Session {
 
     /// Returns the built-in scenario whose story leads the view, if the user has changed nothing.
     fn built_in_of_story(&self) -> Option<BuiltIn> {
-        if self.is_story_run_unchanged() && self.is_story_leading() && self.lesson.is_none() {
+        if self.is_story_run_unchanged() && self.is_story_in_control() && self.lesson.is_none() {
             BuiltIn::of(&self.run.scenario)
         } else {
             None

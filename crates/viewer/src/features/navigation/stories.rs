@@ -19,7 +19,8 @@ impl Session {
             StoryMessage::Tell => self.tell_story(),
             StoryMessage::Next | StoryMessage::Previous => {
                 let forward = matches!(message, StoryMessage::Next);
-                if let Some(position) = self.story.as_ref().and_then(|story| story.beside(forward))
+                if let Some(position) =
+                    self.story.as_ref().and_then(|story| story.neighbour(forward))
                 {
                     self.go_in_story(position, self.is_playing());
                 }
@@ -45,7 +46,7 @@ impl Session {
                 self.begin_story(None);
                 // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called
                 // this.
-                self.load(Part::Navigation);
+                self.load_part(Part::Navigation);
             }
             Ok(None) => unreachable!("the scenario has a story"),
             Err(error) => self.refuse(error.to_string()),
@@ -82,7 +83,7 @@ impl Session {
     }
 
     /// Goes to a position in the story. If the user has changed the run, the story's original run replaces it.
-    pub(crate) fn go_in_story(&mut self, position: StoryPosition, plays: bool) {
+    pub(crate) fn go_in_story(&mut self, position: StoryPosition, should_play: bool) {
         let Some(story) = self.story.as_mut().filter(|story| story.prepared.is_some()) else {
             return;
         };
@@ -97,7 +98,7 @@ impl Session {
             self.set_lesson(lesson);
             self.begin_story(prepared_story);
         }
-        self.seek_story_step(index, plays);
+        self.seek_story_step(index, should_play);
     }
 
     /// Cancels the rest of the scenario's schedule, so that only the user acts from now on.

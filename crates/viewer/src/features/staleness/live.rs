@@ -20,7 +20,7 @@ const CAPTION_SECONDS: usize = 5;
 const SETTLING_MS: f64 = 250.0;
 
 /// Changes of N, R and W that are closer together than this share one mark, in milliseconds.
-const ONE_CHANGE_MS: f64 = 4_000.0;
+const MERGE_CHANGES_MS: f64 = 4_000.0;
 
 /// The maximum number of SLOs that get a strip in the chart.
 const MAX_SLOS: usize = 4;
@@ -28,27 +28,35 @@ const MAX_SLOS: usize = 4;
 /// Builds the chart "Over time".
 pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
-    let shares = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
-    let mut stale_reads =
-        Strip::new(shares(text!("Stale reads")), values(&seconds, stale_share), true);
+    let share_axis = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
+    let mut stale_reads = Strip::new(
+        share_axis(text!("Stale reads")),
+        per_second_values(&seconds, stale_share),
+        true,
+    );
     let slo_targets = slo_status.objectives.iter().map(|status| &status.objective);
     stale_reads.threshold = slo_targets
         .filter(|slo_target| slo_target.indicator == Indicator::StaleReadRate)
         .map(|slo_target| slo_target.target)
         .next();
-    let failed = Strip::new(shares(text!("Failed requests")), values(&seconds, failed_share), true);
+    let failed = Strip::new(
+        share_axis(text!("Failed requests")),
+        per_second_values(&seconds, failed_share),
+        true,
+    );
 
     let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
     let scale = Scale::FromZero(timeout_ms / 50.0);
     let axis = value_axis(text!("Read latency, p99"), Unit::Ms, scale, timeout_ms);
-    let latency = Strip::new(axis, values(&seconds, |second| second.read_ms[1]), false);
+    let latency = Strip::new(axis, per_second_values(&seconds, |second| second.read_ms[1]), false);
 
     // With three replicas, at most two replicas of each key can be stale.
     let max_stale_replicas = 2.0 * lab.workload().keys as f64;
     let scale = Scale::FromZero(max_stale_replicas.min(100.0));
     let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, max_stale_replicas);
-    let behind = Strip::new(axis, values(&seconds, |second| Some(second.debt as f64)), false);
-    chart(lab, vec![stale_reads, failed, latency, behind])
+    let stale_replicas =
+        Strip::new(axis, per_second_values(&seconds, |second| Some(second.debt as f64)), false);
+    chart(lab, vec![stale_reads, failed, latency, stale_replicas])
 }
 
 /// Builds the chart "SLOs". Each line shows an indicator second by second, and the current value covers the SLO's whole
@@ -72,12 +80,12 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     let indicator = status.objective.indicator;
     let target = status.objective.target;
     let (unit, values) = match indicator {
-        Indicator::StaleReadRate => (Unit::Share, values(seconds, stale_share)),
+        Indicator::StaleReadRate => (Unit::Share, per_second_values(seconds, stale_share)),
         Indicator::StalenessAge { quantile } => {
-            (Unit::Ms, values(seconds, |second| staleness_age(second, quantile)))
+            (Unit::Ms, per_second_values(seconds, |second| staleness_age(second, quantile)))
         }
         Indicator::Convergence { quantile } => {
-            (Unit::Ms, values(seconds, |second| convergence_time(second, quantile)))
+            (Unit::Ms, per_second_values(seconds, |second| convergence_time(second, quantile)))
         }
         Indicator::LostWrites => return None,
     };
@@ -126,53 +134,57 @@ fn convergence_time(second: &Window, quantile: f64) -> Option<f64> {
     converged.into_iter().chain(second.oldest_pending_ms).reduce(f64::max)
 }
 
-fn values(seconds: &[Window], value: impl Fn(&Window) -> Option<f64>) -> Vec<(f64, Option<f64>)> {
+fn per_second_values(
+    seconds: &[Window],
+    value: impl Fn(&Window) -> Option<f64>,
+) -> Vec<(f64, Option<f64>)> {
     seconds.iter().map(|second| (second.to_ms, value(second))).collect()
 }
 
 fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     let now = lab.now();
-    let first = first_moment(now);
-    let partitions = lab.partitions_since(first).into_iter().map(|span| TimeSpan {
-        from_ms: ms(span.from.max(first)),
+    let chart_start = first_moment(now);
+    let partitions = lab.partitions_since(chart_start).into_iter().map(|span| TimeSpan {
+        from_ms: ms(span.from.max(chart_start)),
         to_ms: ms(span.until.unwrap_or(now)),
     });
     Strips {
         time: time_axis(now),
         strips,
         partitions: partitions.collect(),
-        marks: marks(lab, first),
+        marks: marks(lab, chart_start),
     }
 }
 
-/// Lists a mark for each change to the cluster since `first`. Unless consistency levels are set, the list begins with a
+/// Lists a mark for each change to the cluster since `chart_start`. Unless consistency levels are set, the list begins with a
 /// mark for the initial R and W.
-fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
-    let changes = lab.changes_since(first);
+fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
+    let changes = lab.changes_since(chart_start);
     let first_quorum = changes.iter().find_map(|(_, change)| match change {
-        ClusterChange::Quorum(before, _) => Some(*before),
+        ClusterChange::Quorum(old_quorum, _) => Some(*old_quorum),
         _ => None,
     });
     let first_quorum = first_quorum.unwrap_or(lab.cluster().quorum());
     let mut marks = Vec::new();
     if lab.cluster().levels() == Levels::default() {
         marks.push(Mark {
-            at_ms: ms(first),
+            at_ms: ms(chart_start),
             label: format::quorum_label(first_quorum, first_quorum),
         });
     }
     // If the latest mark is a change of N, R and W, this holds the values from before that change.
     let mut merged_from: Option<Quorum> = None;
     for (at, change) in changes {
-        let earlier = merged_from.take();
+        let previous_merged_from = merged_from.take();
         let label = match change {
             ClusterChange::Quorum(before, after) => {
                 // A teacher who clicks R and then W means one change.
-                let is_close = marks.last().is_some_and(|last| ms(at) - last.at_ms < ONE_CHANGE_MS);
-                let before = match earlier {
-                    Some(earlier) if is_close => {
+                let is_close =
+                    marks.last().is_some_and(|last| ms(at) - last.at_ms < MERGE_CHANGES_MS);
+                let before = match previous_merged_from {
+                    Some(original_quorum) if is_close => {
                         marks.pop();
-                        earlier
+                        original_quorum
                     }
                     _ => before,
                 };
@@ -181,11 +193,12 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
             }
             ClusterChange::Settings(before, after) => {
                 let mut mechanisms = Mechanism::MAIN.into_iter().rev().chain([Mechanism::Gossip]);
-                match mechanisms.find(|switch| switch.is_on(before) != switch.is_on(after)) {
-                    Some(switch) if switch.is_on(after) => {
-                        text!("{name} on", name = switch.title())
+                match mechanisms.find(|mechanism| mechanism.is_on(before) != mechanism.is_on(after))
+                {
+                    Some(mechanism) if mechanism.is_on(after) => {
+                        text!("{name} on", name = mechanism.title())
                     }
-                    Some(switch) => text!("{name} off", name = switch.title()),
+                    Some(mechanism) => text!("{name} off", name = mechanism.title()),
                     None => text!("new settings").to_owned(),
                 }
             }
@@ -202,15 +215,15 @@ fn marks(lab: &Lab, first: Instant) -> Vec<Mark> {
 /// would change every second.
 pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
     let is_partitioned = !lab.cluster().cuts().is_empty();
-    let marked = chart.marks.last().map(|mark| mark.at_ms);
-    let edge =
+    let last_mark_ms = chart.marks.last().map(|mark| mark.at_ms);
+    let partition_edge_ms =
         chart.partitions.last().map(|band| if is_partitioned { band.from_ms } else { band.to_ms });
-    let changed_ms = marked.into_iter().chain(edge).fold(0.0, f64::max);
+    let changed_ms = last_mark_ms.into_iter().chain(partition_edge_ms).fold(0.0, f64::max);
     let mut seconds = lab.recent_seconds();
     seconds.retain(|second| second.from_ms >= changed_ms + SETTLING_MS);
-    let latest = &seconds[seconds.len().saturating_sub(CAPTION_SECONDS)..];
-    let has = |count: fn(&Window) -> u64| latest.iter().any(|second| count(second) > 0);
-    if !has(|second| second.reads + second.writes + second.failed) {
+    let latest_seconds = &seconds[seconds.len().saturating_sub(CAPTION_SECONDS)..];
+    let has_any = |count: fn(&Window) -> u64| latest_seconds.iter().any(|second| count(second) > 0);
+    if !has_any(|second| second.reads + second.writes + second.failed) {
         return if lab.workload().on {
             Caption::new(
                 text!("Measuring \u{2026}"),
@@ -223,15 +236,15 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
             )
         };
     }
-    let is_stale = has(|second| second.stale);
-    let fails = has(|second| second.failed);
-    let point = match (is_stale, fails) {
+    let has_stale_reads = has_any(|second| second.stale);
+    let has_failures = has_any(|second| second.failed);
+    let headline = match (has_stale_reads, has_failures) {
         (true, true) => text!("Some reads are stale, and some requests fail."),
         (true, false) => text!("Some reads are stale, and no request fails."),
         (false, true) => text!("No read is stale, but some requests fail."),
         (false, false) => text!("No read is stale, and no request fails."),
     };
-    let detail = match (is_partitioned, is_stale, fails) {
+    let detail = match (is_partitioned, has_stale_reads, has_failures) {
         (true, true, true) => text!("This partition costs both consistency and availability."),
         (true, true, false) => {
             text!("In this partition the store stays available, and gives up consistency.")
@@ -242,7 +255,7 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
         (true, false, false) => text!("Every request reaches its quorum despite the partition."),
         (false, ..) => text!("The network is not partitioned."),
     };
-    Caption::new(point, detail)
+    Caption::new(headline, detail)
 }
 
 /// Says which alerts are firing.
@@ -251,14 +264,14 @@ pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
         "Dashed lines are the targets. The large figures cover the last {window}.",
         window = format::configured_duration_ms(slo_status.window_ms)
     );
-    let alerting: Vec<&TargetStatus> =
+    let alerting_targets: Vec<&TargetStatus> =
         slo_status.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
-    let point = match alerting[..] {
+    let headline = match alerting_targets[..] {
         [status] => {
             text!("An alert is firing: {name}.", name = indicator_name(status.objective.indicator))
         }
         [] => text!("No alert is firing.").to_owned(),
-        _ => text!("Alerts are firing for {number} SLOs.", number = alerting.len()),
+        _ => text!("Alerts are firing for {number} SLOs.", number = alerting_targets.len()),
     };
-    Caption::new(point, detail)
+    Caption::new(headline, detail)
 }

@@ -16,7 +16,7 @@ use ringside_lab::{Instant, Lab, Quorum};
 use ringside_language::text;
 
 use predictions::WorkerRequests;
-pub use predictions::{Outcome, Predictions, READ_OUT_MS, times_ms};
+pub use predictions::{ForecastResult, Predictions, READ_OUT_MS, times_ms};
 
 use crate::pictures::strips::Strips;
 use crate::state::compare::rows;
@@ -27,11 +27,11 @@ use crate::workers::decode;
 use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame, format};
 
 /// The minimum real time between two readings while time runs, in milliseconds.
-const EVERY_MS: f64 = 400.0;
+const READING_INTERVAL_MS: f64 = 400.0;
 
 /// The minimum real time between two updates of a live chart, in milliseconds. The chart scrolls by about a pixel in
 /// that time.
-const LIVE_EVERY_MS: f64 = 100.0;
+const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
 
 /// The staleness metrics at one moment. Two readings are compared by number, because their contents are too large to
 /// compare on every render.
@@ -79,13 +79,13 @@ impl Details {
 
 /// A cached live chart with its caption, and the inputs that it was built from.
 #[derive(Debug)]
-struct Live {
+struct LiveChart {
     strips: Rc<Strips>,
     caption: Caption,
     position: Position,
-    shown: (StalenessChart, Timescale),
+    chart_choice: (StalenessChart, Timescale),
     /// The real time at which the chart was built, in milliseconds.
-    made_ms: f64,
+    built_ms: f64,
 }
 
 /// The feature that takes the detailed readings, and requests predictions from the worker.
@@ -98,19 +98,20 @@ pub struct Staleness {
     read_ms: f64,
     worker_requests: WorkerRequests,
     predictions: Rc<Predictions>,
-    live: Option<Live>,
+    live_chart: Option<LiveChart>,
 }
 
 impl Staleness {
     /// Takes new readings if the run has changed: immediately while paused, and a few times a second while time runs.
-    fn read(&mut self, session: &Session) {
+    fn update_readings(&mut self, session: &Session) {
         let position = session.run.position();
         let timescale = session.layout.timescale;
         let now_ms = session.now_ms();
         let is_due = match self.read_at {
-            Some((before, same)) if same == timescale => {
-                before != position
-                    && (session.playback.is_paused() || now_ms - self.read_ms >= EVERY_MS)
+            Some((last_position, last_timescale)) if last_timescale == timescale => {
+                last_position != position
+                    && (session.playback.is_paused()
+                        || now_ms - self.read_ms >= READING_INTERVAL_MS)
             }
             _ => true,
         };
@@ -124,15 +125,16 @@ impl Staleness {
     }
 
     /// Returns the live chart that is open, and rebuilds it first if it is outdated.
-    fn live(&mut self, session: &Session) -> &Live {
+    fn live_chart(&mut self, session: &Session) -> &LiveChart {
         let position = session.run.position();
-        let shown = (session.layout.staleness_chart, session.layout.timescale);
-        let made_ms = session.now_ms();
-        self.live.take_if(|live| {
-            let is_due = session.playback.is_paused() || made_ms - live.made_ms >= LIVE_EVERY_MS;
-            live.shown != shown || (live.position != position && is_due)
+        let chart_choice = (session.layout.staleness_chart, session.layout.timescale);
+        let now_ms = session.now_ms();
+        self.live_chart.take_if(|live_chart| {
+            let is_due = session.playback.is_paused()
+                || now_ms - live_chart.built_ms >= LIVE_CHART_INTERVAL_MS;
+            live_chart.chart_choice != chart_choice || (live_chart.position != position && is_due)
         });
-        self.live.get_or_insert_with(|| {
+        self.live_chart.get_or_insert_with(|| {
             let lab = session.lab();
             let slo_status = lab.slo_status(session.layout.timescale);
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
@@ -142,7 +144,7 @@ impl Staleness {
                 let caption = live::over_time_caption(lab, &strips);
                 (strips, caption)
             };
-            Live { strips: Rc::new(strips), caption, position, shown, made_ms }
+            LiveChart { strips: Rc::new(strips), caption, position, chart_choice, built_ms: now_ms }
         })
     }
 }
@@ -152,14 +154,14 @@ impl Feature for Staleness {
         let Message::WorkerAnswer(_, answer) = message else {
             unreachable!("the viewer routes each message to its feature");
         };
-        self.worker_requests.take_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
+        self.worker_requests.store_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         self.read_at = None;
-        self.live = None;
+        self.live_chart = None;
         if change == Change::Run {
-            Rc::make_mut(&mut self.predictions).previous = None;
+            Rc::make_mut(&mut self.predictions).previous_curve = None;
         }
     }
 
@@ -168,13 +170,17 @@ impl Feature for Staleness {
             self.read_at = None;
             return;
         }
-        self.read(session);
+        self.update_readings(session);
         let shows_advisor =
             session.layout.view == ViewKind::Compare && session.layout.is_advisor_open;
         if let Some(details) = &self.readings.details
             && !shows_advisor
         {
-            self.worker_requests.order(session, &details.model_parameters, &mut self.predictions);
+            self.worker_requests.request_predictions(
+                session,
+                &details.model_parameters,
+                &mut self.predictions,
+            );
         }
     }
 
@@ -191,9 +197,9 @@ impl Feature for Staleness {
                 snapshot.view_sentence = curve_sentence(&snapshot.frame, &self.predictions);
             }
             (ViewKind::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
-                let live = self.live(session);
-                snapshot.view_frame = ViewFrame::Strips(live.strips.clone());
-                snapshot.view_sentence = Some(live.caption.clone());
+                let live_chart = self.live_chart(session);
+                snapshot.view_frame = ViewFrame::Strips(live_chart.strips.clone());
+                snapshot.view_sentence = Some(live_chart.caption.clone());
             }
             _ => {}
         }
@@ -201,11 +207,11 @@ impl Feature for Staleness {
 }
 
 fn details(lab: &Lab, timescale: Timescale) -> Details {
-    let in_force = lab.cluster().quorum();
+    let current_quorum = lab.cluster().quorum();
     // Consistency levels, if any are set, apply only to the row of the current N, R and W.
-    let guarantees = rows(in_force).into_iter().map(|quorum| {
-        let is_in_force = quorum == in_force;
-        (quorum, if is_in_force { lab.guarantee() } else { lab.guarantee_under(quorum) })
+    let guarantees = rows(current_quorum).into_iter().map(|quorum| {
+        let is_current = quorum == current_quorum;
+        (quorum, if is_current { lab.guarantee() } else { lab.guarantee_under(quorum) })
     });
     Details {
         slo_status: lab.slo_status(timescale),
@@ -239,17 +245,17 @@ fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
         return Some(Caption::new(guarantee.describe_simply(), ""));
     }
     let forecast = predictions.row(frame.quorum)?;
-    let stale = 1.0 - forecast.fresh.first()?.1.value;
-    let settled = forecast.t_visibility_ms.first()?;
+    let stale_share = 1.0 - forecast.fresh.first()?.1.value;
+    let visibility = forecast.t_visibility_ms.first()?;
     Some(Caption::new(
         text!(
             "Right after a write, {share} of the reads are predicted to miss it.",
-            share = format::percent((stale * 1e3).round() / 1e3)
+            share = format::percent((stale_share * 1e3).round() / 1e3)
         ),
         text!(
             "After {time}, {share} see it.",
-            time = format::measured_duration_ms(settled.value_ms),
-            share = format::percent(settled.quantile)
+            time = format::measured_duration_ms(visibility.value_ms),
+            share = format::percent(visibility.quantile)
         ),
     ))
 }

@@ -8,7 +8,7 @@ use ringside_lab::sorted::sort_by;
 use ringside_lab::staleness::ModelParameters;
 
 use crate::state::compare;
-use crate::workers::forecast::{Answer, Forecast, Job, Order, Purpose};
+use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
 use crate::workers::{WorkerKind, encode};
 use crate::{Effect, Session};
 
@@ -32,29 +32,29 @@ pub static READ_OUT_MS: [f64; 20] = [
 /// Returns the times of the forecast in milliseconds, ascending. They are dense enough to interpolate the
 /// chance of a fresh read between them.
 pub fn times_ms() -> Vec<f64> {
-    let fine = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
-    let mut times: Vec<f64> = fine.chain(READ_OUT_MS).collect();
+    let log_spaced_times = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
+    let mut times: Vec<f64> = log_spaced_times.chain(READ_OUT_MS).collect();
     sort_by(&mut times, f64::total_cmp);
     times.dedup();
     times
 }
 
 /// A forecast, or the error that prevented it.
-pub type Outcome = Result<Rc<Forecast>, String>;
+pub type ForecastResult = Result<Rc<Forecast>, String>;
 
 /// The predictions received so far.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Predictions {
     /// The staleness curve; `None` before it is requested.
-    pub curve: Option<Outcome>,
+    pub curve: Option<ForecastResult>,
     /// The N, R and W of the curve, once the curve has arrived.
-    curve_of: Option<Quorum>,
+    curve_quorum: Option<Quorum>,
     /// The number of the worker request that the curve answers.
-    curve_order: u32,
+    curve_request_number: u32,
     /// The curve before the last change of N, R or W, unless the delays have changed since.
-    pub previous: Option<(Quorum, Rc<Forecast>)>,
+    pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
     /// The forecast for each row of Compare.
-    rows: Vec<(Quorum, Outcome)>,
+    rows: Vec<(Quorum, ForecastResult)>,
 }
 
 impl Predictions {
@@ -64,8 +64,8 @@ impl Predictions {
     }
 
     /// Returns the N, R and W of the curve, or `None` if there is no curve.
-    pub const fn curve_of(&self) -> Option<Quorum> {
-        self.curve_of
+    pub const fn curve_quorum(&self) -> Option<Quorum> {
+        self.curve_quorum
     }
 
     /// Returns the time in milliseconds after which nearly all reads are fresh even with R = W = 1, or `None` until
@@ -79,7 +79,7 @@ impl Predictions {
     /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
     /// it has more trials.
     pub fn row(&self, quorum: Quorum) -> Option<&Forecast> {
-        if self.curve_of == Some(quorum) {
+        if self.curve_quorum == Some(quorum) {
             return self.curve();
         }
         let (_, outcome) = self.rows.iter().find(|(other, _)| *other == quorum)?;
@@ -91,14 +91,14 @@ impl Predictions {
 #[derive(Debug, Default)]
 pub(super) struct WorkerRequests {
     curve_number: u32,
-    curve: Option<Wars>,
+    curve_model: Option<Wars>,
     rows_number: u32,
-    rows: Option<RowsOrder>,
+    rows_inputs: Option<RowsInputs>,
 }
 
 /// The inputs that the rows of Compare depend on.
 #[derive(Debug, PartialEq)]
-struct RowsOrder {
+struct RowsInputs {
     quorums: Vec<Quorum>,
     legs: Legs,
     reads_to: ReadsTo,
@@ -109,7 +109,7 @@ struct RowsOrder {
 
 impl WorkerRequests {
     /// Requests the predictions for the run's model, unless they have already been requested.
-    pub(super) fn order(
+    pub(super) fn request_predictions(
         &mut self,
         session: &mut Session,
         model: &Result<ModelParameters, String>,
@@ -118,55 +118,58 @@ impl WorkerRequests {
         let wars = match model {
             Ok(model) => &model.wars,
             Err(reason) => {
-                self.curve = None;
+                self.curve_model = None;
                 let predictions = Rc::make_mut(predictions);
-                predictions.curve_of = None;
+                predictions.curve_quorum = None;
                 predictions.curve = Some(Err(reason.clone()));
                 return;
             }
         };
-        let own = [wars.n(), wars.r(), wars.w()];
-        if self.curve.as_ref() != Some(wars) {
+        let model_quorum = [wars.n(), wars.r(), wars.w()];
+        if self.curve_model.as_ref() != Some(wars) {
             self.curve_number += 1;
-            self.curve = Some(wars.clone());
-            let job = job(wars, own, times_ms(), CURVE_TRIALS);
-            send(session, &Order::Curve(self.curve_number, Box::new(job)));
+            self.curve_model = Some(wars.clone());
+            let job = job(wars, model_quorum, times_ms(), CURVE_TRIALS);
+            send(session, &PredictorRequest::Curve(self.curve_number, Box::new(job)));
         }
-        let rows = RowsOrder {
+        let rows_inputs = RowsInputs {
             quorums: compare::rows(session.lab().cluster().quorum()),
             legs: wars.legs().clone(),
             reads_to: wars.reads_to(),
             coordinator: wars.coordinator(),
-            levels: (wars.levels() != Levels::default()).then_some((wars.levels(), own)),
+            levels: (wars.levels() != Levels::default()).then_some((wars.levels(), model_quorum)),
         };
-        if self.rows.as_ref() != Some(&rows) {
+        if self.rows_inputs.as_ref() != Some(&rows_inputs) {
             let job_of =
                 |row: &Quorum| job(wars, [row.n(), row.r(), row.w()], vec![0.0], ROW_TRIALS);
-            let jobs = rows.quorums.iter().map(job_of).collect();
+            let jobs = rows_inputs.quorums.iter().map(job_of).collect();
             self.rows_number += 1;
-            self.rows = Some(rows);
-            send(session, &Order::Rows(self.rows_number, jobs));
+            self.rows_inputs = Some(rows_inputs);
+            send(session, &PredictorRequest::Rows(self.rows_number, jobs));
         }
     }
 
     /// Stores an answer to one of the latest requests, and drops any other answer.
-    pub(super) fn take_answer(&self, answer: Answer, predictions: &mut Predictions) {
+    pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
         let outcome = answer.outcome.map(Rc::new);
-        match (answer.purpose, &self.curve, &self.rows) {
-            (Purpose::Curve, Some(wars), _) if answer.order == self.curve_number => {
+        match (answer.purpose, &self.curve_model, &self.rows_inputs) {
+            (Purpose::Curve, Some(wars), _) if answer.request_number == self.curve_number => {
                 let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
                 // The worker answers one request several times, with more trials each time.
-                if predictions.curve_order != answer.order {
+                if predictions.curve_request_number != answer.request_number {
                     let curve = predictions.curve.take().and_then(Result::ok);
-                    let before = predictions.curve_of.filter(|before| Some(*before) != quorum);
-                    predictions.previous = before.zip(curve);
-                    predictions.curve_order = answer.order;
+                    let previous_quorum =
+                        predictions.curve_quorum.filter(|old_quorum| Some(*old_quorum) != quorum);
+                    predictions.previous_curve = previous_quorum.zip(curve);
+                    predictions.curve_request_number = answer.request_number;
                 }
-                predictions.curve_of = quorum;
+                predictions.curve_quorum = quorum;
                 predictions.curve = Some(outcome);
             }
-            (Purpose::Row(index), _, Some(rows)) if answer.order == self.rows_number => {
-                let quorum = rows.quorums[index as usize];
+            (Purpose::Row(index), _, Some(rows_inputs))
+                if answer.request_number == self.rows_number =>
+            {
+                let quorum = rows_inputs.quorums[index as usize];
                 predictions.rows.retain(|(other, _)| *other != quorum);
                 predictions.rows.push((quorum, outcome));
             }
@@ -175,16 +178,16 @@ impl WorkerRequests {
     }
 }
 
-fn send(session: &mut Session, order: &Order) {
-    session.emit(Effect::SendToWorker(WorkerKind::Predictor, encode(order)));
+fn send(session: &mut Session, request: &PredictorRequest) {
+    session.emit(Effect::SendToWorker(WorkerKind::Predictor, encode(request)));
 }
 
 /// Returns the job that predicts an N, R and W with the delays of a model. The model's consistency levels apply only if
 /// the N, R and W are the model's own.
 fn job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
-    let is_own = (n, r, w) == (wars.n(), wars.r(), wars.w());
+    let is_model_quorum = (n, r, w) == (wars.n(), wars.r(), wars.w());
     Job {
-        levels: if is_own { wars.levels() } else { Levels::default() },
+        levels: if is_model_quorum { wars.levels() } else { Levels::default() },
         n,
         r,
         w,

@@ -15,7 +15,7 @@ pub struct VersionsFrame {
     /// versions and the lost versions.
     pub generations: Vec<Vec<usize>>,
     /// The number of newest versions that are not drawn.
-    pub hidden_living: usize,
+    pub hidden_newest: usize,
     /// The versions that the store drops or has dropped, although no later writer has seen them. They are drawn among
     /// the newest versions.
     pub lost: Vec<usize>,
@@ -40,12 +40,12 @@ impl VersionsFrame {
         };
         let lost: Vec<usize> = all().filter(is_lost).collect();
         let front: Vec<usize> = lost.iter().chain(&lineage.current).copied().collect();
-        let mut living = latest(&front);
-        ringside_sorted::sort_few(&mut living);
+        let mut newest = latest(&front);
+        ringside_sorted::sort_few(&mut newest);
 
         let is_parent = |index: &usize| {
             !front.contains(index)
-                && living.iter().any(|child| lineage.edges.contains(&(*index, *child)))
+                && newest.iter().any(|child| lineage.edges.contains(&(*index, *child)))
         };
         let parents = latest(&all().filter(is_parent).collect::<Vec<_>>());
         let is_common = |index: &usize| {
@@ -53,14 +53,14 @@ impl VersionsFrame {
         };
         let ancestor = if parents.is_empty() { None } else { all().rfind(is_common) };
 
-        let hidden_living = front.len() - living.len();
-        let mut generations = vec![Vec::from_iter(ancestor), parents, living];
+        let hidden_newest = front.len() - newest.len();
+        let mut generations = vec![Vec::from_iter(ancestor), parents, newest];
         generations.retain(|generation| !generation.is_empty());
-        Self { lineage, generations, hidden_living, lost, can_merge: false, shows_relation: true }
+        Self { lineage, generations, hidden_newest, lost, can_merge: false, shows_relation: true }
     }
 
     /// Returns the newest versions that are drawn.
-    pub fn living(&self) -> &[usize] {
+    pub fn newest(&self) -> &[usize] {
         self.generations.last().map_or(&[], Vec::as_slice)
     }
 }

@@ -17,7 +17,7 @@ pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
 
 use crate::pictures::values::proposed_after;
-use crate::session::merged;
+use crate::session::merge_values;
 use crate::state::offer::Offer;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::view::ViewKind;
@@ -44,7 +44,7 @@ struct Merge {
     siblings: Vec<Dot>,
     stage: MergeStage,
     /// The run's number of commands after the merge's latest request. A stopped merge is forgotten at the next command.
-    commands: usize,
+    command_count: usize,
 }
 
 /// A stage of a merge.
@@ -61,29 +61,31 @@ enum MergeStage {
 }
 
 impl Merge {
-    fn unseen(&self, session: &Session) -> Vec<Dot> {
+    fn unseen_siblings(&self, session: &Session) -> Vec<Dot> {
         session.lab().unseen(&self.key, ClientId::USER, &self.siblings)
     }
 
     /// Sends the write if Ann has seen all siblings, and otherwise sends a read. Returns `None` if the request is
     /// refused.
-    fn request(mut self, session: &mut Session) -> Option<Self> {
-        let is_read = !self.unseen(session).is_empty();
+    fn send_request(mut self, session: &mut Session) -> Option<Self> {
+        let is_read = !self.unseen_siblings(session).is_empty();
         let operation = match self.value {
             _ if is_read => Operation::Get,
             Some(_) => Operation::Put,
             None => Operation::Delete,
         };
         // Ignore a chosen coordinator on the other side of a partition, because Ben would then make the request.
-        let chosen = session.request_form().chosen_through;
-        let through =
-            chosen.filter(|_| session.seat(&self.key, Person::FIRST, chosen).0 == Person::FIRST);
+        let chosen_coordinator = session.request_form().chosen_through;
+        let through = chosen_coordinator.filter(|_| {
+            session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
+                == Person::FIRST
+        });
         let value = self.value.clone().filter(|_| !is_read);
-        let command = ask(Person::FIRST, operation, &self.key, value, through);
+        let command = request_command(Person::FIRST, operation, &self.key, value, through);
         let request = session.act(command).ok()??;
         self.stage =
             if is_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
-        self.commands = session.lab().commands().len();
+        self.command_count = session.lab().commands().len();
         Some(self)
     }
 
@@ -91,7 +93,7 @@ impl Merge {
     /// report.
     fn proceed(self, session: &mut Session) -> Option<Self> {
         let (MergeStage::Reading(request) | MergeStage::Writing(request)) = self.stage else {
-            return (session.lab().commands().len() == self.commands).then_some(self);
+            return (session.lab().commands().len() == self.command_count).then_some(self);
         };
         let Some(outcome) = session.run.operation(request)?.outcome else { return Some(self) };
         if !outcome.ok {
@@ -100,11 +102,11 @@ impl Merge {
         if matches!(self.stage, MergeStage::Writing(_)) {
             return None;
         }
-        let unseen = self.unseen(session);
-        if unseen.is_empty() {
-            self.request(session)
+        let unseen_siblings = self.unseen_siblings(session);
+        if unseen_siblings.is_empty() {
+            self.send_request(session)
         } else {
-            Some(Self { stage: MergeStage::Unseen(unseen), ..self })
+            Some(Self { stage: MergeStage::Unseen(unseen_siblings), ..self })
         }
     }
 
@@ -120,7 +122,11 @@ pub struct Versions {
 }
 
 impl Versions {
-    fn replace(&mut self, session: &mut Session, value: impl FnOnce(&Lineage) -> Option<String>) {
+    fn replace_siblings(
+        &mut self,
+        session: &mut Session,
+        value: impl FnOnce(&Lineage) -> Option<String>,
+    ) {
         session.complete_seek();
         let lineage = lineage(session);
         let merge = Merge {
@@ -128,13 +134,17 @@ impl Versions {
             value: value(&lineage),
             key: lineage.key,
             stage: MergeStage::Failed,
-            commands: 0,
+            command_count: 0,
         };
-        self.merge = if merge.siblings.is_empty() { None } else { merge.request(session) };
+        self.merge = if merge.siblings.is_empty() { None } else { merge.send_request(session) };
     }
 
     /// Returns the caption and the offers for a merge of the selected key, if a merge is in progress or has stopped.
-    fn merge_state(&self, lineage: &Lineage, snapshot: &Snapshot) -> Option<(Caption, Vec<Offer>)> {
+    fn merge_caption_and_offers(
+        &self,
+        lineage: &Lineage,
+        snapshot: &Snapshot,
+    ) -> Option<(Caption, Vec<Offer>)> {
         let merge = self.merge.as_ref().filter(|merge| merge.key == lineage.key)?;
         let quorum = snapshot.frame.quorum;
         let remedy = if merge.is_under_way() {
@@ -142,9 +152,9 @@ impl Versions {
         } else if !snapshot.frame.cuts.is_empty() {
             Some(Offer::Heal)
         } else {
-            let may_hear_more =
+            let can_raise_r =
                 matches!(merge.stage, MergeStage::Unseen(_)) && quorum.r() < quorum.n();
-            may_hear_more.then_some(Offer::ChangeR(quorum.r(), quorum.n()))
+            can_raise_r.then_some(Offer::ChangeR(quorum.r(), quorum.n()))
         };
         Some((caption::of_merge(&merge.stage, lineage), Vec::from_iter(remedy)))
     }
@@ -153,13 +163,17 @@ impl Versions {
 impl Feature for Versions {
     fn handle(&mut self, session: &mut Session, message: Message) {
         match message {
-            Message::Versions(VersionsMessage::Merge) => self.replace(session, |lineage| {
-                let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
-                let values: Vec<&str> =
-                    siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
-                (!values.is_empty()).then(|| merged(values.into_iter()))
-            }),
-            Message::Versions(VersionsMessage::Replace(value)) => self.replace(session, |_| value),
+            Message::Versions(VersionsMessage::Merge) => {
+                self.replace_siblings(session, |lineage| {
+                    let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
+                    let values: Vec<&str> =
+                        siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
+                    (!values.is_empty()).then(|| merge_values(values.into_iter()))
+                })
+            }
+            Message::Versions(VersionsMessage::Replace(value)) => {
+                self.replace_siblings(session, |_| value)
+            }
             Message::Versions(VersionsMessage::MakeConflict) => make_conflict(session),
             _ => unreachable!("the viewer routes each message to its feature"),
         }
@@ -182,27 +196,30 @@ impl Feature for Versions {
             return states::show(session, snapshot, &merge);
         }
         let mut frame = VersionsFrame::new(lineage(session));
-        let is_free =
-            !session.is_only_watched() && !session.is_story_leading() && !session.is_taught();
+        let can_user_act =
+            !session.is_read_only() && !session.is_story_in_control() && !session.is_lesson_shown();
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
-        frame.can_merge = frame.lineage.current.len() > 1 && is_free && !is_merging;
+        frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         frame.shows_relation = session.slide.is_none();
-        let drawn = frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
-        let values: Vec<&str> = drawn.filter_map(|version| version.value.as_deref()).collect();
-        session.mark_values(snapshot, &values);
+        let drawn_versions =
+            frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
+        let values: Vec<&str> =
+            drawn_versions.filter_map(|version| version.value.as_deref()).collect();
+        session.assign_value_marks(snapshot, &values);
 
-        let merge = self.merge_state(&frame.lineage, snapshot);
+        let merge = self.merge_caption_and_offers(&frame.lineage, snapshot);
         let (sentence, offers) =
             merge.unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
         snapshot.view_sentence = Some(sentence);
-        session.offer(snapshot, offers);
+        session.add_offers(snapshot, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }
 }
 
 fn offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
     let operation = snapshot.frame.operation.as_ref();
-    let is_waiting = operation.is_some_and(|own| own.client.is_user() && own.outcome.is_none());
+    let is_waiting = operation
+        .is_some_and(|operation| operation.client.is_user() && operation.outcome.is_none());
     match frame.lineage.current.len() {
         _ if is_waiting || snapshot.frame.key.is_none() => Vec::new(),
         0 => vec![Offer::Write, Offer::MakeConflict],
@@ -218,27 +235,32 @@ fn make_conflict(session: &mut Session) {
     session.selection.hold();
     let lineage = lineage(session);
     let key = &lineage.key;
-    let is_known = |value: &str| {
+    let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
     let next_after = |value: &str| {
         let next = proposed_after(value);
-        if is_known(&next) { proposed_after(&next) } else { next }
+        if is_current_value(&next) { proposed_after(&next) } else { next }
     };
-    let proposed = session.request_form().value;
-    let anns = if is_known(&proposed) { next_after(&proposed) } else { proposed };
-    let bens = next_after(&anns);
+    let form_value = session.request_form().value;
+    let ann_value =
+        if is_current_value(&form_value) { next_after(&form_value) } else { form_value };
+    let ben_value = next_after(&ann_value);
     let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
     let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
-    let is_whole = session.lab().sides().is_empty();
+    let is_connected = session.lab().sides().is_empty();
     let coordinator = |session: &Session, person, replica: Option<&NodeId>| {
-        if is_whole { replica.copied() } else { session.seat(key, person, None).1 }
+        if is_connected {
+            replica.copied()
+        } else {
+            session.person_and_coordinator(key, person, None).1
+        }
     };
     if session.act(Command::InformPeople { key: key.clone() }).is_err() {
         return;
     }
     for (person, value, replica) in
-        [(Person::FIRST, anns, replicas.first()), (Person::SECOND, bens, replicas.last())]
+        [(Person::FIRST, ann_value, replicas.first()), (Person::SECOND, ben_value, replicas.last())]
     {
         let through = coordinator(session, person, replica);
         let form = RequestForm {
@@ -257,7 +279,7 @@ fn make_conflict(session: &mut Session) {
     session.set_playing(true);
 }
 
-fn ask(
+fn request_command(
     person: Person,
     operation: Operation,
     key: &str,

@@ -24,7 +24,7 @@ pub struct StatesFrame {
     /// Whether the inputs are earlier states that no node holds any more.
     pub are_inputs_past: bool,
     /// A sentence that gives the value implied by all confirmed updates.
-    pub truth: String,
+    pub true_value_text: String,
 }
 
 /// One state of the counter or the set, as a row of the table.
@@ -44,7 +44,7 @@ pub struct StatesRow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cell {
     /// The node's totals, or the member's dots.
-    Has(String),
+    Present(String),
     /// The state has seen this dot of the member, but the member is gone.
     Removed(Dot),
     /// The state has no information about this node or member.
@@ -55,7 +55,7 @@ impl Cell {
     /// Returns the text of the cell.
     pub fn text(&self) -> String {
         match self {
-            Self::Has(text) => text.clone(),
+            Self::Present(text) => text.clone(),
             Self::Removed(dot) => text!("{dot} removed"),
             Self::Unknown => "\u{2013}".to_owned(),
         }
@@ -66,20 +66,24 @@ pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge
     let mut frame = StatesFrame::new(merge);
     snapshot.view_sentence = Some(caption(merge, &frame));
     // A story or a lesson shows the merge only when it has happened.
-    if (session.slide.is_some() || session.is_story_leading()) && merge.result.nodes.is_empty() {
+    if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {
         frame.result = None;
     }
     let values: Vec<&str> =
         frame.inputs.iter().chain(&frame.result).map(|row| row.value.as_str()).collect();
-    session.mark_values(snapshot, &values);
+    session.assign_value_marks(snapshot, &values);
     let operation = snapshot.frame.operation.as_ref();
     let offer = match merge.relation {
-        _ if operation.is_some_and(|own| own.client.is_user() && own.outcome.is_none()) => None,
+        _ if operation
+            .is_some_and(|operation| operation.client.is_user() && operation.outcome.is_none()) =>
+        {
+            None
+        }
         Relation::WillMerge if snapshot.frame.cuts.is_empty() => Some(Offer::Read),
         Relation::WillMerge => Some(Offer::Heal),
         Relation::Merged | Relation::Updated => Some(Offer::UpdateTwice),
     };
-    session.offer(snapshot, Vec::from_iter(offer));
+    session.add_offers(snapshot, Vec::from_iter(offer));
     snapshot.view_frame = ViewFrame::States(Rc::new(frame));
 }
 
@@ -98,17 +102,17 @@ impl StatesFrame {
             }
         }
         // A set keeps no trace of a removed member, so the dots of recent adds are needed to explain why it is missing.
-        let shown: SortedSet<&str> = adds.iter().map(|(member, _)| *member).collect();
-        let recent = merge.recent_adds.iter().map(|(member, dot)| (member.as_str(), *dot));
-        adds.extend(recent.filter(|(member, _)| shown.contains(member)));
+        let shown_members: SortedSet<&str> = adds.iter().map(|(member, _)| *member).collect();
+        let recent_adds = merge.recent_adds.iter().map(|(member, dot)| (member.as_str(), *dot));
+        adds.extend(recent_adds.filter(|(member, _)| shown_members.contains(member)));
         let adds: Vec<(&str, Dot)> = adds.into_iter().collect();
         let members = || adds.chunk_by(|one, next| one.0 == next.0);
         let row = |held: &HeldState, label: String| StatesRow {
             label,
             cells: actors
                 .iter()
-                .map(|actor| entry(held, *actor))
-                .chain(members().map(|adds| dots(held, adds)))
+                .map(|actor| counter_cell(held, *actor))
+                .chain(members().map(|adds| set_cell(held, adds)))
                 .collect(),
             value: held.state.value().as_str().to_owned(),
             clock: (merge.data_type == DataType::Set).then(|| held.clock.to_string()),
@@ -143,13 +147,13 @@ impl StatesFrame {
             inputs: merge.inputs.iter().map(input).collect(),
             result: Some(row(&merge.result, label)),
             are_inputs_past,
-            truth: text!("The confirmed updates give {truth}."),
+            true_value_text: text!("The confirmed updates give {truth}."),
         }
     }
 }
 
 /// Returns the totals of an actor in a counter.
-fn entry(held: &HeldState, actor: Actor) -> Cell {
+fn counter_cell(held: &HeldState, actor: Actor) -> Cell {
     let State::Counter(counter) = &held.state else { return Cell::Unknown };
     match counter
         .entries()
@@ -158,20 +162,21 @@ fn entry(held: &HeldState, actor: Actor) -> Cell {
         .map(|(_, count)| (count.added, count.subtracted))
     {
         None => Cell::Unknown,
-        Some((added, 0)) => Cell::Has(format!("+{added}")),
-        Some((0, subtracted)) => Cell::Has(format!("\u{2212}{subtracted}")),
-        Some((added, subtracted)) => Cell::Has(format!("+{added} \u{2212}{subtracted}")),
+        Some((added, 0)) => Cell::Present(format!("+{added}")),
+        Some((0, subtracted)) => Cell::Present(format!("\u{2212}{subtracted}")),
+        Some((added, subtracted)) => Cell::Present(format!("+{added} \u{2212}{subtracted}")),
     }
 }
 
 /// Returns a set's cell for one member. `adds` lists the adds of that member in all states.
-fn dots(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
+fn set_cell(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
     let State::Set(set) = &held.state else { return Cell::Unknown };
-    let first = set.adds().partition_point(|(member, _)| member.as_str() < adds[0].0);
-    let own = set.adds()[first..].iter().take_while(|(member, _)| member.as_str() == adds[0].0);
-    let own: Vec<String> = own.map(|(_, dot)| dot.to_string()).collect();
-    if !own.is_empty() {
-        return Cell::Has(own.join(" "));
+    let first_index = set.adds().partition_point(|(member, _)| member.as_str() < adds[0].0);
+    let member_adds =
+        set.adds()[first_index..].iter().take_while(|(member, _)| member.as_str() == adds[0].0);
+    let member_dots: Vec<String> = member_adds.map(|(_, dot)| dot.to_string()).collect();
+    if !member_dots.is_empty() {
+        return Cell::Present(member_dots.join(" "));
     }
     adds.iter()
         .rfind(|(_, dot)| held.clock.contains(*dot))
@@ -181,23 +186,23 @@ fn dots(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
 fn caption(merge: &Merge, frame: &StatesFrame) -> Caption {
     let key = format::short_key(&merge.key);
     let value = format::short_key(merge.result.state.value().as_str());
-    let point = match merge.relation {
+    let headline = match merge.relation {
         Relation::WillMerge => text!("The replicas hold different states, which merge to {value}."),
         Relation::Merged => text!("The states have merged to {value}, without siblings."),
         Relation::Updated => text!("\u{201c}{key}\u{201d} is {value}."),
     };
-    let result = frame.result.iter().flat_map(|row| &row.cells);
+    let result_cells = frame.result.iter().flat_map(|row| &row.cells);
     let is_removed_somewhere = |column: usize| {
         frame.inputs.iter().any(|row| matches!(row.cells[column], Cell::Removed(_)))
     };
-    let about_member = result.enumerate().find_map(|(column, cell)| {
+    let member_detail = result_cells.enumerate().find_map(|(column, cell)| {
         let member = format::short_key(&frame.columns[column]);
         match cell {
             Cell::Removed(dot) => Some(text!(
                 "The clock has {dot} but the set does not, so {member} was removed and does not \
                  come back."
             )),
-            Cell::Has(dots)
+            Cell::Present(dots)
                 if merge.relation != Relation::Updated && is_removed_somewhere(column) =>
             {
                 Some(text!("The remove of {member} had not seen the add {dots}, so the add wins."))
@@ -213,5 +218,5 @@ fn caption(merge: &Merge, frame: &StatesFrame) -> Caption {
             text!("Each add gets a dot. A remove cancels only the dots that it has seen.")
         }
     };
-    Caption::new(point, about_member.unwrap_or_else(|| rule.to_owned()))
+    Caption::new(headline, member_detail.unwrap_or_else(|| rule.to_owned()))
 }

@@ -249,7 +249,7 @@ impl Gathered {
             let two = if path.len() > 2 { [path[0], path[1]] } else { [*before, *last] };
             let between = |one: f64, other: f64| one + (other - one) * 0.45;
             let place = [between(two[0][0], two[1][0]), between(two[0][1], two[1][1])];
-            self.marks.push(match carried(subject, message).map(ValueMark::of) {
+            self.marks.push(match carried(subject, message).map(ValueMark::default_for) {
                 Some(mark) => Item::Value(mark.hue, mark.outline, subject.size_px * 1.25, place),
                 None => Item::Marks(style, line.emphasis.alpha(), 3.8, vec![place]),
             });

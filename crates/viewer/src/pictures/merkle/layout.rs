@@ -47,7 +47,7 @@ pub(super) struct Room {
 }
 
 /// Places the compared nodes down to a level, each before its children.
-pub(super) fn place(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> {
+pub(super) fn place_nodes(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> {
     let mut layout = TreeLayout { trees, deepest, room, paths: 1, placed: Vec::new() };
     if let Some(root) = trees.nodes.first() {
         let lane = [-room.width / 2.0, room.width / 2.0];

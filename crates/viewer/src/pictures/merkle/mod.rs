@@ -8,65 +8,66 @@ use ringside_lab::{Contents, Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
 use super::Point;
-use super::ring::{Way, pair};
-use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::ring::{MessagePath, svg_point};
+use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
 use crate::features::merkle::MerkleFrame;
 use crate::format;
 use layout::{BOX_HEIGHT, BOX_WIDTH, Below, Placed, Room};
 
 /// The distance from the top of the scene to the roots.
-const TOP: f64 = 20.0;
+const TOP_MARGIN: f64 = 20.0;
 /// The height reserved below the last level, for the keys and the bars of bytes.
-const BOTTOM: f64 = 150.0;
+const BOTTOM_MARGIN: f64 = 150.0;
 /// The minimum height of a level, which fits a hash, a collapsed subtree and its key count.
-const LEAST_ROW: f64 = 68.0;
+const MIN_ROW_HEIGHT: f64 = 68.0;
 /// The distance from a leaf to its key.
-const TO_KEY: f64 = 40.0;
+const KEY_OFFSET: f64 = 40.0;
 
 /// The two trees of one range, laid out.
 struct Trees<'frame> {
     frame: &'frame MerkleFrame,
     exchange: &'frame ExchangeFrame,
     /// The index of the range.
-    range: usize,
+    range_index: usize,
     /// The positions of the two roots.
     roots: [Point; 2],
     nodes: Vec<Placed>,
     /// The distance from a root down to the base of a subtree that the exchange has not reached yet.
-    floor: f64,
+    floor_depth: f64,
 }
 
 pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let Some((exchange, compared)) =
+    let Some((exchange, compared_trees)) =
         frame.exchange.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
     else {
         scene.path(Paint::Absent, triangle(size.centre().moved(0.0, -110.0), 300.0, 220.0));
         scene.describe(text!("No two nodes hold the same keys."));
         return scene;
     };
-    let height = size.height - TOP - BOTTOM;
-    let rows = ((height / LEAST_ROW) as u8 + 1).clamp(3, 6).min(compared.depth.max(2) + 1);
+    let height = size.height - TOP_MARGIN - BOTTOM_MARGIN;
+    let rows =
+        ((height / MIN_ROW_HEIGHT) as u8 + 1).clamp(3, 6).min(compared_trees.depth.max(2) + 1);
     let width = (size.width / 2.0 - if size.is_narrow() { 8.0 } else { 30.0 }).min(460.0);
     let room = Room { width, rows, row_height: (height / f64::from(rows - 1)).min(90.0) };
     let trees = Trees {
         frame,
         exchange,
-        range: compared.index,
-        roots: [0.25, 0.75].map(|share| Point::new(share * size.width, TOP)),
-        nodes: layout::place(compared, frame.deepest_level, room),
-        floor: f64::from(rows - 1) * room.row_height + 30.0,
+        range_index: compared_trees.index,
+        roots: [0.25, 0.75].map(|share| Point::new(share * size.width, TOP_MARGIN)),
+        nodes: layout::place_nodes(compared_trees, frame.deepest_level, room),
+        floor_depth: f64::from(rows - 1) * room.row_height + 30.0,
     };
     trees.describe(&mut scene);
     for side in [0, 1] {
         trees.draw_tree(&mut scene, marks, side);
     }
-    trees.draw_sign(&mut scene);
+    trees.draw_comparison_sign(&mut scene);
     if let Some(line) = &exchange.exchange {
         draw_bytes(&mut scene, exchange);
         trees.draw_flights(&mut scene, lab, marks);
-        scene.moves = lab.is_under_way(line.exchange);
+        scene.is_animated = lab.is_under_way(line.exchange);
     }
     scene
 }
@@ -83,7 +84,7 @@ impl Trees<'_> {
         self.exchange
             .keys
             .iter()
-            .filter(move |key| key.range == self.range && key.leaf >> levels == node.node)
+            .filter(move |key| key.range == self.range_index && key.leaf >> levels == node.node)
     }
 
     /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
@@ -108,14 +109,15 @@ impl Trees<'_> {
                 };
                 scene.line(paint, from, at.moved(0.0, -BOX_HEIGHT / 2.0));
             }
-            self.draw_below(scene, marks, side, placed);
+            self.draw_below_node(scene, marks, side, placed);
             let paint = if differs { Paint::Ink } else { Paint::Plain };
             scene.rect(paint, Rect::new(at, BOX_WIDTH, BOX_HEIGHT), 8.0);
-            scene.text(Text::new(Letters::Hash, at, short(hashes[side])).inverse_if(differs));
+            scene
+                .text(Text::new(TextStyle::Hash, at, short_hash(hashes[side])).inverse_if(differs));
         }
     }
 
-    fn draw_below(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
+    fn draw_below_node(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
         let at = self.position(side, placed.at);
         let node = placed.node;
         let keys = count!(node.keys[side], "# key", "# keys");
@@ -123,7 +125,7 @@ impl Trees<'_> {
             Below::Children => {}
             Below::Keys => self.draw_key(scene, marks, side, placed),
             Below::Ahead | Below::Equal if placed.below == Below::Ahead || node.level == 0 => {
-                let height = self.floor - placed.at.y - BOX_HEIGHT / 2.0;
+                let height = self.floor_depth - placed.at.y - BOX_HEIGHT / 2.0;
                 let width = if node.level == 0 {
                     scene.size.width * 0.4
                 } else {
@@ -135,11 +137,11 @@ impl Trees<'_> {
             _ => {
                 let hashes = self.frame.hashes(&node);
                 let differs = hashes[0] != hashes[1];
-                let found = self.keys_below(node).count() as u64;
+                let differing_count = self.keys_below(node).count() as u64;
                 let paint = if differs { Paint::Ink } else { Paint::Shade };
                 scene.path(paint, triangle(at.moved(0.0, 8.0), BOX_WIDTH + 6.0, 25.0));
-                let label = if differs && found > 0 {
-                    count!(found, "# differs", "# differ")
+                let label = if differs && differing_count > 0 {
+                    count!(differing_count, "# differs", "# differ")
                 } else {
                     keys
                 };
@@ -152,14 +154,14 @@ impl Trees<'_> {
     }
 
     fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
-        let at = self.position(side, leaf.at).moved(0.0, TO_KEY);
+        let at = self.position(side, leaf.at).moved(0.0, KEY_OFFSET);
         let Some(key) = self.key_of(leaf.node) else {
             scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
             return;
         };
-        let held = if key.deliveries.is_empty() { &key.held } else { &key.held_now };
-        scene.values(marks, &values(&held[side]), at, 27.0);
-        let name = Letters::Note.fit(&key.key, 80.0);
+        let versions = if key.deliveries.is_empty() { &key.held } else { &key.held_now };
+        scene.values(marks, &values(&versions[side]), at, 27.0);
+        let name = TextStyle::Note.fit(&key.key, 80.0);
         let label = match self.keys_below(leaf.node).count() - 1 {
             0 => name,
             others => format!("{name} +{others}"),
@@ -168,64 +170,65 @@ impl Trees<'_> {
     }
 
     /// Draws an "equal" or "not equal" sign between the trees, for the comparison of the roots.
-    fn draw_sign(&self, scene: &mut Scene) {
+    fn draw_comparison_sign(&self, scene: &mut Scene) {
         let Some(root) = self.nodes.first().filter(|_| self.frame.is_compared) else { return };
         let hashes = self.frame.hashes(&root.node);
         let differs = hashes[0] != hashes[1];
-        let y = if differs && !scene.size.is_narrow() { self.lowest() } else { TOP };
+        let y = if differs && !scene.size.is_narrow() { self.deepest_y() } else { TOP_MARGIN };
         let at = Point::new(scene.size.width / 2.0, y);
         scene.try_text(
-            Text::new(Letters::Huge, at, if differs { "\u{2260}" } else { "=" }).bad_if(differs),
+            Text::new(TextStyle::Huge, at, if differs { "\u{2260}" } else { "=" }).bad_if(differs),
         );
     }
 
     /// Returns the y coordinate of the deepest level that is drawn.
-    fn lowest(&self) -> f64 {
-        TOP + self.nodes.iter().map(|placed| placed.at.y).fold(0.0, f64::max)
+    fn deepest_y(&self) -> f64 {
+        TOP_MARGIN + self.nodes.iter().map(|placed| placed.at.y).fold(0.0, f64::max)
     }
 
     /// Draws the path of each key that was sent, and the message that is in flight.
     fn draw_flights(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
         let ends = self.exchange.ends;
-        let id = self.exchange.exchange.as_ref().map(|line| line.exchange);
-        let flight = lab.in_flight().find(|flight| Some(flight.request) == id);
-        let progress = flight.map(|flight| {
+        let exchange_id = self.exchange.exchange.as_ref().map(|line| line.exchange);
+        let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
+        let flight_state = flight.map(|flight| {
             let sender = usize::from(flight.from != Endpoint::Node(ends[0]));
             (flight.kind, sender, flight.progress(lab.now()))
         });
         let mut carries_value = false;
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
             let Some(key) = self.key_of(leaf.node) else { continue };
-            let way = |sender: usize| {
+            let path_from = |sender: usize| {
                 let [from, to] = [sender, 1 - sender]
-                    .map(|side| self.position(side, leaf.at).moved(0.0, TO_KEY));
+                    .map(|side| self.position(side, leaf.at).moved(0.0, KEY_OFFSET));
                 let inset = 26.0_f64.copysign(to.x - from.x);
-                Way([
+                MessagePath([
                     from.moved(inset, 6.0),
                     from.towards(to, 0.5).moved(0.0, 64.0),
                     to.moved(-inset, 6.0),
                 ])
             };
             for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
-                let way @ Way([_, bend, to]) = way(usize::from(*receiver == ends[0]));
-                scene.path(Paint::Strong, way.path());
+                let path @ MessagePath([_, bend, to]) =
+                    path_from(usize::from(*receiver == ends[0]));
+                scene.path(Paint::Strong, path.path());
                 scene.arrow_head(Paint::Strong, bend, to);
             }
-            if let Some((MessageKind::TreeVersions, sender, part)) = progress
+            if let Some((MessageKind::TreeVersions, sender, progress)) = flight_state
                 && !key.held_now[sender].is_empty()
                 && key.held_now[0] != key.held_now[1]
             {
-                let way = way(sender);
-                scene.path(Paint::Line, way.path());
-                scene.values(marks, &values(&key.held_now[sender]), way.at(part), 27.0);
+                let path = path_from(sender);
+                scene.path(Paint::Line, path.path());
+                scene.values(marks, &values(&key.held_now[sender]), path.at(progress), 27.0);
                 carries_value = true;
             }
         }
-        if let Some((kind, sender, part)) = progress.filter(|_| !carries_value) {
+        if let Some((kind, sender, progress)) = flight_state.filter(|_| !carries_value) {
             // The message stays in the gap between the trees, so that it covers no hash.
-            let reach = if scene.size.is_narrow() { 6.0 } else { 70.0 };
-            let x = (2.0 * part - 1.0) * if sender == 0 { reach } else { -reach };
-            let at = Point::new(scene.size.width / 2.0 + x, self.lowest() + 34.0);
+            let max_offset = if scene.size.is_narrow() { 6.0 } else { 70.0 };
+            let x = (2.0 * progress - 1.0) * if sender == 0 { max_offset } else { -max_offset };
+            let at = Point::new(scene.size.width / 2.0 + x, self.deepest_y() + 34.0);
             let contents =
                 if kind == MessageKind::TreeVersions { Contents::Other } else { Contents::Hashes };
             scene.try_contents(marks, &contents, at);
@@ -234,12 +237,12 @@ impl Trees<'_> {
 
     fn describe(&self, scene: &mut Scene) {
         let [a, b] = self.exchange.ends;
-        let range = self.range + 1;
+        let range = self.range_index + 1;
         let ranges = self.exchange.ranges.len();
         scene.describe(&text!("The Merkle trees of {a} and {b}, range {range} of {ranges}."));
         for placed in &self.nodes {
             let hashes = self.frame.hashes(&placed.node);
-            let [one, other] = hashes.map(short);
+            let [one, other] = hashes.map(short_hash);
             let level = placed.node.level;
             scene.describe(&if hashes[0] == hashes[1] {
                 text!("Level {level}: both have {one}.")
@@ -259,15 +262,15 @@ impl Trees<'_> {
 /// Draws two bars: the bytes that the exchange has sent, and the bytes that sending all keys would take.
 fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     let Size { width, height } = scene.size;
-    let longest = (width - 260.0).min(380.0);
-    let left = (width - longest) / 2.0 - 10.0;
+    let max_length = (width - 260.0).min(380.0);
+    let left = (width - max_length) / 2.0 - 10.0;
     let max_bytes = exchange.bytes.moved.max(exchange.bytes.full).max(1) as f64;
     let bars = [
         (text!("sent" in "bytes"), exchange.bytes.moved, Paint::Ink, height - 36.0),
         (text!("all keys"), exchange.bytes.full, Paint::Shade, height - 12.0),
     ];
     for (name, bytes, paint, y) in bars {
-        let length = (bytes as f64 / max_bytes * longest).max(3.0);
+        let length = (bytes as f64 / max_bytes * max_length).max(3.0);
         let start = Point::new(left, y);
         scene.text(Text::note(start.moved(-12.0, 0.0), name).aligned(Align::End));
         scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);
@@ -283,10 +286,10 @@ fn values(versions: &[VersionFrame]) -> Vec<Option<&str>> {
 }
 
 fn triangle(top: Point, width: f64, height: f64) -> String {
-    format!("M{}l{:.1} {height:.1}h{:.1}z", pair(top), width / 2.0, -width)
+    format!("M{}l{:.1} {height:.1}h{:.1}z", svg_point(top), width / 2.0, -width)
 }
 
 /// Returns the first four hexadecimal digits of a hash. The hash of an empty subtree is zero.
-fn short(hash: u64) -> String {
+fn short_hash(hash: u64) -> String {
     format!("{:04x}", hash >> 48)
 }

@@ -10,8 +10,8 @@ use ringside_language::text;
 use ringside_sorted::sort_by;
 
 use super::Point;
-use super::ring::pair;
-use super::scene::{Align, Letters, Paint, Rect, Scene, Size, Text};
+use super::ring::svg_point;
+use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
 use crate::features::messages::MessagesFrame;
 use crate::format;
@@ -20,7 +20,7 @@ use axis::Axis;
 /// The margin above the first lane and below the last lane, which holds the outcomes.
 const MARGIN: f64 = 52.0;
 /// The positions at which a message's contents may be drawn, as fractions of its arrow, best first.
-const CONTENTS_AT: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
+const CONTENTS_POSITIONS: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
 /// The fraction of the distance to the receiver's lane at which the arrow of a lost message ends.
 const LOST_AT: f64 = 0.72;
 /// The fraction of the distance to the receiver's lane at which the arrow of a stalled message ends.
@@ -42,30 +42,32 @@ struct Diagram<'frame> {
 
 pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let ends = lanes(frame);
-    let step = ((size.height - 2.0 * MARGIN) / (ends.len().max(2) - 1) as f64).min(150.0);
-    let top = (size.height - step * ends.len().saturating_sub(1) as f64) / 2.0;
+    let endpoints = lanes(frame);
+    let lane_spacing =
+        ((size.height - 2.0 * MARGIN) / (endpoints.len().max(2) - 1) as f64).min(150.0);
+    let top = (size.height - lane_spacing * endpoints.len().saturating_sub(1) as f64) / 2.0;
     let left = if size.is_narrow() { 44.0 } else { 76.0 };
-    let right = size.width - 4.0 - if frame.state.is_some() { state::width(size) } else { 0.0 };
+    let right =
+        size.width - 4.0 - if frame.example_state.is_some() { state::width(size) } else { 0.0 };
     let diagram = Diagram {
         frame,
         marks,
         now,
         axis: Axis::new(&frame.sequence, left + 14.0, right - 26.0),
-        lanes: ends
+        lanes: endpoints
             .into_iter()
             .zip(0..)
-            .map(|(end, row)| (end, top + step * f64::from(row)))
+            .map(|(endpoint, row)| (endpoint, top + lane_spacing * f64::from(row)))
             .collect(),
-        radius: (0.46 * step).min(21.0),
+        radius: (0.46 * lane_spacing).min(21.0),
     };
     diagram.draw_lanes(&mut scene, left, right);
-    if let Some((holdings, sides)) = &frame.state {
+    if let Some((holdings, sides)) = &frame.example_state {
         state::draw(&mut scene, &diagram, holdings, sides);
     }
     diagram.draw_waits(&mut scene);
-    let begun = || frame.sequence.messages.iter().filter(|arrow| arrow.sent <= now);
-    for arrow in begun() {
+    let sent_arrows = || frame.sequence.messages.iter().filter(|arrow| arrow.sent <= now);
+    for arrow in sent_arrows() {
         diagram.draw_line(&mut scene, arrow);
     }
     diagram.draw_accesses(&mut scene);
@@ -73,13 +75,13 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
     for operation in frame.sequence.operations.iter().filter(|operation| operation.invoked <= now) {
         diagram.draw_outcome(&mut scene, operation);
     }
-    for arrow in begun().take(MAX_DESCRIBED_MESSAGES) {
+    for arrow in sent_arrows().take(MAX_DESCRIBED_MESSAGES) {
         scene.describe(&describe(arrow, now));
     }
     if frame.sequence.operations.is_empty() {
         scene.describe(text!("No request has been made yet."));
     }
-    scene.moves = !diagram.axis.is_over(now);
+    scene.is_animated = !diagram.axis.is_over(now);
     scene
 }
 
@@ -94,12 +96,12 @@ fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
     }
     let mut nodes: Vec<Endpoint> =
         messages.iter().flat_map(|arrow| [arrow.from, arrow.to]).collect();
-    nodes.retain(|end| matches!(end, Endpoint::Node(_)));
-    if nodes.is_empty() || frame.state.is_some() {
+    nodes.retain(|endpoint| matches!(endpoint, Endpoint::Node(_)));
+    if nodes.is_empty() || frame.example_state.is_some() {
         nodes.extend(frame.replicas.iter().copied().map(Endpoint::Node));
     }
     // In a typed example, people keep their order from line to line.
-    if frame.state.is_some() {
+    if frame.example_state.is_some() {
         sort_by(&mut clients, |one, other| one.person().cmp(&other.person()));
     }
     sort_by(&mut nodes, Ord::cmp);
@@ -110,51 +112,52 @@ fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
 }
 
 impl Diagram<'_> {
-    fn position(&self, end: Endpoint, at: Instant) -> Point {
-        let lane = self.lanes.iter().find(|(other, _)| *other == end);
+    fn position(&self, endpoint: Endpoint, at: Instant) -> Point {
+        let lane = self.lanes.iter().find(|(other, _)| *other == endpoint);
         Point::new(self.axis.x(at), lane.map_or(0.0, |(_, y)| *y))
     }
 
     /// Returns the two ends of an arrow, and the fraction of the arrow that the message has travelled.
-    fn way(&self, arrow: &Arrow) -> (Point, Point, f64) {
+    fn arrow_geometry(&self, arrow: &Arrow) -> (Point, Point, f64) {
         let from = self.position(arrow.from, arrow.sent);
-        let lane = self.position(arrow.to, arrow.ended);
-        let share = match arrow.ending {
+        let on_receiver_lane = self.position(arrow.to, arrow.ended);
+        let fraction = match arrow.ending {
             MessageEnding::Delivered => 1.0,
             MessageEnding::Lost => LOST_AT,
             MessageEnding::Stalled => STALLED_AT,
         };
-        let to = Point::new(lane.x, from.towards(lane, share).y);
-        let part = if self.now >= arrow.ended {
+        let to = Point::new(on_receiver_lane.x, from.towards(on_receiver_lane, fraction).y);
+        let progress = if self.now >= arrow.ended {
             1.0
         } else {
             (self.axis.x(self.now) - from.x) / (to.x - from.x)
         };
-        (from, to, part)
+        (from, to, progress)
     }
 
     /// Returns the name of a lane. A client without a name is called "writer", "reader" or "client".
-    fn name(&self, end: Endpoint) -> String {
-        let Endpoint::Client(client) = end else { return format::endpoint_name(end) };
-        let own =
+    fn lane_name(&self, endpoint: Endpoint) -> String {
+        let Endpoint::Client(client) = endpoint else { return format::endpoint_name(endpoint) };
+        let client_operations =
             || self.frame.sequence.operations.iter().filter(|operation| operation.client == client);
-        let reads = own().filter(|operation| operation.operation == Operation::Get).count();
+        let reads =
+            client_operations().filter(|operation| operation.operation == Operation::Get).count();
         match Person::of(client) {
             Some(person) => person.name(),
             None if reads == 0 => text!("writer").to_owned(),
-            None if reads == own().count() => text!("reader").to_owned(),
+            None if reads == client_operations().count() => text!("reader").to_owned(),
             None => text!("client").to_owned(),
         }
     }
 
     fn draw_lanes(&self, scene: &mut Scene, left: f64, right: f64) {
-        for (end, y) in &self.lanes {
+        for (endpoint, y) in &self.lanes {
             scene.line(Paint::Rule, Point::new(left, *y), Point::new(right, *y));
-            let name = self.name(*end);
+            let name = self.lane_name(*endpoint);
             // A long name is moved off its lane, towards the nearer edge of the scene.
-            let raised = if Letters::Word.width(&name) < left - 4.0 { 0.0 } else { 16.0 };
+            let offset = if TextStyle::Word.width(&name) < left - 4.0 { 0.0 } else { 16.0 };
             let is_upper = *y < scene.size.height / 2.0;
-            let at = Point::new(2.0, if is_upper { y - raised } else { y + raised });
+            let at = Point::new(2.0, if is_upper { y - offset } else { y + offset });
             scene.try_text(Text::word(at, name).aligned(Align::Start));
         }
     }
@@ -171,17 +174,17 @@ impl Diagram<'_> {
     }
 
     fn draw_line(&self, scene: &mut Scene, arrow: &Arrow) {
-        let (from, to, part) = self.way(arrow);
+        let (from, to, progress) = self.arrow_geometry(arrow);
         let paint =
             if Some(arrow.request) == self.frame.selected { Paint::Strong } else { Paint::Line };
-        scene.line(paint, from, from.towards(to, part));
+        scene.line(paint, from, from.towards(to, progress));
         if self.now >= arrow.ended {
             match arrow.ending {
                 MessageEnding::Lost => {
-                    scene.path(Paint::Bad, format!("M{}m-8-8l16 16m0-16l-16 16", pair(to)));
+                    scene.path(Paint::Bad, format!("M{}m-8-8l16 16m0-16l-16 16", svg_point(to)));
                 }
                 MessageEnding::Stalled => {
-                    scene.path(Paint::Strong, format!("M{}m4-8v16m6-16v16", pair(to)));
+                    scene.path(Paint::Strong, format!("M{}m4-8v16m6-16v16", svg_point(to)));
                 }
                 MessageEnding::Delivered => scene.arrow_head(paint, from, to),
             }
@@ -208,31 +211,37 @@ impl Diagram<'_> {
     /// Draws the messages' contents as icons. Each icon moves with its message until it reaches a free position on the
     /// arrow.
     fn draw_contents(&self, scene: &mut Scene) {
-        let mut signs = Vec::new();
+        let mut icons = Vec::new();
         for arrow in
             self.frame.sequence.messages.iter().filter(|arrow| arrow.contents != Contents::Other)
         {
-            let (from, to, part) = self.way(arrow);
-            let area = |share: f64| Rect::square(from.towards(to, share), 24.0);
+            let (from, to, progress) = self.arrow_geometry(arrow);
+            let area = |fraction: f64| Rect::square(from.towards(to, fraction), 24.0);
             // On a lane that the arrow only crosses, the icon would look like that node's value.
-            let is_between_lanes = |share: &f64| {
-                let y = from.towards(to, *share).y;
+            let is_between_lanes = |fraction: &f64| {
+                let y = from.towards(to, *fraction).y;
                 self.lanes.iter().all(|(_, lane)| (lane - y).abs() > 12.0)
             };
-            let mut positions = CONTENTS_AT.into_iter().filter(is_between_lanes).chain(CONTENTS_AT);
-            let Some(rest) = positions.find(|share| scene.is_free(area(*share))) else {
+            let mut positions =
+                CONTENTS_POSITIONS.into_iter().filter(is_between_lanes).chain(CONTENTS_POSITIONS);
+            let Some(final_position) = positions.find(|fraction| scene.is_free(area(*fraction)))
+            else {
                 continue;
             };
-            scene.reserve(area(rest));
+            scene.reserve(area(final_position));
             if arrow.sent <= self.now {
-                signs.push((arrow, from.towards(to, part.min(rest)), part < rest));
+                icons.push((
+                    arrow,
+                    from.towards(to, progress.min(final_position)),
+                    progress < final_position,
+                ));
             }
         }
-        ringside_sorted::sort_by_key(&mut signs, |(.., is_riding)| *is_riding);
-        for (arrow, at, is_riding) in signs {
+        ringside_sorted::sort_by_key(&mut icons, |(.., is_moving)| *is_moving);
+        for (arrow, at, is_moving) in icons {
             // A moving icon is hidden while it passes over a text, such as the icon of another message.
             let area = Rect::square(at, 22.0);
-            if !is_riding || scene.texts().all(|(_, taken)| !taken.overlaps(area)) {
+            if !is_moving || scene.texts().all(|(_, text_area)| !text_area.overlaps(area)) {
                 scene.contents(self.marks, &arrow.contents, at);
             }
         }
@@ -252,12 +261,12 @@ impl Diagram<'_> {
                     .iter()
                     .filter_map(|version| version.value.as_deref())
                     .collect();
-                let found = if values.is_empty() {
+                let values_text = if values.is_empty() {
                     text!("nothing").to_owned()
                 } else {
                     values.join(" | ")
                 };
-                text!("read: {value}", value = Letters::Word.fit(&found, 150.0))
+                text!("read: {value}", value = TextStyle::Word.fit(&values_text, 150.0))
             }
             Some(_) => text!(
                 "written: {votes} of {asked}",
@@ -274,13 +283,13 @@ impl Diagram<'_> {
         let is_bad =
             outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
         let at = self.position(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
-        let half = Letters::Word.width(&label) / 2.0 + 1.0;
-        let x = at.x.min(scene.size.width - half).max(half);
-        let away = if at.y < scene.size.height / 2.0 { -1.0 } else { 1.0 };
+        let half_width = TextStyle::Word.width(&label) / 2.0 + 1.0;
+        let x = at.x.min(scene.size.width - half_width).max(half_width);
+        let direction = if at.y < scene.size.height / 2.0 { -1.0 } else { 1.0 };
         for distance in [20.0, 40.0] {
-            if scene
-                .try_text(Text::word(Point::new(x, at.y + away * distance), &label).bad_if(is_bad))
-            {
+            if scene.try_text(
+                Text::word(Point::new(x, at.y + direction * distance), &label).bad_if(is_bad),
+            ) {
                 break;
             }
         }

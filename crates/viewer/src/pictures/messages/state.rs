@@ -7,7 +7,7 @@ use ringside_language::text;
 use super::Diagram;
 use crate::format;
 use crate::pictures::Point;
-use crate::pictures::scene::{Align, Letters, Scene, Size, Text};
+use crate::pictures::scene::{Align, Scene, Size, Text, TextStyle};
 
 /// Returns the width of the column at the right edge.
 pub(super) fn width(size: Size) -> f64 {
@@ -45,7 +45,7 @@ pub(super) fn draw(
             values.join(" | ")
         };
         scene.values(diagram.marks, &marks, Point::new(left + 12.0, *y), 22.0);
-        scene.try_text(note(left + 32.0, *y, Letters::Note.fit(&label, width - 40.0)));
+        scene.try_text(note(left + 32.0, *y, TextStyle::Note.fit(&label, width - 40.0)));
         scene.describe(&text!("{node} holds {words}.", node = held.node, words = label));
         let remark = match hint {
             _ if !held.is_up => text!("down").to_owned(),

@@ -3,7 +3,7 @@
 use crate::pictures::Point;
 use ringside_lab::NodeId;
 
-use super::{APART, HEIGHT, HOLDER_RADIUS, RING, WIDTH, arc, pair};
+use super::{HEIGHT, HOLDER_RADIUS, PIECE_OFFSET, RING_RADIUS, WIDTH, arc, svg_point};
 
 /// The distance that the line keeps from the edge of the picture.
 const MARGIN: f64 = 24.0;
@@ -30,11 +30,11 @@ impl Boundary {
         let separates = |line: &Self| {
             let mut indexed_nodes = grouped_nodes.iter().enumerate();
             indexed_nodes.all(|(index, (_, group))| {
-                (line.depth(Point::polar(index as f64 * step, RING)) > 0.0)
+                (line.depth(Point::polar(index as f64 * step, RING_RADIUS)) > 0.0)
                     == (*group != first_group)
             })
         };
-        let gaps = starts.map(|start| Point::polar((start as f64 - 0.5) * step, RING));
+        let gaps = starts.map(|start| Point::polar((start as f64 - 0.5) * step, RING_RADIUS));
         let facing = |[one, other]: [Point; 2]| {
             [Self::through(one, other), Self::through(other, one)].into_iter().find(separates)
         };
@@ -43,8 +43,8 @@ impl Boundary {
         }
         let mut line = facing(gaps).unwrap_or_else(|| Self::through(gaps[0], gaps[1]));
         let depths = (0..grouped_nodes.len())
-            .map(|index| line.depth(Point::polar(index as f64 * step, RING)));
-        let room = depths.map(f64::abs).fold(RING, f64::min) - HOLDER_RADIUS;
+            .map(|index| line.depth(Point::polar(index as f64 * step, RING_RADIUS)));
+        let room = depths.map(f64::abs).fold(RING_RADIUS, f64::min) - HOLDER_RADIUS;
         // The person on the smaller side gets more room.
         line.offset -= line.offset.abs().min(room.max(0.0)).copysign(line.offset);
         line
@@ -70,16 +70,16 @@ impl Boundary {
 
     /// Returns the way by which the piece with a point moves away from the line.
     pub(super) fn shift(self, point: Point) -> Point {
-        let distance = APART.copysign(self.depth(point));
+        let distance = PIECE_OFFSET.copysign(self.depth(point));
         Point { x: self.normal.x * distance, y: self.normal.y * distance }
     }
 
     /// Returns the two pieces of the ring as an SVG path.
     pub(super) fn track(self) -> String {
-        let half_chord = (RING * RING - self.offset * self.offset).max(0.0).sqrt();
+        let half_chord = (RING_RADIUS * RING_RADIUS - self.offset * self.offset).max(0.0).sqrt();
         let piece = |side: f64| {
-            let depth = side * APART;
-            let pole = self.point(side * RING - self.offset + depth, 0.0);
+            let depth = side * PIECE_OFFSET;
+            let pole = self.point(side * RING_RADIUS - self.offset + depth, 0.0);
             arc([self.point(depth, -side * half_chord), pole, self.point(depth, side * half_chord)])
         };
         piece(1.0) + &piece(-1.0)
@@ -95,7 +95,7 @@ impl Boundary {
             while is_inside(self.point(0.0, along)) {
                 along += 10.0 * direction;
             }
-            pair(self.point(0.0, along))
+            svg_point(self.point(0.0, along))
         };
         format!("M{}L{}", end(-1.0), end(1.0))
     }

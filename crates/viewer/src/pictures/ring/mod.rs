@@ -19,18 +19,18 @@ pub const WIDTH: f64 = 660.0;
 /// The height of the picture.
 pub const HEIGHT: f64 = 520.0;
 /// The radius of the client's circle.
-pub const CLIENT: f64 = 58.0;
+pub const CLIENT_RADIUS: f64 = 58.0;
 /// The radius of a node that holds the key.
 pub const HOLDER_RADIUS: f64 = 44.0;
 /// The radius of the ring.
-pub(super) const RING: f64 = 180.0;
+pub(super) const RING_RADIUS: f64 = 180.0;
 /// The distance by which a partition moves a piece of the ring outwards.
-const APART: f64 = 20.0;
+const PIECE_OFFSET: f64 = 20.0;
 /// The maximum number of nodes for which the holders of the key fit on the ring. With more nodes, the holders are drawn
 /// inside the ring.
-const ON_RING_MAX: usize = 10;
+const MAX_UNCROWDED_NODES: usize = 10;
 /// The maximum number of holders that are drawn inside the ring.
-const INSIDE_MAX: usize = 8;
+const MAX_HOLDERS_INSIDE: usize = 8;
 
 /// The position and size of a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -87,29 +87,30 @@ impl Arrangement {
         let step = 1.0 / count.max(1) as f64;
         let begins_piece =
             |index: &usize| grouped_nodes[*index].1 != grouped_nodes[(index + count - 1) % count].1;
-        let starts: Vec<usize> = (0..count).filter(begins_piece).collect();
+        let piece_starts: Vec<usize> = (0..count).filter(begins_piece).collect();
         let mut ring = Self::default();
         let mut shifts = vec![Point::default(); count];
-        if let [one, other] = starts[..] {
+        if let [one, other] = piece_starts[..] {
             let boundary = Boundary::between(grouped_nodes, [one, other], plan.drawn_line);
             ring.track = boundary.track();
             ring.gaps = boundary.path();
             for (index, shift) in shifts.iter_mut().enumerate() {
-                *shift = boundary.shift(Point::polar(index as f64 * step, RING));
+                *shift = boundary.shift(Point::polar(index as f64 * step, RING_RADIUS));
             }
             ring.boundary = Some(boundary);
-        } else if starts.is_empty() {
-            ring.track = arc([0.0, 0.5, 1.0].map(|turn| Point::polar(turn, RING)));
+        } else if piece_starts.is_empty() {
+            ring.track = arc([0.0, 0.5, 1.0].map(|turn| Point::polar(turn, RING_RADIUS)));
         } else {
-            for (number, first) in starts.iter().enumerate() {
-                let end = starts.get(number + 1).copied().unwrap_or(starts[0] + count);
+            for (number, first) in piece_starts.iter().enumerate() {
+                let end = piece_starts.get(number + 1).copied().unwrap_or(piece_starts[0] + count);
                 let from = (*first as f64 - 0.5) * step;
                 let to = (end as f64 - 0.5) * step;
                 let middle = f64::midpoint(from, to);
-                let shift = Point::polar(middle, APART);
-                ring.track +=
-                    &arc([from, middle, to].map(|turn| sum(Point::polar(turn, RING), shift)));
-                let [near, far] = [140.0, 245.0].map(|radius| pair(Point::polar(to, radius)));
+                let shift = Point::polar(middle, PIECE_OFFSET);
+                ring.track += &arc(
+                    [from, middle, to].map(|turn| sum(Point::polar(turn, RING_RADIUS), shift))
+                );
+                let [near, far] = [140.0, 245.0].map(|radius| svg_point(Point::polar(to, radius)));
                 ring.gaps.extend([format!("M{near}L{far}")]);
                 for index in *first..end {
                     shifts[index % count] = shift;
@@ -117,23 +118,24 @@ impl Arrangement {
             }
         }
         ring.place_nodes(plan, &shifts);
-        ring.seats = seats::place(&ring.spots, ring.boundary, plan.is_partitioned);
+        ring.seats = seats::place_seats(&ring.spots, ring.boundary, plan.is_partitioned);
         ring
     }
 
     fn place_nodes(&mut self, Plan { grouped_nodes, holders, .. }: Plan<'_>, shifts: &[Point]) {
         let step = 1.0 / grouped_nodes.len().max(1) as f64;
-        let is_crowded = grouped_nodes.len() > ON_RING_MAX;
-        let small = (0.85 * PI * RING * step).min(16.0);
-        let mut inside = 0.0;
+        let is_crowded = grouped_nodes.len() > MAX_UNCROWDED_NODES;
+        let small_radius = (0.85 * PI * RING_RADIUS * step).min(16.0);
+        let mut inside_count = 0.0;
         for (index, &(node, group)) in grouped_nodes.iter().enumerate() {
-            let anchor = sum(Point::polar(index as f64 * step, RING), shifts[index]);
-            let is_large = holders.contains(&node) && (!is_crowded || holders.len() <= INSIDE_MAX);
+            let anchor = sum(Point::polar(index as f64 * step, RING_RADIUS), shifts[index]);
+            let is_large =
+                holders.contains(&node) && (!is_crowded || holders.len() <= MAX_HOLDERS_INSIDE);
             let (centre, radius) = if !is_large {
-                (anchor, small)
+                (anchor, small_radius)
             } else if is_crowded {
-                inside += 1.0;
-                (Point::polar((inside - 0.5) / holders.len() as f64, 116.0), 28.0)
+                inside_count += 1.0;
+                (Point::polar((inside_count - 0.5) / holders.len() as f64, 116.0), 28.0)
             } else {
                 (anchor, HOLDER_RADIUS)
             };
@@ -157,7 +159,7 @@ impl Arrangement {
     }
 
     /// Returns the path of a message between the edges of two circles, or `None` if a node is not in the picture.
-    pub fn way(&self, from: Endpoint, to: Endpoint) -> Option<Way> {
+    pub fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<MessagePath> {
         let from = from.shown();
         let to = to.shown();
         let disc = |end, other| match (end, other) {
@@ -168,65 +170,71 @@ impl Arrangement {
             _ => None,
         };
         let (start, end) = (disc(from, to)?, disc(to, from)?);
-        let through = |bend: Point| {
+        let path_through = |bend: Point| {
             let edge = |(centre, radius): (Point, f64)| {
                 centre.towards(bend, (radius / centre.distance(bend)).min(1.0))
             };
-            Way([edge(start), bend, edge(end)])
+            MessagePath([edge(start), bend, edge(end)])
         };
         let middle = start.0.towards(end.0, 0.5);
         if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
-            return Some(through(middle));
+            return Some(path_through(middle));
         }
         // A path between nodes bends around the people. Each direction has its own offset, so that the two do not
         // overlap.
-        let off = middle.distance(Point::default());
-        let outwards = if off < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
-        let lane = if from < to { 0.0 } else { 44.0 };
-        let wanted = (2.0 * (CLIENT + 26.0) - off).max(0.7 * off);
-        let bent = |distance: f64| {
-            through(
+        let distance_from_centre = middle.distance(Point::default());
+        let outwards =
+            if distance_from_centre < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
+        let direction_offset = if from < to { 0.0 } else { 44.0 };
+        let preferred_distance =
+            (2.0 * (CLIENT_RADIUS + 26.0) - distance_from_centre).max(0.7 * distance_from_centre);
+        let bent_path = |distance: f64| {
+            path_through(
                 Point::default().towards(outwards, distance / outwards.distance(Point::default())),
             )
         };
         let is_clear = |distance: &f64| {
-            let way = bent(*distance);
-            let is_beside =
-                |seat: &Seat, part| way.at(part).distance(seat.centre) > seat.radius + 10.0;
+            let path = bent_path(*distance);
+            let misses_seat = |seat: &Seat, fraction| {
+                path.at(fraction).distance(seat.centre) > seat.radius + 10.0
+            };
             self.seats
                 .iter()
-                .all(|seat| [0.3, 0.5, 0.7].into_iter().all(|part| is_beside(seat, part)))
+                .all(|seat| [0.3, 0.5, 0.7].into_iter().all(|fraction| misses_seat(seat, fraction)))
         };
-        let distance = [0.0, 60.0, 120.0].map(|more| wanted + more).into_iter().find(is_clear);
-        Some(bent(distance.unwrap_or(wanted) + lane))
+        let distance =
+            [0.0, 60.0, 120.0].map(|extra| preferred_distance + extra).into_iter().find(is_clear);
+        Some(bent_path(distance.unwrap_or(preferred_distance) + direction_offset))
     }
 
     /// Returns the nodes on the smaller side of the line through two points. The list is empty if all nodes are on one
     /// side.
-    pub fn beyond(&self, from: Point, to: Point) -> Vec<NodeId> {
+    pub fn smaller_side(&self, from: Point, to: Point) -> Vec<NodeId> {
         let is_left =
             |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
-        let left = self.spots.iter().filter(|spot| is_left(spot.anchor)).count();
-        let side =
-            self.spots.iter().filter(|spot| is_left(spot.anchor) == (2 * left < self.spots.len()));
+        let left_count = self.spots.iter().filter(|spot| is_left(spot.anchor)).count();
+        let side = self
+            .spots
+            .iter()
+            .filter(|spot| is_left(spot.anchor) == (2 * left_count < self.spots.len()));
         side.map(|spot| spot.node).collect()
     }
 }
 
 /// The path of a message: a quadratic Bézier curve, given by its start, its control point and its end.
 #[derive(Clone, Copy, Debug)]
-pub struct Way(pub(super) [Point; 3]);
+pub struct MessagePath(pub(super) [Point; 3]);
 
-impl Way {
+impl MessagePath {
     /// Returns the point at a fraction of the path, from 0 to 1.
-    pub fn at(self, part: f64) -> Point {
+    pub fn at(self, fraction: f64) -> Point {
         let [start, bend, end] = self.0;
-        start.towards(bend, part).towards(bend.towards(end, part), part)
+        start.towards(bend, fraction).towards(bend.towards(end, fraction), fraction)
     }
 
     /// Formats the curve as an SVG path.
     pub fn path(self) -> String {
-        let [start, bend, end] = self.0.map(pair);
+        let [start, bend, end] = self.0.map(svg_point);
         format!("M{start}Q{bend} {end}")
     }
 }
@@ -237,17 +245,19 @@ fn sum(one: Point, other: Point) -> Point {
 
 /// Returns the SVG path that leads clockwise along the ring through three points.
 fn arc(points: [Point; 3]) -> String {
-    let [start, half, end] = points.map(pair);
-    format!("M{start}A{RING} {RING} 0 0 1 {half}A{RING} {RING} 0 0 1 {end}")
+    let [start, half, end] = points.map(svg_point);
+    format!(
+        "M{start}A{RING_RADIUS} {RING_RADIUS} 0 0 1 {half}A{RING_RADIUS} {RING_RADIUS} 0 0 1 {end}"
+    )
 }
 
 /// Formats a point as an SVG coordinate pair.
-pub fn pair(point: Point) -> String {
+pub fn svg_point(point: Point) -> String {
     format!("{:.1} {:.1}", point.x, point.y)
 }
 
 /// Formats a point and a radius as the CSS custom properties that position an element over the picture.
-pub fn over(point: Point, radius: f64) -> String {
+pub fn overlay_style(point: Point, radius: f64) -> String {
     format!("--x:{:.1};--y:{:.1};--r:{radius:.1}", point.x, point.y)
 }
 
@@ -302,12 +312,11 @@ mod tests {
             let ring = arranged(count, &[], 2, None);
             for to in nodes(1..count) {
                 let way = ring
-                    .way(Endpoint::Node(NodeId(0)), Endpoint::Node(to))
+                    .message_path(Endpoint::Node(NodeId(0)), Endpoint::Node(to))
                     .expect("both are there");
                 assert!(
-                    (0..=20)
-                        .all(|step| way.at(f64::from(step) / 20.0).distance(Point::default())
-                            > CLIENT)
+                    (0..=20).all(|step| way.at(f64::from(step) / 20.0).distance(Point::default())
+                        > CLIENT_RADIUS)
                 );
             }
         }
@@ -324,7 +333,7 @@ mod tests {
                     nodes(0..count).into_iter().filter(|node| bits & (1 << node.0) != 0).collect();
                 let ring = arranged(count, &bens, count, None);
                 for (spot, before) in ring.spots.iter().zip(&whole.spots) {
-                    assert!(spot.centre.distance(before.centre) <= APART + 0.1);
+                    assert!(spot.centre.distance(before.centre) <= PIECE_OFFSET + 0.1);
                     assert_eq!(ring.seat_of(spot.node), usize::from(bens.contains(&spot.node)));
                     let is_apart =
                         |seat: &Seat| seat.centre.distance(spot.centre) > seat.radius + spot.radius;
@@ -346,11 +355,11 @@ mod tests {
     #[test]
     fn a_drawn_line_cuts_off_the_smaller_side_and_stays_where_it_was_drawn() {
         let ring = arranged(5, &[], 0, None);
-        let level = |y| ring.beyond(Point { x: -300.0, y }, Point { x: 300.0, y });
+        let level = |y| ring.smaller_side(Point { x: -300.0, y }, Point { x: 300.0, y });
         assert_eq!([level(70.0), level(-100.0), level(250.0)], [nodes(2..4), nodes(0..1), vec![]]);
 
         let line = [Point { x: -200.0, y: 130.0 }, Point { x: 250.0, y: -10.0 }];
-        let bens = ring.beyond(line[0], line[1]);
+        let bens = ring.smaller_side(line[0], line[1]);
         let boundary = arranged(5, &bens, 3, Some(line)).boundary.expect("two pieces");
         assert!(line.iter().all(|point| boundary.depth(*point).abs() < 0.01));
     }

@@ -2,7 +2,7 @@
 
 use crate::pictures::Point;
 
-use super::{Boundary, CLIENT, HEIGHT, Spot, WIDTH};
+use super::{Boundary, CLIENT_RADIUS, HEIGHT, Spot, WIDTH};
 
 /// The radii of a person for whom there is little room.
 const SMALL: f64 = 44.0;
@@ -24,11 +24,15 @@ pub struct Seat {
 }
 
 /// Returns the seats: Ann's, and during a partition Ben's.
-pub(super) fn place(spots: &[Spot], boundary: Option<Boundary>, is_partitioned: bool) -> Vec<Seat> {
+pub(super) fn place_seats(
+    spots: &[Spot],
+    boundary: Option<Boundary>,
+    is_partitioned: bool,
+) -> Vec<Seat> {
     let seat = |x, y, radius| Seat { centre: Point { x, y }, radius, note: None };
     let stacked = [seat(0.0, -SMALL - 2.0, SMALL), seat(0.0, SMALL + 2.0, SMALL)];
     let mut seats = match boundary {
-        _ if !is_partitioned => vec![seat(0.0, 0.0, CLIENT)],
+        _ if !is_partitioned => vec![seat(0.0, 0.0, CLIENT_RADIUS)],
         Some(boundary) => match [-1.0, 1.0].map(|side| on_side(spots, boundary, side)) {
             [Some(ann), Some(ben)] => vec![ann, ben],
             _ => stacked.to_vec(),
@@ -57,7 +61,7 @@ pub(super) fn place(spots: &[Spot], boundary: Option<Boundary>, is_partitioned: 
 fn on_side(spots: &[Spot], boundary: Boundary, side: f64) -> Option<Seat> {
     let middle = side * boundary.depth(Point::default());
     let mut best: Option<(f64, Seat)> = None;
-    for (radius, penalty) in [(CLIENT, 0.0), (SMALL, 60.0), (SMALLEST, 200.0)] {
+    for (radius, penalty) in [(CLIENT_RADIUS, 0.0), (SMALL, 60.0), (SMALLEST, 200.0)] {
         let least = (radius + CLEARANCE).max(middle);
         for deeper in 0..6 {
             for along in -14..=14 {

@@ -11,10 +11,10 @@ use std::rc::Rc;
 use ringside_lab::Contents;
 
 pub use shape::{Paint, Rect, Shape};
-pub use text::{Align, Letters, Text, TextColour};
+pub use text::{Align, Text, TextColour, TextStyle};
 
 use super::Point;
-use super::ring::{Arrangement, pair};
+use super::ring::{Arrangement, svg_point};
 use super::values::ValueMarks;
 
 /// The size of a scene.
@@ -76,9 +76,9 @@ pub struct Scene {
     /// The ring whose messages are shown, if there is one.
     pub ring: Option<InnerRing>,
     /// Whether the picture is animated between two snapshots.
-    pub moves: bool,
+    pub is_animated: bool,
     /// The areas that optional texts must not overlap.
-    taken: Vec<Rect>,
+    reserved_areas: Vec<Rect>,
 }
 
 impl Scene {
@@ -89,8 +89,8 @@ impl Scene {
             description: String::new(),
             merge_button: None,
             ring: None,
-            moves: false,
-            taken: Vec::new(),
+            is_animated: false,
+            reserved_areas: Vec::new(),
         }
     }
 
@@ -105,11 +105,11 @@ impl Scene {
     }
 
     /// Begins a group. All later shapes belong to it, and are positioned relative to its origin.
-    pub(crate) fn begin(&mut self, key: String, origin: Point, is_faded: bool) {
+    pub(crate) fn begin_group(&mut self, key: String, origin: Point, is_faded: bool) {
         self.groups.push(ShapeGroup { key, origin, is_faded, shapes: Vec::new() });
     }
 
-    fn group(&mut self) -> &mut ShapeGroup {
+    fn current_group(&mut self) -> &mut ShapeGroup {
         let Some(group) = self.groups.last_mut() else {
             unreachable!("a scene begins with a group")
         };
@@ -125,15 +125,15 @@ impl Scene {
     }
 
     pub(crate) fn path(&mut self, paint: Paint, path: String) {
-        self.group().shapes.push(Shape::Path(paint, path));
+        self.current_group().shapes.push(Shape::Path(paint, path));
     }
 
     pub(crate) fn scaled_path(&mut self, paint: Paint, path: String, origin: Point, unit: f64) {
-        self.group().shapes.push(Shape::ScaledPath(paint, path, origin, unit));
+        self.current_group().shapes.push(Shape::ScaledPath(paint, path, origin, unit));
     }
 
     pub(crate) fn line(&mut self, paint: Paint, from: Point, to: Point) {
-        self.path(paint, format!("M{}L{}", pair(from), pair(to)));
+        self.path(paint, format!("M{}L{}", svg_point(from), svg_point(to)));
     }
 
     /// Adds the head of an arrow that points from `from` to `tip`.
@@ -141,12 +141,12 @@ impl Scene {
         let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
         let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
         let [left, right] =
-            [1.0, -1.0].map(|side| pair(back.moved(side * across.x, side * across.y)));
-        self.path(paint, format!("M{left}L{}L{right}", pair(tip)));
+            [1.0, -1.0].map(|side| svg_point(back.moved(side * across.x, side * across.y)));
+        self.path(paint, format!("M{left}L{}L{right}", svg_point(tip)));
     }
 
     pub(crate) fn rect(&mut self, paint: Paint, rect: Rect, corner_radius: f64) {
-        self.group().shapes.push(Shape::Box(paint, rect, corner_radius));
+        self.current_group().shapes.push(Shape::Box(paint, rect, corner_radius));
     }
 
     /// Adds a circle, and reserves its area.
@@ -163,8 +163,8 @@ impl Scene {
         centre: Point,
         size: f64,
     ) {
-        let mark = value.map(|value| marks.of(value));
-        self.group().shapes.push(Shape::Value(mark, Rect::square(centre, size)));
+        let mark = value.map(|value| marks.mark_of(value));
+        self.current_group().shapes.push(Shape::Value(mark, Rect::square(centre, size)));
     }
 
     /// Adds the shapes of up to three values side by side, or a dash if there are no values.
@@ -175,13 +175,13 @@ impl Scene {
         centre: Point,
         size: f64,
     ) {
-        let shown = &values[..values.len().min(3)];
-        if shown.is_empty() {
+        let shown_values = &values[..values.len().min(3)];
+        if shown_values.is_empty() {
             self.line(Paint::Line, centre.moved(-size / 4.0, 0.0), centre.moved(size / 4.0, 0.0));
         }
-        let size = size * 2.0 / (1.0 + shown.len() as f64).max(2.0);
-        for (index, value) in shown.iter().enumerate() {
-            let offset = (index as f64 - (shown.len() - 1) as f64 / 2.0) * size;
+        let size = size * 2.0 / (1.0 + shown_values.len() as f64).max(2.0);
+        for (index, value) in shown_values.iter().enumerate() {
+            let offset = (index as f64 - (shown_values.len() - 1) as f64 / 2.0) * size;
             self.value(marks, *value, centre.moved(offset, 0.0), size);
         }
     }
@@ -196,7 +196,7 @@ impl Scene {
     /// Adds the icon for a message's contents. The icons are the same as in the Ring view.
     pub(crate) fn contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
         const SIZE: f64 = 22.0;
-        let stroke = |steps: &str| format!("M{}{steps}", pair(centre));
+        let stroke = |steps: &str| format!("M{}{steps}", svg_point(centre));
         match contents {
             Contents::Value(value) => return self.value(marks, Some(value.as_str()), centre, SIZE),
             Contents::Siblings(one, other) => {
@@ -222,7 +222,7 @@ impl Scene {
 
     pub(crate) fn text(&mut self, text: Text) {
         self.reserve(text.area());
-        self.group().shapes.push(Shape::Text(text));
+        self.current_group().shapes.push(Shape::Text(text));
     }
 
     /// Adds a text if there is room for it. Returns whether the text was added.
@@ -236,13 +236,14 @@ impl Scene {
 
     /// Keeps optional texts out of an area.
     pub(crate) fn reserve(&mut self, area: Rect) {
-        let area = area.moved(self.group().origin);
-        self.taken.push(area);
+        let area = area.moved(self.current_group().origin);
+        self.reserved_areas.push(area);
     }
 
     /// Whether an area lies within the scene and overlaps no reserved area.
     pub(crate) fn is_free(&mut self, area: Rect) -> bool {
-        let area = area.moved(self.group().origin);
-        area.is_within(self.size) && self.taken.iter().all(|taken| !taken.overlaps(area))
+        let area = area.moved(self.current_group().origin);
+        area.is_within(self.size)
+            && self.reserved_areas.iter().all(|reserved| !reserved.overlaps(area))
     }
 }

@@ -13,7 +13,7 @@ pub struct Text {
     /// The text.
     pub content: String,
     /// Its size and weight.
-    pub letters: Letters,
+    pub style: TextStyle,
     /// Its colour.
     pub tone: TextColour,
     /// The part of it that stands at the point.
@@ -22,7 +22,7 @@ pub struct Text {
 
 /// The size and the weight of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Letters {
+pub enum TextStyle {
     /// Small and pale.
     Note,
     /// Small and bold.
@@ -59,7 +59,7 @@ pub enum Align {
     End,
 }
 
-impl Letters {
+impl TextStyle {
     /// The height of the letters.
     pub const fn size(self) -> f64 {
         match self {
@@ -95,25 +95,31 @@ impl Letters {
 }
 
 impl Text {
-    pub(crate) fn new(letters: Letters, at: Point, content: impl Into<String>) -> Self {
-        Self { at, content: content.into(), letters, tone: TextColour::Plain, align: Align::Middle }
+    pub(crate) fn new(letters: TextStyle, at: Point, content: impl Into<String>) -> Self {
+        Self {
+            at,
+            content: content.into(),
+            style: letters,
+            tone: TextColour::Plain,
+            align: Align::Middle,
+        }
     }
 
     pub(crate) fn note(at: Point, content: impl Into<String>) -> Self {
-        Self::new(Letters::Note, at, content)
+        Self::new(TextStyle::Note, at, content)
     }
 
     pub(crate) fn word(at: Point, content: impl Into<String>) -> Self {
-        Self::new(Letters::Word, at, content)
+        Self::new(TextStyle::Word, at, content)
     }
 
     pub(crate) fn big(at: Point, content: impl Into<String>) -> Self {
-        Self::new(Letters::Big, at, content)
+        Self::new(TextStyle::Big, at, content)
     }
 
     /// Makes a note bold.
     pub(crate) fn strong(self) -> Self {
-        Self { letters: Letters::StrongNote, ..self }
+        Self { style: TextStyle::StrongNote, ..self }
     }
 
     pub(crate) fn aligned(self, align: Align) -> Self {
@@ -130,12 +136,12 @@ impl Text {
 
     /// Returns the area that the text takes.
     pub(crate) fn area(&self) -> Rect {
-        let width = self.letters.width(&self.content);
+        let width = self.style.width(&self.content);
         let to_centre = match self.align {
             Align::Start => width / 2.0,
             Align::Middle => 0.0,
             Align::End => -width / 2.0,
         };
-        Rect::new(self.at.moved(to_centre, 0.0), width, self.letters.size())
+        Rect::new(self.at.moved(to_centre, 0.0), width, self.style.size())
     }
 }

@@ -126,7 +126,7 @@ impl Tab {
 
     /// Sends a message as a click does. A click is an input, after which the app loads more.
     pub(crate) fn send(&mut self, message: impl Into<Message>) {
-        if !self.effects.contains(&Effect::Load(Part::Url)) {
+        if !self.effects.contains(&Effect::LoadPart(Part::Url)) {
             self.deliver(BrowserMessage::FirstInput);
         }
         self.deliver(message);
@@ -163,10 +163,10 @@ impl Tab {
                 self.timers.retain(|(other, _)| *other != timer);
                 self.timers.push((timer, self.browser.now_ms.get() + f64::from(after_ms)));
             }
-            Effect::Load(part) => self.loading.push(part),
+            Effect::LoadPart(part) => self.loading.push(part),
             Effect::History(effect) => self.change_history(effect),
             Effect::Store(key, text) => _ = self.browser.storage.insert(key.name(), text),
-            Effect::Copy { done, .. } => self.viewer.handle(done.into()),
+            Effect::CopyToClipboard { done, .. } => self.viewer.handle(done.into()),
             Effect::SendToWorker(kind, order) => {
                 self.workers[kind as usize].get_or_insert_with(|| worker_of(kind)).receive(&order);
             }
@@ -309,7 +309,7 @@ impl Tab {
     /// Returns the text that was copied last.
     pub(crate) fn clipboard(&self) -> Option<&str> {
         self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::Copy { text, .. } => Some(text.as_str()),
+            Effect::CopyToClipboard { text, .. } => Some(text.as_str()),
             _ => None,
         })
     }

@@ -145,7 +145,7 @@ impl Tab {
 
     /// Chooses a speed as a URL writes it, such as `1-30` or `auto~4`.
     pub(crate) fn set_speed(&mut self, speed: &str) {
-        self.send(TimeMessage::SetSpeed(SpeedChoice::read(speed).expect("a speed")));
+        self.send(TimeMessage::SetSpeed(SpeedChoice::parse(speed).expect("a speed")));
     }
 
     pub(crate) fn play(&mut self) {

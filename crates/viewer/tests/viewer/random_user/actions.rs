@@ -196,7 +196,7 @@ fn time() -> BoxedStrategy<Action> {
     let steps = Stride::ALL
         .into_iter()
         .flat_map(|stride| [TimeMessage::StepForward(stride), TimeMessage::StepBack(stride)]);
-    let speeds = ["auto", "auto~4", "1-30", "1"].into_iter().filter_map(SpeedChoice::read);
+    let speeds = ["auto", "auto~4", "1-30", "1"].into_iter().filter_map(SpeedChoice::parse);
     prop_oneof![
         3 => one_of([Shortcut::PlayOrPause]),
         3 => one_of(steps),

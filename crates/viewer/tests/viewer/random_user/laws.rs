@@ -130,7 +130,7 @@ fn is_paused(model: &ViewModel) -> bool {
     let prepares_story = model.story.as_ref().is_some_and(|story| story.prepared.is_none());
     !model.playing
         && model.seeking.is_none()
-        && model.snapshot.replayed.is_none()
+        && model.snapshot.replay_progress.is_none()
         && !prepares_story
 }
 
