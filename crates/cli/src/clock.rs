@@ -44,7 +44,8 @@ pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
     if arguments.link {
         return print_link(clocks.scenario().map_err(|error| error.to_string())?);
     }
-    let (relation, merged, lamport) = (clocks.relation(), clocks.merged(), clocks.lamport());
+    let (relation, merged, lamport) =
+        (clocks.relation(), clocks.merged(), clocks.lamport_timestamps());
     if arguments.json {
         let summary = ClockSummary { relation, merged, lamport };
         return print_json(&summary);

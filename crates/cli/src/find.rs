@@ -46,7 +46,7 @@ pub(crate) struct Find {
     condition: Vec<String>,
 
     /// The number of consecutive seeds to try
-    #[arg(long, default_value_t = ringside_teaching::find::SEEDS, allow_negative_numbers = true)]
+    #[arg(long, default_value_t = ringside_teaching::find::DEFAULT_SEED_COUNT, allow_negative_numbers = true)]
     #[arg(value_parser = values::count)]
     seeds: u32,
 
@@ -319,7 +319,7 @@ fn search(
         drop(sender);
         for (offset, result) in receiver {
             match result {
-                Ok(Progress::Nothing | Progress::Searching) => empty.push(offset),
+                Ok(Progress::NotFound | Progress::Searching) => empty.push(offset),
                 other if found.as_ref().is_none_or(|(best, _)| offset < *best) => {
                     found = Some((offset, other));
                 }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use clap::builder::styling::Style;
 use clap::{Command, CommandFactory};
-use ringside_teaching::find::conditions;
+use ringside_teaching::find::condition_names;
 
 use crate::arguments::Arguments;
 use crate::terminal::WIDEST;
@@ -258,7 +258,7 @@ pub(crate) fn command() -> Command {
 fn after_options(topic: &Topic) -> String {
     let mut text = String::new();
     if topic.name == "find" {
-        _ = writeln!(text, "{HEADING}Conditions:{HEADING:#}\n  {}\n", conditions().join(", "));
+        _ = writeln!(text, "{HEADING}Conditions:{HEADING:#}\n  {}\n", condition_names().join(", "));
     }
     let [first, second] = topic.examples;
     _ = write!(

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use ringside_lab::scenario::{duplicate_field_warnings, is_json_object, read_json};
 use ringside_lab::{BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, has_link};
-use ringside_teaching::example::{Script, TextbookHistory, is_typed};
+use ringside_teaching::example::{Script, TextbookHistory, looks_like_example};
 use serde_json::Value;
 
 use crate::arguments::ChosenRun;
@@ -61,7 +61,7 @@ impl Source<'_> {
         let is_link = !is_json_object(&self.text)
             && (self.is_argument
                 || Lab::open_link(&self.text).is_ok()
-                || (has_link(&self.text) && !is_typed(&self.text)));
+                || (has_link(&self.text) && !looks_like_example(&self.text)));
         is_link.then_some(&self.text)
     }
 
@@ -87,11 +87,11 @@ impl Source<'_> {
     /// they affect the time at which each line runs.
     fn typed_example(&self) -> Result<Value, Problem> {
         let name = &self.name;
-        if TextbookHistory::is_one(&self.text) {
+        if TextbookHistory::looks_like_history(&self.text) {
             return Err(format!("{name}: this is a history, not a run; use `ringside check`"));
         }
         let script = Script::parse(&self.text).map_err(|error| {
-            if is_typed(&self.text) {
+            if looks_like_example(&self.text) {
                 format!("{name}: {error}")
             } else {
                 format!("{name}: this is not a scenario (a JSON object), a link or a typed example. Read as an example: {error}")

@@ -21,7 +21,7 @@ const MAX_WRITES: u64 = 60;
 /// The maximum number of distinct node names in the two clocks together.
 const MAX_NAMES: usize = 26;
 /// The time between two commands of a generated scenario.
-const GAP: Duration = Duration::from_ms(200);
+const COMMAND_INTERVAL: Duration = Duration::from_ms(200);
 /// The key that a generated scenario reads and writes.
 const KEY: &str = "note";
 /// The values of the two versions.
@@ -59,14 +59,14 @@ impl Relation {
 
 /// An error in the text of a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error("{}", if *second {
+#[error("{}", if *is_second {
     text!("the second clock: {reason}")
 } else {
     text!("the first clock: {reason}")
 })]
 pub struct ClockError {
     /// Whether the error is in the second clock rather than the first.
-    second: bool,
+    is_second: bool,
     reason: String,
 }
 
@@ -79,10 +79,10 @@ impl Clocks {
     /// Returns an error that names the invalid clock and entry.
     pub fn parse(first: &str, second: &str) -> Result<Self, ClockError> {
         let mut names = Vec::new();
-        let mut read = |text: &str, second: bool| {
-            parse_clock(text, &mut names).map_err(|reason| ClockError { second, reason })
+        let mut parse_one = |text: &str, is_second: bool| {
+            parse_clock(text, &mut names).map_err(|reason| ClockError { is_second, reason })
         };
-        let vectors = [read(first, false)?, read(second, true)?];
+        let vectors = [parse_one(first, false)?, parse_one(second, true)?];
         Ok(Self { names, vectors })
     }
 
@@ -107,19 +107,19 @@ impl Clocks {
 
     /// Returns the Lamport timestamps of the two versions, assuming that the writes in each clock were made one after
     /// another. A smaller timestamp shows only that its version does not descend from the other version.
-    pub fn lamport(&self) -> [u64; 2] {
-        let stamp = |vector: &VersionVector| {
+    pub fn lamport_timestamps(&self) -> [u64; 2] {
+        let timestamp = |vector: &VersionVector| {
             vector.iter().fold(0_u64, |sum, (_, counter)| sum.saturating_add(counter))
         };
-        [stamp(&self.vectors[0]), stamp(&self.vectors[1])]
+        [timestamp(&self.vectors[0]), timestamp(&self.vectors[1])]
     }
 
     /// Describes the relation of the clocks in one or two sentences.
     pub fn describe(&self) -> &'static str {
-        self.answer().text()
+        self.explanation().text()
     }
 
-    fn answer(&self) -> Label {
+    fn explanation(&self) -> Label {
         match self.relation() {
             Relation::Before => label!(
                 "The first is older: the second includes all its writes, and more. The second \
@@ -146,10 +146,10 @@ impl Clocks {
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
         let [first, second] = &self.vectors;
         let nodes = self.names.len().max(2) as u16;
-        let common = meet(first, second);
-        let ahead = [ahead(first, &common), ahead(second, &common)];
+        let common = common_ancestor(first, second);
+        let ahead = [writes_ahead(first, &common), writes_ahead(second, &common)];
         let writes: u64 =
-            counts(&common).chain(ahead.iter().flatten().copied()).map(|entry| entry.1).sum();
+            counters(&common).chain(ahead.iter().flatten().copied()).map(|entry| entry.1).sum();
         if writes == 0 {
             let reason = text!("both clocks are empty, so there is no write to show");
             return Err(ScenarioError::new("clock", reason));
@@ -164,29 +164,31 @@ impl Clocks {
         let base = BuiltIn::find("versions-d1-d5").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
-        let mut run = ScheduleBuilder { at: Duration::from_ms(500), events: Vec::new(), values: 0 };
+        let mut schedule =
+            ScheduleBuilder { next_at: Duration::from_ms(500), events: Vec::new(), draft_count: 0 };
         let is_conflict = ahead.iter().all(|branch| !branch.is_empty());
         // Without a conflict, the last write that the clocks share is the older of the two versions.
-        let common_last = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
-        run.write(&counts(&common).collect::<Vec<_>>(), common_last);
+        let last_common_value = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
+        schedule.push_writes(&counters(&common).collect::<Vec<_>>(), last_common_value);
         if is_conflict {
-            run.act(Command::Partition(ahead[0].iter().map(|entry| entry.0).collect()));
+            schedule.push(Command::Partition(ahead[0].iter().map(|entry| entry.0).collect()));
         }
         for (branch, value) in ahead.iter().zip(VALUES) {
-            run.write(branch, Some(value));
+            schedule.push_writes(branch, Some(value));
         }
         if is_conflict {
-            run.act(Command::Heal);
+            schedule.push(Command::Heal);
         }
-        run.act(Command::Quorum { n: nodes, r: nodes, w: 1 });
-        run.act(Command::Get { key: KEY.to_owned(), through: Some(NodeId(0)) });
-        scenario.title = format!("{} and {}", self.text(0), self.text(1));
-        self.answer().english().clone_into(&mut scenario.description);
+        schedule.push(Command::Quorum { n: nodes, r: nodes, w: 1 });
+        schedule.push(Command::Get { key: KEY.to_owned(), through: Some(NodeId(0)) });
+        scenario.title = format!("{} and {}", self.format_clock(0), self.format_clock(1));
+        self.explanation().english().clone_into(&mut scenario.description);
         (scenario.cluster.nodes, scenario.cluster.n) = (nodes, nodes);
         (scenario.cluster.r, scenario.cluster.w) = (1, 1);
         scenario.cluster.tokens = Tokens::Random(8);
-        scenario.duration = Duration::from_us(run.at.as_us() + Duration::from_ms(1_000).as_us());
-        scenario.events = run.events;
+        scenario.duration =
+            Duration::from_us(schedule.next_at.as_us() + Duration::from_ms(1_000).as_us());
+        scenario.events = schedule.events;
         scenario.story = Some(self.story().into());
         scenario.check()?;
         Ok(scenario)
@@ -194,13 +196,13 @@ impl Clocks {
 
     /// Builds the story of the generated scenario.
     fn story(&self) -> Story {
-        let written = |index: usize| Step {
+        let write_step = |index: usize| Step {
             when: Moment::Succeeds(OperationFilter {
                 operation: Some(Operation::Put),
                 value: Some(VALUES[index].to_owned()),
                 ..OperationFilter::default()
             }),
-            caption: match (index, self.text(index)) {
+            caption: match (index, self.format_clock(index)) {
                 (0, clock) => text!("The first version is written. Its clock is {clock}."),
                 (_, clock) => text!("The second version is written. Its clock is {clock}."),
             },
@@ -214,8 +216,8 @@ impl Clocks {
             Relation::Equal => &[1],
         };
         // An empty clock belongs to no version.
-        let made = order.iter().filter(|index| !self.vectors[**index].is_empty());
-        let mut steps: Vec<Step> = made.map(|index| written(*index)).collect();
+        let nonempty = order.iter().filter(|index| !self.vectors[**index].is_empty());
+        let mut steps: Vec<Step> = nonempty.map(|index| write_step(*index)).collect();
         steps.push(Step {
             when: Moment::Succeeds(OperationFilter {
                 operation: Some(Operation::Get),
@@ -237,52 +239,52 @@ impl Clocks {
     }
 
     /// Formats the clock at `index` as the store does: `{A:2, B:7}`.
-    fn text(&self, index: usize) -> String {
+    fn format_clock(&self, index: usize) -> String {
         self.vectors[index].to_string()
     }
 }
 
 impl Display for Clocks {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {} {}", self.text(0), self.relation().name(), self.text(1))
+        write!(f, "{} {} {}", self.format_clock(0), self.relation().name(), self.format_clock(1))
     }
 }
 
 /// A builder for the events of a generated scenario.
 struct ScheduleBuilder {
     /// The time of the next command.
-    at: Duration,
+    next_at: Duration,
     events: Vec<Event>,
     /// The number of filler values ("draft 1", "draft 2", ...) written so far.
-    values: u32,
+    draft_count: u32,
 }
 
 impl ScheduleBuilder {
-    fn act(&mut self, command: Command) {
-        self.events.push(Event { at: self.at, command });
-        self.at = Duration::from_us(self.at.as_us() + GAP.as_us());
+    fn push(&mut self, command: Command) {
+        self.events.push(Event { at: self.next_at, command });
+        self.next_at = Duration::from_us(self.next_at.as_us() + COMMAND_INTERVAL.as_us());
     }
 
     /// Schedules as many writes through each node as `counts` says. Each writer reads first, so that its write descends
-    /// from the earlier writes. `last` is the value of the last write.
-    fn write(&mut self, counts: &[(NodeId, u64)], last: Option<&str>) {
+    /// from the earlier writes. `last_value` is the value of the last write.
+    fn push_writes(&mut self, counts: &[(NodeId, u64)], last_value: Option<&str>) {
         let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
-        let through = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
-        for (write_number, node) in (1..).zip(through) {
+        let coordinators = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
+        for (write_number, node) in (1..).zip(coordinators) {
             let (key, through) = (KEY.to_owned(), Some(node));
-            self.act(Command::Get { key: key.clone(), through });
-            let named = last.filter(|_| write_number == total).map(ToOwned::to_owned);
-            let value = named.unwrap_or_else(|| {
-                self.values += 1;
-                format!("draft {}", self.values)
+            self.push(Command::Get { key: key.clone(), through });
+            let final_value = last_value.filter(|_| write_number == total).map(ToOwned::to_owned);
+            let value = final_value.unwrap_or_else(|| {
+                self.draft_count += 1;
+                format!("draft {}", self.draft_count)
             });
-            self.act(Command::Put { key, value, through, ttl: None });
+            self.push(Command::Put { key, value, through, ttl: None });
         }
     }
 }
 
 /// Returns the writes that both clocks include: the smaller counter for each node.
-fn meet(first: &VersionVector, second: &VersionVector) -> VersionVector {
+fn common_ancestor(first: &VersionVector, second: &VersionVector) -> VersionVector {
     let mut common = VersionVector::new();
     for (actor, counter) in first.iter() {
         common.raise(actor, counter.min(second.get(actor)));
@@ -290,13 +292,14 @@ fn meet(first: &VersionVector, second: &VersionVector) -> VersionVector {
     common
 }
 
-/// Lists the nodes at which `clock` is ahead of `of`, each with the difference of the counters.
-fn ahead(clock: &VersionVector, of: &VersionVector) -> Vec<(NodeId, u64)> {
-    let more = counts(clock).map(|(node, counter)| (node, counter - of.get(actor_of(node))));
-    more.filter(|(_, more)| *more > 0).collect()
+/// Lists the nodes at which `clock` is ahead of `base`, each with the difference of the counters.
+fn writes_ahead(clock: &VersionVector, base: &VersionVector) -> Vec<(NodeId, u64)> {
+    let differences =
+        counters(clock).map(|(node, counter)| (node, counter - base.get(actor_of(node))));
+    differences.filter(|(_, difference)| *difference > 0).collect()
 }
 
-fn counts(clock: &VersionVector) -> impl Iterator<Item = (NodeId, u64)> {
+fn counters(clock: &VersionVector) -> impl Iterator<Item = (NodeId, u64)> {
     clock.iter().map(|(actor, counter)| (actor.node, counter))
 }
 
@@ -329,10 +332,10 @@ fn pairs_with_colons(text: &str) -> String {
 
 /// Parses one clock, and appends any new node names to `names`.
 fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, String> {
-    let is_around =
+    let is_padding =
         |letter: char| letter.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(letter);
     let with_colons = pairs_with_colons(text);
-    let inner = with_colons.trim_matches(is_around);
+    let inner = with_colons.trim_matches(is_padding);
     let mut clock = VersionVector::new();
     if inner.is_empty() {
         return if text.trim().is_empty() {

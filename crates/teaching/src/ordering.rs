@@ -13,18 +13,22 @@ const MAX_LISTED_OPERATIONS: usize = 40;
 /// Formats an operation as textbooks do, without its process: `W(x)a`.
 pub fn notation(history: &History<Datum, Datum>, id: OperationId) -> String {
     let Some(operation) = history.get(id) else { return String::new() };
-    let word =
+    let format_datum =
         |datum: &Datum| if *datum == Datum::Nil { "NIL".to_owned() } else { datum.to_string() };
     let key = if operation.key == Datum::Nil { "x".to_owned() } else { operation.key.to_string() };
     match &operation.call {
-        Call::Write(value) => format!("W({key}){}", word(value)),
-        Call::Read(value) => format!("R({key}){}", value.as_ref().map(word).unwrap_or_default()),
-        Call::Cas { from, to } => format!("CAS({key}){}\u{2192}{}", word(from), word(to)),
+        Call::Write(value) => format!("W({key}){}", format_datum(value)),
+        Call::Read(value) => {
+            format!("R({key}){}", value.as_ref().map(format_datum).unwrap_or_default())
+        }
+        Call::Cas { from, to } => {
+            format!("CAS({key}){}\u{2192}{}", format_datum(from), format_datum(to))
+        }
     }
 }
 
 /// Formats an operation with its process: `P1:W(x)a`.
-pub fn named(history: &History<Datum, Datum>, id: OperationId) -> String {
+pub fn notation_with_process(history: &History<Datum, Datum>, id: OperationId) -> String {
     let process = history.get(id).map(|operation| history.process_name(operation.process));
     format!("{}:{}", process.unwrap_or_default(), notation(history, id))
 }
@@ -55,7 +59,7 @@ pub fn headline(model: Model, verdict: &OrderingVerdict) -> &'static str {
 pub fn sentences(history: &History<Datum, Datum>, verdict: &OrderingVerdict) -> Vec<String> {
     match verdict {
         OrderingVerdict::Explained(explanations) => {
-            explanations.iter().map(|explanation| order(history, explanation)).collect()
+            explanations.iter().map(|explanation| describe_order(history, explanation)).collect()
         }
         OrderingVerdict::Contradicted(contradiction) => {
             contradiction_sentences(history, contradiction)
@@ -66,15 +70,21 @@ pub fn sentences(history: &History<Datum, Datum>, verdict: &OrderingVerdict) -> 
         OrderingVerdict::Unsupported(cas) => {
             vec![text!(
                 "Causal memory has only reads and writes, but {cas} is a compare-and-set.",
-                cas = named(history, *cas)
+                cas = notation_with_process(history, *cas)
             )]
         }
     }
 }
 
-fn order(history: &History<Datum, Datum>, Explanation { process, order }: &Explanation) -> String {
-    let mut listed: Vec<String> =
-        order.iter().take(MAX_LISTED_OPERATIONS).map(|id| named(history, *id)).collect();
+fn describe_order(
+    history: &History<Datum, Datum>,
+    Explanation { process, order }: &Explanation,
+) -> String {
+    let mut listed: Vec<String> = order
+        .iter()
+        .take(MAX_LISTED_OPERATIONS)
+        .map(|id| notation_with_process(history, *id))
+        .collect();
     if order.len() > MAX_LISTED_OPERATIONS {
         listed.push(text!("and {more} more", more = order.len() - MAX_LISTED_OPERATIONS));
     }
@@ -91,7 +101,7 @@ fn contradiction_sentences(
     history: &History<Datum, Datum>,
     contradiction: &OrderingContradiction,
 ) -> Vec<String> {
-    let name = |id: OperationId| named(history, id);
+    let name = |id: OperationId| notation_with_process(history, id);
     let cycle = match &contradiction.cause {
         Cause::Unwritten(read) => {
             return vec![text!(

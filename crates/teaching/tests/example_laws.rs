@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use ringside_teaching::example::{
-    Script, Suggestion, TextbookHistory, is_typed, normalized, statement_of,
+    Script, Suggestion, TextbookHistory, looks_like_example, normalized, statement_of,
 };
 
 use crate::examples::{answers_in, blocks, compile};
@@ -79,7 +79,7 @@ fn a_correction_keeps_a_quoted_name_apart_from_its_neighbours() {
 }
 
 fn assert_is_run_or_refused(text: &str) {
-    is_typed(text);
+    looks_like_example(text);
     let normalized = normalized(text);
     let lines: Vec<&str> = normalized.split('\n').collect();
     if let Err(error) = TextbookHistory::parse(text) {

@@ -44,7 +44,7 @@ fn verdicts(text: &str) -> String {
     let typed = TextbookHistory::parse(text).unwrap_or_else(|error| panic!("{error}"));
     let [sequential, causal] = [Model::Sequential, Model::Causal].map(|model| {
         let verdict =
-            check(&typed.record.history, &typed.beginning().0, model, SearchLimits::default());
+            check(&typed.record.history, &typed.initial_value().0, model, SearchLimits::default());
         if matches!(verdict, OrderingVerdict::Explained(_)) { "yes" } else { "no" }
     });
     format!("sequential {sequential}, causal {causal}")
@@ -63,8 +63,11 @@ fn the_examples_of_the_manual_give_the_answers_that_it_prints() {
     for text in blocks("text") {
         let printed: Vec<&str> =
             text.lines().filter_map(|line| Some(line.split_once("# -> ")?.1)).collect();
-        let found =
-            if TextbookHistory::is_one(text) { vec![verdicts(text)] } else { answer_texts(text) };
+        let found = if TextbookHistory::looks_like_history(text) {
+            vec![verdicts(text)]
+        } else {
+            answer_texts(text)
+        };
         assert_eq!(found, printed, "{text}");
     }
     let scenario = Scenario::parse(blocks("json")[0]).expect("a scenario");
@@ -76,7 +79,9 @@ fn the_examples_of_the_manual_give_the_answers_that_it_prints() {
 #[test]
 fn an_example_is_the_same_run_as_a_file_and_as_a_link() {
     let starters = STARTERS.iter().map(|starter| starter.text);
-    for text in starters.chain(blocks("text")).filter(|text| !TextbookHistory::is_one(text)) {
+    for text in
+        starters.chain(blocks("text")).filter(|text| !TextbookHistory::looks_like_history(text))
+    {
         let scenario = compile(text).expect("it is valid");
         assert_eq!(Scenario::parse(&scenario.to_json()).as_ref(), Ok(&scenario), "{text}");
         let link = Lab::open(scenario.clone()).expect("it is checked").link();
@@ -210,9 +215,9 @@ fn a_history_can_give_its_initial_value() {
     let history = "P1: W(x)1 R(y)0\nP2: W(y)1 R(x)0";
     for first in ["", "initially 0", "x = y = 0", "initially x=0, y=0"] {
         let text = format!("{first}\n{history}");
-        assert!(TextbookHistory::is_one(&text));
+        assert!(TextbookHistory::looks_like_history(&text));
         assert_eq!(verdicts(&text), "sequential no, causal yes", "{first}");
-        let (_, remark) = TextbookHistory::parse(&text).expect("a history").beginning();
+        let (_, remark) = TextbookHistory::parse(&text).expect("a history").initial_value();
         assert_eq!(remark.is_some(), first.is_empty(), "a presumed value is named");
     }
     for first in ["x = 0", "x = 0, y = 1"] {

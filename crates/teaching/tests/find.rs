@@ -20,7 +20,7 @@ fn scan(query: Query, from: u64, seeds: u32, slice: u64) -> (Option<Found>, u32)
         match scan.advance(slice).expect("a possible scenario") {
             Progress::Searching => {}
             Progress::Found(found) => return (Some(found), scan.searched()),
-            Progress::Nothing => return (None, scan.searched()),
+            Progress::NotFound => return (None, scan.searched()),
         }
     }
 }
@@ -74,11 +74,11 @@ fn an_earlier_end_shortens_the_search_and_not_the_run() {
 fn what_was_done_by_hand_is_part_of_the_search() {
     let mut lab = Lab::open(scenario("healthy")).expect("a run");
     let condition = || parse(&["stale-read"]).expect("a condition");
-    let untouched = Query::of_run(&lab, condition()).expect("a scenario");
+    let untouched = Query::from_lab(&lab, condition()).expect("a scenario");
     assert_eq!(scan(untouched, 1, 2, u64::MAX).0, None, "R + W > N and no fault");
     lab.command(Command::Quorum { n: 3, r: 1, w: 1 }).expect("possible");
     lab.advance_to(Instant::from_us(1_000_000));
-    let changed = Query::of_run(&lab, condition()).expect("a scenario");
+    let changed = Query::from_lab(&lab, condition()).expect("a scenario");
     assert!(scan(changed, 1, 20, u64::MAX).0.is_some());
 }
 

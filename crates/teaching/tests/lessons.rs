@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use ringside_lab::{Command, Instant};
-use ringside_teaching::lesson::{Condition, LESSONS, Lesson, Refused, built_in, grade, simplified};
+use ringside_teaching::lesson::{
+    Condition, GradeError, LESSONS, Lesson, built_in, grade, simplified,
+};
 use serde_json::json;
 
 fn lesson(name: &str) -> Lesson {
@@ -61,14 +63,14 @@ fn a_challenge_that_asks_for_nothing_is_a_flaw() {
 #[test]
 fn a_link_is_graded_only_by_the_lesson_that_it_was_made_for() {
     let (stale, keys) = (Arc::new(lesson("stale")), Arc::new(lesson("keys")));
-    let link = stale.attempt(&[]).expect("a run");
+    let link = stale.attempt_link(&[]).expect("a run");
     assert!(!grade(&stale, &link).expect("it is graded").passed());
     let error = grade(&keys, &link).expect_err("another lesson");
-    assert!(matches!(error, Refused::OtherLesson { .. }), "{error}");
+    assert!(matches!(error, GradeError::OtherLesson { .. }), "{error}");
     // Without its mark, the scenario gives it away.
     let bare = link.split('?').next().expect("a run");
     let error = grade(&keys, bare).expect_err("a different scenario");
-    assert!(matches!(error, Refused::OtherScenario { .. }), "{error}");
+    assert!(matches!(error, GradeError::OtherScenario { .. }), "{error}");
 }
 
 /// A link that an earlier version wrote, with a solution of the lesson `quorums`.
@@ -100,7 +102,7 @@ fn homework_is_graded_by_the_present_criteria() {
     let mut lesson = lesson("quorums");
     let failed = |lesson: &Lesson| {
         let grading = grade(&Arc::new(lesson.clone()), HANDED_IN).expect("it is graded");
-        grading.failed().map(|verdict| verdict.description.clone())
+        grading.first_failure().map(|verdict| verdict.description.clone())
     };
     assert_eq!(failed(&lesson), None);
     let before = challenge(&mut lesson).lasts;
@@ -122,9 +124,10 @@ fn homework_is_graded_by_the_present_criteria() {
 fn a_command_that_is_not_allowed_fails_at_its_time() {
     let lesson = Arc::new(lesson("stale"));
     let at = Instant::from_us(2_000_000);
-    let link = lesson.attempt(&[(at, Command::Isolate(ringside_lab::NodeId(1)))]).expect("a run");
+    let link =
+        lesson.attempt_link(&[(at, Command::Isolate(ringside_lab::NodeId(1)))]).expect("a run");
     let grading = grade(&lesson, &link).expect("it is graded");
-    let failed = grading.failed().expect("it fails");
+    let failed = grading.first_failure().expect("it fails");
     assert_eq!((failed.at, failed.description.contains("not allowed")), (at, true), "{failed:?}");
 }
 

@@ -111,7 +111,7 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
 
 /// Reads a history in any format. Returns it with the value that its keys began with, and the model to check.
 fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model), Problem> {
-    if !TextbookHistory::is_one(text) {
+    if !TextbookHistory::looks_like_history(text) {
         let record =
             read_in_order(text.as_bytes(), arguments.order()).map_err(|error| error.to_string())?;
         return Ok((record, arguments.initial.clone(), arguments.model.unwrap_or(Model::Register)));
@@ -121,7 +121,7 @@ fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model)
     if matches!(model, Model::Register | Model::Session) {
         return Err("this model needs real time, which the history does not have; use --model sequential or --model causal".to_owned());
     }
-    let (own, remark) = typed.beginning();
+    let (own, remark) = typed.initial_value();
     if arguments.initial == Datum::Nil {
         remark.inspect(|remark| warn(remark));
         return Ok((typed.record, own, model));

@@ -3,7 +3,7 @@
 use ringside_lab::checker::ordering::{self, Cause, Explanation, Model, OrderingVerdict};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{Datum, OperationId, RecordedHistory};
-use ringside_teaching::ordering::{named, sentences};
+use ringside_teaching::ordering::{notation_with_process, sentences};
 use serde_json::{Value, json};
 
 use super::register::more;
@@ -22,7 +22,7 @@ pub(super) fn check(
     let mut why = sentences(history, &result);
     let listed = |ids: &[OperationId]| -> Value {
         ids.iter()
-            .map(|id| json!({ "line": record.line(*id), "words": named(history, *id) }))
+            .map(|id| json!({ "line": record.line(*id), "words": notation_with_process(history, *id) }))
             .collect()
     };
     let mut json = json!({});
@@ -40,12 +40,9 @@ pub(super) fn check(
             {
                 why.push(format!("{question}, the answer may differ."));
             }
-            operations.extend(
-                contradiction
-                    .operations
-                    .iter()
-                    .map(|id| format!("line {:>6}  {}", record.line(*id), named(history, *id))),
-            );
+            operations.extend(contradiction.operations.iter().map(|id| {
+                format!("line {:>6}  {}", record.line(*id), notation_with_process(history, *id))
+            }));
             (Some(false), "no")
         }
         OrderingVerdict::Unknown(exhausted) => {

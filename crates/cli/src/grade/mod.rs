@@ -57,7 +57,7 @@ type Graded = Result<Grading, String>;
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
     let lesson = Arc::new(open(&arguments.lesson)?);
     if lesson.challenge.is_none() {
-        return Err(format!("{}: {}", arguments.lesson, lesson::Refused::NoChallenge));
+        return Err(format!("{}: {}", arguments.lesson, lesson::GradeError::NoChallenge));
     }
     let mut works = Vec::new();
     for link in &arguments.links {
@@ -118,7 +118,7 @@ fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
 /// Returns the reason why a link does not pass, or `None` if the link passes.
 fn reason(graded: &Graded) -> Option<String> {
     match graded {
-        Ok(grading) => grading.failed().map(|criterion| {
+        Ok(grading) => grading.first_failure().map(|criterion| {
             format!("{}: not met at {}", criterion.description, moment(criterion.at))
         }),
         Err(refused) => Some(refused.clone()),

@@ -116,7 +116,7 @@ pub(super) fn answers<'a>(
                 lesson.name, question.id
             )
         };
-        let right = answer.right().ok_or_else(none)?;
+        let right = answer.correct_index().ok_or_else(none)?;
         Ok(Answered { question, right, at: answer.findings[right].at })
     };
     run.questions.iter().map(answer).collect()

@@ -19,7 +19,7 @@ fn as_on_the_page(name: &str, condition: &str, seeds: u32) -> Option<Found> {
         match scan.advance(30_000).expect("a possible scenario") {
             Progress::Searching => {}
             Progress::Found(found) => return Some(found),
-            Progress::Nothing => return None,
+            Progress::NotFound => return None,
         }
     }
 }

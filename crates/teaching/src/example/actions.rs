@@ -11,19 +11,19 @@ use super::error::ExampleError;
 use super::line::{Line, Token};
 use super::request::Request;
 use super::schedule::Scheduler;
-use super::setup::Sizes;
-use super::statement::{Fault, Parsed, Statement};
+use super::setup::QuorumSizes;
+use super::statement::{Fault, ParsedLine, Statement};
 
 /// Runs the action lines of a script, and holds the state that they need besides the cluster.
-pub(super) struct Actions<'script> {
+pub(super) struct ActionRunner<'script> {
     cast: &'script Cast,
-    sizes: Sizes,
+    sizes: QuorumSizes,
     /// The coordinator of each person's last request.
     coordinators: [Option<NodeId>; NodeId::MAX_PEOPLE],
 }
 
-impl<'script> Actions<'script> {
-    pub(super) const fn new(cast: &'script Cast, sizes: Sizes) -> Self {
+impl<'script> ActionRunner<'script> {
+    pub(super) const fn new(cast: &'script Cast, sizes: QuorumSizes) -> Self {
         Self { cast, sizes, coordinators: [None; NodeId::MAX_PEOPLE] }
     }
 
@@ -31,18 +31,18 @@ impl<'script> Actions<'script> {
     pub(super) fn prepare(
         &self,
         scheduler: &mut Scheduler<'_>,
-        group: &[&Parsed],
+        group: &[&ParsedLine],
     ) -> Result<(), ExampleError> {
         let mut nodes = Vec::new();
-        for Parsed { line, statement, .. } in group {
+        for ParsedLine { line, statement, .. } in group {
             match statement {
                 Statement::Request(request) => {
-                    nodes.push(self.coordinator(&scheduler.lab, line, request)?);
+                    nodes.push(self.resolve_coordinator(&scheduler.lab, line, request)?);
                 }
                 Statement::Retry(name) => {
-                    nodes.extend(self.coordinators[number(self.cast.person(line, name)?)]);
+                    nodes.extend(self.coordinators[person_index(self.cast.person(line, name)?)]);
                 }
-                Statement::DeliverHints => nodes.extend(everybody(&scheduler.lab)),
+                Statement::DeliverHints => nodes.extend(nodes_and_people(&scheduler.lab)),
                 _ => {}
             }
         }
@@ -54,17 +54,17 @@ impl<'script> Actions<'script> {
     pub(super) fn start(
         &mut self,
         scheduler: &mut Scheduler<'_>,
-        parsed: &Parsed,
+        parsed: &ParsedLine,
     ) -> Result<String, ExampleError> {
         let line = &parsed.line;
         let cast = self.cast;
         let (command, sentence) = match &parsed.statement {
             Statement::Request(request) => {
-                (self.request(&scheduler.lab, line, request)?, String::new())
+                (self.request_command(&scheduler.lab, line, request)?, String::new())
             }
             Statement::Retry(name) => {
                 let person = cast.person(line, name)?;
-                if self.coordinators[number(person)].is_none() {
+                if self.coordinators[person_index(person)].is_none() {
                     return Err(line.error(
                         name,
                         text!("This person has made no request yet."),
@@ -75,10 +75,10 @@ impl<'script> Actions<'script> {
             }
             Statement::Show(key) => (Command::Show(cast.key(key)), String::new()),
             Statement::ShowClocks(key) => (Command::ShowClocks(cast.key(key)), String::new()),
-            Statement::Sizes(given) => {
-                self.sizes.set(line, given, scheduler.lab.members().len() as u16)?;
+            Statement::Sizes(new_sizes) => {
+                self.sizes.set(line, new_sizes, scheduler.lab.members().len() as u16)?;
                 self.sizes.check(parsed)?;
-                let [n, r, w] = self.sizes.numbers();
+                let [n, r, w] = self.sizes.n_r_w();
                 (
                     Command::Quorum { n, r, w },
                     text!("A write waits for {w} of {n} replicas, and a read for {r}."),
@@ -97,7 +97,7 @@ impl<'script> Actions<'script> {
     fn intervene(
         &self,
         scheduler: &mut Scheduler<'_>,
-        parsed: &Parsed,
+        parsed: &ParsedLine,
     ) -> Result<String, ExampleError> {
         let line = &parsed.line;
         let cast = self.cast;
@@ -132,7 +132,7 @@ impl<'script> Actions<'script> {
                 let node = cast.node_or_person(line, name, node_count)?;
                 (
                     Command::Clock(Clock { node, skew: *skew, drift_ppm: 0 }),
-                    clock_sentence(node, *skew),
+                    describe_skew(node, *skew),
                 )
             }
             _ => return self.repair(scheduler, parsed),
@@ -145,7 +145,7 @@ impl<'script> Actions<'script> {
     fn repair(
         &self,
         scheduler: &mut Scheduler<'_>,
-        parsed: &Parsed,
+        parsed: &ParsedLine,
     ) -> Result<String, ExampleError> {
         let line = &parsed.line;
         let cast = self.cast;
@@ -188,7 +188,7 @@ impl<'script> Actions<'script> {
         Ok(sentence)
     }
 
-    fn coordinator(
+    fn resolve_coordinator(
         &self,
         lab: &Lab,
         line: &Line,
@@ -201,61 +201,67 @@ impl<'script> Actions<'script> {
     }
 
     /// Builds the command for a request line, after checking the replicas that the line names.
-    fn request(
+    fn request_command(
         &mut self,
         lab: &Lab,
         line: &Line,
         request: &Request,
     ) -> Result<Command, ExampleError> {
         let person = self.cast.person(line, &request.person)?;
-        let coordinator = self.coordinator(lab, line, request)?;
-        self.coordinators[number(person)] = Some(coordinator);
+        let coordinator = self.resolve_coordinator(lab, line, request)?;
+        self.coordinators[person_index(person)] = Some(coordinator);
         let key = self.cast.key(&request.key);
-        let asked = asked_nodes(lab, &key, coordinator);
-        let mut named = Vec::new();
-        let mut replicas = |names: &[Token],
-                            needs_message: bool|
+        let recipients = request_recipients(lab, &key, coordinator);
+        let mut listed_nodes = Vec::new();
+        let mut resolve_replicas = |names: &[Token],
+                                    needs_message: bool|
          -> Result<Vec<NodeId>, ExampleError> {
-            let first = named.len();
+            let first = listed_nodes.len();
             for name in names {
                 let node = self.cast.node(line, name, lab.cluster().nodes().count())?;
-                let other =
-                    asked.iter().find(|other| **other != coordinator && !named.contains(*other));
-                let reason = if !asked.contains(&node) {
+                let suggested_node = recipients
+                    .iter()
+                    .find(|other| **other != coordinator && !listed_nodes.contains(*other));
+                let reason = if !recipients.contains(&node) {
                     text!(
                         "The request does not go to this node, but to {nodes}.",
-                        nodes = first_few(&asked, 10)
+                        nodes = first_few(&recipients, 10)
                     )
-                } else if named.contains(&node) {
+                } else if listed_nodes.contains(&node) {
                     text!("This node appears twice in the line.").to_owned()
                 } else if needs_message && node == coordinator {
                     text!("This node coordinates the request, so it needs no message.").to_owned()
                 } else {
-                    named.push(node);
+                    listed_nodes.push(node);
                     continue;
                 };
-                return Err(match other {
-                    Some(other) => line.correct(name, reason, &other.to_string()),
+                return Err(match suggested_node {
+                    Some(suggested_node) => {
+                        line.error_with_fix(name, reason, &suggested_node.to_string())
+                    }
                     None => line.error(name, reason, "Ann reads x"),
                 });
             }
-            Ok(named[first..].to_vec())
+            Ok(listed_nodes[first..].to_vec())
         };
-        let from = replicas(&request.from, false)?;
-        let mut lost_to = replicas(&request.lost_to, true)?;
-        let late_to = replicas(&request.late_to, true)?;
+        let from = resolve_replicas(&request.from, false)?;
+        let mut lost_to = resolve_replicas(&request.lost_to, true)?;
+        let late_to = resolve_replicas(&request.late_to, true)?;
         if request.is_only_from {
-            lost_to
-                .extend(asked.iter().filter(|node| **node != coordinator && !named.contains(node)));
+            lost_to.extend(
+                recipients
+                    .iter()
+                    .filter(|node| **node != coordinator && !listed_nodes.contains(node)),
+            );
         }
         if let Some(name) = request.from.first()
-            && asked.contains(&coordinator)
+            && recipients.contains(&coordinator)
             && !from.contains(&coordinator)
         {
             let reason = text!(
                 "{coordinator} coordinates the read and is a replica, so its own answer comes first."
             );
-            return Err(line.correct(name, reason, &format!("{coordinator} {}", name.text)));
+            return Err(line.error_with_fix(name, reason, &format!("{coordinator} {}", name.text)));
         }
         Ok(Command::Request(Box::new(DetailedRequest {
             person,
@@ -266,7 +272,7 @@ impl<'script> Actions<'script> {
             quorum: request
                 .quorum
                 .as_ref()
-                .map(|quorum| own_quorum(lab, line, quorum))
+                .map(|quorum| check_request_quorum(lab, line, quorum))
                 .transpose()?,
             from,
             lost_to,
@@ -298,7 +304,7 @@ impl<'script> Actions<'script> {
             }
         }
         let mut groups = vec![Vec::new(); sides.len()];
-        for node in everybody(&scheduler.lab) {
+        for node in nodes_and_people(&scheduler.lab) {
             groups[listed.iter().find(|(other, _)| *other == node).map_or(0, |(_, side)| *side)]
                 .push(node);
         }
@@ -307,9 +313,9 @@ impl<'script> Actions<'script> {
         }
         // Cutting off all other sides also isolates the last side. Leave out the side with the most nodes, because a
         // partition command cannot name every node.
-        let members =
+        let count_nodes =
             |group: &[NodeId]| group.iter().filter(|node| node.person().is_none()).count();
-        let largest = (0..groups.len()).rev().max_by_key(|side| members(&groups[*side]));
+        let largest = (0..groups.len()).rev().max_by_key(|side| count_nodes(&groups[*side]));
         for (_, group) in groups.iter().enumerate().filter(|(side, _)| Some(*side) != largest) {
             scheduler.command(Command::Partition(group.clone()))?;
         }
@@ -319,12 +325,15 @@ impl<'script> Actions<'script> {
 }
 
 /// Runs the simulation until all lines in `group` have finished.
-pub(super) fn finish(scheduler: &mut Scheduler<'_>, group: &[&Parsed]) -> Result<(), ExampleError> {
+pub(super) fn finish(
+    scheduler: &mut Scheduler<'_>,
+    group: &[&ParsedLine],
+) -> Result<(), ExampleError> {
     for parsed in group {
         match &parsed.statement {
             Statement::Wait(time) => scheduler.wait(*time)?,
             Statement::Partition(_) | Statement::Heal | Statement::Fault(..) => {
-                scheduler.wait_for_detectors(everybody(&scheduler.lab))?;
+                scheduler.wait_for_detectors(nodes_and_people(&scheduler.lab))?;
             }
             Statement::Join(_) | Statement::Leave(_) => {
                 if !scheduler.wait_until(&mut is_ring_settled)? {
@@ -342,14 +351,14 @@ pub(super) fn finish(scheduler: &mut Scheduler<'_>, group: &[&Parsed]) -> Result
 }
 
 /// Checks the R or W that a single request sets for itself, and returns its value.
-fn own_quorum(lab: &Lab, line: &Line, quorum: &Number) -> Result<u16, ExampleError> {
+fn check_request_quorum(lab: &Lab, line: &Line, quorum: &Number) -> Result<u16, ExampleError> {
     let n = lab.cluster().quorum().n();
     let nearest = quorum.value.clamp(1, n.into());
     if nearest == quorum.value {
         return Ok(nearest as u16);
     }
     let reason = text!("R and W must be between 1 and N, which is {n}.");
-    Err(line.correct(&quorum.token, reason, &nearest.to_string()))
+    Err(line.error_with_fix(&quorum.token, reason, &nearest.to_string()))
 }
 
 fn start_fault(
@@ -381,7 +390,7 @@ fn start_fault(
     }
 }
 
-fn clock_sentence(node: NodeId, skew: Skew) -> String {
+fn describe_skew(node: NodeId, skew: Skew) -> String {
     let time = configured_duration(Duration::from_us(skew.0.unsigned_abs()));
     match skew.0.signum() {
         0 => text!("The clock of {node} is correct."),
@@ -390,30 +399,31 @@ fn clock_sentence(node: NodeId, skew: Skew) -> String {
     }
 }
 
-fn number(person: Person) -> usize {
+fn person_index(person: Person) -> usize {
     person.node().person().unwrap_or_default()
 }
 
-fn everybody(lab: &Lab) -> Vec<NodeId> {
+fn nodes_and_people(lab: &Lab) -> Vec<NodeId> {
     lab.cluster().nodes_and_people().map(|view| view.id).collect()
 }
 
 /// Lists the replicas of a key, and the fallbacks that a coordinator would use now.
-fn asked_nodes(lab: &Lab, key: &str, coordinator: NodeId) -> Vec<NodeId> {
+fn request_recipients(lab: &Lab, key: &str, coordinator: NodeId) -> Vec<NodeId> {
     let cluster = lab.cluster();
     let key = lab.key(key);
-    let mut asked = cluster.preference_list(&key).to_vec();
+    let mut recipients = cluster.preference_list(&key).to_vec();
     if cluster.settings().quorum.sloppy
         && let Some(node) = cluster.node(coordinator).and_then(|view| view.node)
     {
-        for fallback in node.ring().walk(key.position(), |peer| node.believes_up(peer), asked.len())
+        for fallback in
+            node.ring().walk(key.position(), |peer| node.believes_up(peer), recipients.len())
         {
-            if !asked.contains(&fallback) {
-                asked.push(fallback);
+            if !recipients.contains(&fallback) {
+                recipients.push(fallback);
             }
         }
     }
-    asked
+    recipients
 }
 
 /// Whether all running nodes and people agree on the ring, and no node is joining or leaving.

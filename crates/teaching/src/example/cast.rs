@@ -10,9 +10,9 @@ use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
 
 use super::cursor::RESERVED;
-use super::error::{ExampleError, nearest};
+use super::error::{ExampleError, closest_match};
 use super::line::{Line, Token};
-use super::statement::{NewNode, Parsed, Statement};
+use super::statement::{NewNode, ParsedLine, Statement};
 
 /// The number of nodes if no line lists them, unless N is greater.
 const DEFAULT_NODES: u32 = 3;
@@ -23,30 +23,30 @@ pub(super) struct Cast {
     /// The names of the nodes and the people. Nodes that join later come after the initial nodes.
     pub(super) names: Names,
     /// The number of nodes at the beginning.
-    pub(super) first_nodes: u16,
+    pub(super) initial_node_count: u16,
     /// The first spelling of each key, indexed by the lowercase key.
     keys: BTreeMap<String, String>,
     /// The ID of each node and person, indexed by the lowercase name.
-    known: BTreeMap<String, NodeId>,
+    ids_by_name: BTreeMap<String, NodeId>,
 }
 
 impl Cast {
-    pub(super) fn of(lines: &[Parsed]) -> Result<Self, ExampleError> {
+    pub(super) fn from_lines(lines: &[ParsedLine]) -> Result<Self, ExampleError> {
         let mut cast = Self::default();
-        cast.add_first_nodes(lines)?;
-        for Parsed { line, statement, .. } in lines {
+        cast.add_initial_nodes(lines)?;
+        for ParsedLine { line, statement, .. } in lines {
             match statement {
                 Statement::Join(NewNode { name, .. }) => cast.add_node(line, name)?,
                 Statement::Request(request) => {
                     cast.add_person(line, &request.person)?;
                     cast.add_key(line, &request.key, request.value.as_ref())?;
                 }
-                Statement::Value { key, value } => cast.add_key(line, key, Some(value))?,
-                Statement::Type { key, values, .. } => {
+                Statement::StartingValue { key, value } => cast.add_key(line, key, Some(value))?,
+                Statement::KeyType { key, values, .. } => {
                     cast.add_key(line, key, values.iter().max_by_key(|value| value.text.len()))?;
                 }
-                Statement::On { key, .. }
-                | Statement::At { key, .. }
+                Statement::KeyOnNodes { key, .. }
+                | Statement::KeyAtPosition { key, .. }
                 | Statement::Show(key)
                 | Statement::ShowClocks(key) => cast.add_key(line, key, None)?,
                 _ => {}
@@ -55,12 +55,12 @@ impl Cast {
         Ok(cast)
     }
 
-    fn add_first_nodes(&mut self, lines: &[Parsed]) -> Result<(), ExampleError> {
+    fn add_initial_nodes(&mut self, lines: &[ParsedLine]) -> Result<(), ExampleError> {
         let mut count = DEFAULT_NODES;
-        for Parsed { line, statement, .. } in lines {
-            let number = match statement {
+        for ParsedLine { line, statement, .. } in lines {
+            let count_token = match statement {
                 Statement::Nodes(nodes)
-                    if let [NewNode { name, at: None }] = &nodes[..]
+                    if let [NewNode { name, position: None }] = &nodes[..]
                         && let Ok(number) = name.text.parse() =>
                 {
                     count = number;
@@ -81,8 +81,8 @@ impl Cast {
                 _ => continue,
             };
             if !(1..=u32::from(MAX_NODES)).contains(&count) {
-                return Err(line.correct(
-                    number,
+                return Err(line.error_with_fix(
+                    count_token,
                     text!("A cluster has 1 to {MAX_NODES} nodes."),
                     "3",
                 ));
@@ -91,51 +91,58 @@ impl Cast {
         if self.names.nodes.is_empty() {
             for node in (0..count as u16).map(NodeId) {
                 let name = Names::default().of(node);
-                self.known.insert(name.to_lowercase(), node);
+                self.ids_by_name.insert(name.to_lowercase(), node);
                 self.names.nodes.push(name);
             }
         }
-        self.first_nodes = self.names.nodes.len() as u16;
+        self.initial_node_count = self.names.nodes.len() as u16;
         Ok(())
     }
 
     fn add_node(&mut self, line: &Line, name: &Token) -> Result<(), ExampleError> {
-        let next = NodeId(self.names.nodes.len() as u16);
-        if next.0 == MAX_NODES {
+        let id = NodeId(self.names.nodes.len() as u16);
+        if id.0 == MAX_NODES {
             return Err(line.error(
                 name,
                 text!("A cluster has 1 to {MAX_NODES} nodes."),
                 "nodes A B C",
             ));
         }
-        check(line, name, LONGEST_NODE_NAME)?;
-        if self.known.insert(name.text.to_lowercase(), next).is_some() || name.is(RESERVED) {
-            return Err(line.correct(name, text!("This name is taken."), &self.names.of(next)));
+        validate_name(line, name, LONGEST_NODE_NAME)?;
+        if self.ids_by_name.insert(name.text.to_lowercase(), id).is_some()
+            || name.is_keyword(RESERVED)
+        {
+            return Err(line.error_with_fix(
+                name,
+                text!("This name is taken."),
+                &self.names.of(id),
+            ));
         }
         self.names.nodes.push(name.text.clone());
         Ok(())
     }
 
     fn add_person(&mut self, line: &Line, name: &Token) -> Result<(), ExampleError> {
-        let first = self.names.of(NodeId::of_person(0));
-        match self.known.get(&name.text.to_lowercase()) {
-            Some(known) if known.person().is_some() => return Ok(()),
+        let suggested_name = self.names.of(NodeId::of_person(0));
+        match self.ids_by_name.get(&name.text.to_lowercase()) {
+            Some(id) if id.person().is_some() => return Ok(()),
             Some(_) => {
                 let reason = text!(
                     "This is a node, but only people make requests. Use \u{201c}via\u{201d} to choose the coordinator."
                 );
-                return Err(line.correct(name, reason, &first));
+                return Err(line.error_with_fix(name, reason, &suggested_name));
             }
             None if self.names.people.len() == NodeId::MAX_PEOPLE => {
-                return Err(line.correct(
+                return Err(line.error_with_fix(
                     name,
                     text!("An example can have up to {most} people.", most = NodeId::MAX_PEOPLE),
-                    &first,
+                    &suggested_name,
                 ));
             }
-            None => check(line, name, LONGEST_PERSON_NAME)?,
+            None => validate_name(line, name, LONGEST_PERSON_NAME)?,
         }
-        self.known.insert(name.text.to_lowercase(), NodeId::of_person(self.names.people.len()));
+        self.ids_by_name
+            .insert(name.text.to_lowercase(), NodeId::of_person(self.names.people.len()));
         self.names.people.push(name.text.clone());
         Ok(())
     }
@@ -147,14 +154,14 @@ impl Cast {
         value: Option<&Token>,
     ) -> Result<(), ExampleError> {
         if !(1..=MAX_KEY_BYTES).contains(&key.text.len()) {
-            return Err(line.correct(
+            return Err(line.error_with_fix(
                 key,
                 text!("A key has 1 to {LONGEST_KEY} bytes.", LONGEST_KEY = MAX_KEY_BYTES),
                 "x",
             ));
         }
         if let Some(value) = value.filter(|value| value.text.len() > MAX_VALUE_BYTES) {
-            return Err(line.correct(
+            return Err(line.error_with_fix(
                 value,
                 text!(
                     "A value can have up to {LONGEST_VALUE} bytes.",
@@ -172,17 +179,20 @@ impl Cast {
         self.keys[&key.text.to_lowercase()].clone()
     }
 
-    /// Looks up a node by name. Only the first `nodes` nodes exist at this line.
+    /// Looks up a node by name. Only the first `node_count` nodes exist at this line.
     pub(super) fn node(
         &self,
         line: &Line,
         name: &Token,
-        nodes: usize,
+        node_count: usize,
     ) -> Result<NodeId, ExampleError> {
-        let known = self.known.get(&name.text.to_lowercase()).filter(|node| node.index() < nodes);
-        let names = &self.names.nodes[..nodes.min(self.names.nodes.len())];
-        known.copied().ok_or_else(|| {
-            unknown(
+        let node = self
+            .ids_by_name
+            .get(&name.text.to_lowercase())
+            .filter(|node| node.index() < node_count);
+        let names = &self.names.nodes[..node_count.min(self.names.nodes.len())];
+        node.copied().ok_or_else(|| {
+            unknown_name_error(
                 line,
                 name,
                 text!(
@@ -194,28 +204,28 @@ impl Cast {
         })
     }
 
-    /// Looks up a person or a node by name. Only the first `nodes` nodes exist at this line.
+    /// Looks up a person or a node by name. Only the first `node_count` nodes exist at this line.
     pub(super) fn node_or_person(
         &self,
         line: &Line,
         name: &Token,
-        nodes: usize,
+        node_count: usize,
     ) -> Result<NodeId, ExampleError> {
         self.person(line, name).map(Person::node).or_else(|error| {
             let people: Vec<&str> = self.names.people.iter().map(String::as_str).collect();
             let is_misspelt =
-                name.text.chars().count() > 2 && nearest(&name.text, &people).is_some();
-            self.node(line, name, nodes)
-                .map_err(|of_node| if is_misspelt { error } else { of_node })
+                name.text.chars().count() > 2 && closest_match(&name.text, &people).is_some();
+            self.node(line, name, node_count)
+                .map_err(|node_error| if is_misspelt { error } else { node_error })
         })
     }
 
     /// Looks up a person by name. A person exists if they make a request anywhere in the example.
     pub(super) fn person(&self, line: &Line, name: &Token) -> Result<Person, ExampleError> {
-        let known =
-            self.known.get(&name.text.to_lowercase()).and_then(|node| Person::of_node(*node));
-        known.ok_or_else(|| {
-            unknown(
+        let person =
+            self.ids_by_name.get(&name.text.to_lowercase()).and_then(|node| Person::of_node(*node));
+        person.ok_or_else(|| {
+            unknown_name_error(
                 line,
                 name,
                 text!("Nobody with this name makes a request.").to_owned(),
@@ -225,19 +235,28 @@ impl Cast {
     }
 }
 
-fn check(line: &Line, name: &Token, longest: usize) -> Result<(), ExampleError> {
+fn validate_name(line: &Line, name: &Token, longest: usize) -> Result<(), ExampleError> {
     check_name(&name.text, longest).map_err(|_| {
         let shorter: String =
             name.text.chars().filter(|letter| letter.is_alphanumeric()).take(longest).collect();
-        line.correct(name, text!("A name is one word of up to {longest} characters."), &shorter)
+        line.error_with_fix(
+            name,
+            text!("A name is one word of up to {longest} characters."),
+            &shorter,
+        )
     })
 }
 
 /// Builds the error for an unknown name, and suggests the most similar known name.
-fn unknown(line: &Line, name: &Token, reason: String, known: &[String]) -> ExampleError {
-    let known: Vec<&str> = known.iter().map(String::as_str).collect();
-    match nearest(&name.text, &known).or(known.last().copied()) {
-        Some(similar) => line.correct(name, reason, similar),
+fn unknown_name_error(
+    line: &Line,
+    name: &Token,
+    reason: String,
+    known_names: &[String],
+) -> ExampleError {
+    let known_names: Vec<&str> = known_names.iter().map(String::as_str).collect();
+    match closest_match(&name.text, &known_names).or(known_names.last().copied()) {
+        Some(similar) => line.error_with_fix(name, reason, similar),
         None => line.error(name, reason, "Ann reads x"),
     }
 }

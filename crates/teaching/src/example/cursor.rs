@@ -4,14 +4,14 @@ use ringside_lab::Duration;
 use ringside_lab::scenario::Skew;
 use ringside_language::text;
 
-use super::error::{ExampleError, absent_feature, nearest};
-use super::line::{Kind, Line, Token};
+use super::error::{ExampleError, closest_match, unsupported_feature};
+use super::line::{Line, Token, TokenKind};
 
 /// The space-separated words that end a list of nodes, and so cannot be node names.
 pub(super) const RESERVED: &str = "and at via through only from lost late reply to hints";
 
 /// The maximum time that a line can specify, in microseconds: 30 days.
-const LONGEST_US: u64 = 30 * 86_400_000_000;
+const MAX_TIME_US: u64 = 30 * 86_400_000_000;
 
 /// A whole number with its token.
 #[derive(Clone, Debug)]
@@ -33,9 +33,9 @@ impl<'line> TokenCursor<'line> {
         Self { line, tokens, sample: "Ann writes x = v1" }
     }
 
-    /// Looks ahead by `skipped` tokens without consuming any. An argument of 0 returns the next token.
-    pub(super) fn peek(&self, skipped: usize) -> Option<&'line Token> {
-        self.tokens.get(skipped)
+    /// Looks ahead by `offset` tokens without consuming any. An argument of 0 returns the next token.
+    pub(super) fn peek(&self, offset: usize) -> Option<&'line Token> {
+        self.tokens.get(offset)
     }
 
     /// Consumes the next token if it satisfies `accepts`.
@@ -50,23 +50,26 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Consumes the next token if it is one of the space-separated `keywords`.
-    pub(super) fn keyword(&mut self, keywords: &str) -> Option<&'line Token> {
-        self.take_if(|token| token.is(keywords))
+    pub(super) fn take_keyword(&mut self, keywords: &str) -> Option<&'line Token> {
+        self.take_if(|token| token.is_keyword(keywords))
     }
 
     /// Consumes the next token if it is of this kind. Returns whether it did.
-    pub(super) fn sign(&mut self, kind: Kind) -> bool {
+    pub(super) fn take_punctuation(&mut self, kind: TokenKind) -> bool {
         self.take_if(|token| token.kind == kind).is_some()
     }
 
     /// Skips commas and the word "and".
-    pub(super) fn separators(&mut self) {
-        while self.take_if(|token| token.kind == Kind::Comma || token.is("and")).is_some() {}
+    pub(super) fn skip_separators(&mut self) {
+        while self
+            .take_if(|token| token.kind == TokenKind::Comma || token.is_keyword("and"))
+            .is_some()
+        {}
     }
 
     /// Whether the next tokens are a word and an equals sign.
     pub(super) fn is_assignment(&self) -> bool {
-        self.peek(1).is_some_and(|token| token.kind == Kind::Equals)
+        self.peek(1).is_some_and(|token| token.kind == TokenKind::Equals)
     }
 
     /// Builds an error at the next token, or at the last token if the line has ended.
@@ -77,9 +80,9 @@ impl<'line> TokenCursor<'line> {
         self.line.error(token, reason, self.sample)
     }
 
-    /// Reads a name, a key or a value. `missing` is the error message to use if there is none.
-    pub(super) fn text(&mut self, missing: &str) -> Result<Token, ExampleError> {
-        self.take_if(Token::is_text).cloned().ok_or_else(|| self.error(missing))
+    /// Reads a name, a key or a value. `missing_reason` is the error message to use if there is none.
+    pub(super) fn text(&mut self, missing_reason: &str) -> Result<Token, ExampleError> {
+        self.take_if(Token::is_text).cloned().ok_or_else(|| self.error(missing_reason))
     }
 
     pub(super) fn name(&mut self) -> Result<Token, ExampleError> {
@@ -88,8 +91,8 @@ impl<'line> TokenCursor<'line> {
 
     pub(super) fn key(&mut self) -> Result<Token, ExampleError> {
         let key = self.text(text!("The key is missing."))?;
-        if key.is("n r w") {
-            return Err(self.line.correct(
+        if key.is_keyword("n r w") {
+            return Err(self.line.error_with_fix(
                 &key,
                 text!("N, R and W are the quorum sizes, so they cannot be keys."),
                 "x",
@@ -100,11 +103,11 @@ impl<'line> TokenCursor<'line> {
 
     /// Reads an equals sign and a value.
     pub(super) fn value(&mut self) -> Result<Token, ExampleError> {
-        if !self.sign(Kind::Equals) && self.keyword("to").is_none() {
+        if !self.take_punctuation(TokenKind::Equals) && self.take_keyword("to").is_none() {
             let reason = text!("A key needs \u{201c}=\u{201d} and a value.");
             return Err(
-                match self.peek(0).filter(|token| token.is_text() && !token.is(RESERVED)) {
-                    Some(value) => self.line.correct(
+                match self.peek(0).filter(|token| token.is_text() && !token.is_keyword(RESERVED)) {
+                    Some(value) => self.line.error_with_fix(
                         value,
                         reason,
                         &format!("= {}", &self.line.text[value.start..value.end]),
@@ -120,10 +123,10 @@ impl<'line> TokenCursor<'line> {
     pub(super) fn names(&mut self) -> Result<Vec<Token>, ExampleError> {
         let mut names = Vec::new();
         while !self.is_assignment()
-            && let Some(name) = self.take_if(|token| token.is_text() && !token.is(RESERVED))
+            && let Some(name) = self.take_if(|token| token.is_text() && !token.is_keyword(RESERVED))
         {
             names.push(name.clone());
-            self.separators();
+            self.skip_separators();
         }
         if names.is_empty() {
             Err(self.error(text!("The name of a node is missing.")))
@@ -145,10 +148,10 @@ impl<'line> TokenCursor<'line> {
         let length = self
             .tokens
             .iter()
-            .take_while(|token| token.kind != Kind::Comma && !token.is("and"))
+            .take_while(|token| token.kind != TokenKind::Comma && !token.is_keyword("and"))
             .count();
-        let (own, rest) = self.tokens.split_at(length);
-        let joined: String = own.iter().map(|token| token.text.to_lowercase()).collect();
+        let (time_tokens, rest) = self.tokens.split_at(length);
+        let joined: String = time_tokens.iter().map(|token| token.text.to_lowercase()).collect();
         let joined = joined.replace(['\u{2013}', '\u{2014}', '\u{2212}'], "-");
         let (number, unit) =
             joined.split_at(joined.find(char::is_alphabetic).unwrap_or(joined.len()));
@@ -164,7 +167,7 @@ impl<'line> TokenCursor<'line> {
         let time = format!("{number}{unit}")
             .parse::<Skew>()
             .ok()
-            .filter(|time| time.0.unsigned_abs() <= LONGEST_US);
+            .filter(|time| time.0.unsigned_abs() <= MAX_TIME_US);
         let time = time.ok_or_else(|| {
             self.error(text!(
                 "A time is a number with one of the units ms, s, min, h and d, and at most 30 days."
@@ -176,58 +179,67 @@ impl<'line> TokenCursor<'line> {
 
     /// Reads a time that is not negative.
     pub(super) fn duration(&mut self) -> Result<Duration, ExampleError> {
-        let negative = self.error(text!("Time cannot run backwards."));
-        u64::try_from(self.time()?.0).map(Duration::from_us).map_err(|_| negative)
+        let negative_error = self.error(text!("Time cannot run backwards."));
+        u64::try_from(self.time()?.0).map(Duration::from_us).map_err(|_| negative_error)
     }
 
     /// Builds the error for a next token that is not one of the space-separated `expected` keywords.
-    pub(super) fn unexpected(&self, expected: &str) -> ExampleError {
-        if let Some(error) = self.absent_feature() {
+    pub(super) fn unexpected_word_error(&self, expected: &str) -> ExampleError {
+        if let Some(error) = self.unsupported_feature_error() {
             return error;
         }
         let reason = text!("This word is not known here.");
         let candidates: Vec<&str> = expected.split_whitespace().collect();
-        match self.peek(0).and_then(|token| Some((token, nearest(&token.text, &candidates)?))) {
-            Some((token, keyword)) if !token.is(keyword) => {
-                self.line.correct(token, reason, keyword)
+        match self.peek(0).and_then(|token| Some((token, closest_match(&token.text, &candidates)?)))
+        {
+            Some((token, keyword)) if !token.is_keyword(keyword) => {
+                self.line.error_with_fix(token, reason, keyword)
             }
             _ => self.error(reason),
         }
     }
 
     /// Returns an error if the rest of the line names a feature that this store lacks.
-    pub(super) fn absent_feature(&self) -> Option<ExampleError> {
-        self.tokens.iter().filter(|token| token.kind == Kind::Word).find_map(|token| {
-            let (reason, sample) = absent_feature(&token.text)?;
+    pub(super) fn unsupported_feature_error(&self) -> Option<ExampleError> {
+        self.tokens.iter().filter(|token| token.kind == TokenKind::Word).find_map(|token| {
+            let (reason, sample) = unsupported_feature(&token.text)?;
             Some(self.line.error(token, reason, sample))
         })
     }
 
     /// Checks that the line has ended.
-    pub(super) fn end(&self) -> Result<(), ExampleError> {
+    pub(super) fn expect_end(&self) -> Result<(), ExampleError> {
         let (Some(first), Some(last)) = (self.tokens.first(), self.tokens.last()) else {
             return Ok(());
         };
         let surplus = Token { end: last.end, ..first.clone() };
         let reason =
             text!("The statement ends before this word. Each statement needs a line of its own.");
-        Err(self.absent_feature().unwrap_or_else(|| self.line.correct(&surplus, reason, "")))
+        Err(self
+            .unsupported_feature_error()
+            .unwrap_or_else(|| self.line.error_with_fix(&surplus, reason, "")))
     }
 
     /// Builds the error for a value of several words that lacks quotes.
-    pub(super) fn unquoted(&self, value: &Token) -> ExampleError {
-        let more = self.tokens.iter().take_while(|token| !token.is(RESERVED) || token.is("and"));
-        let end = more.filter(|token| token.is_text()).last().map_or(value.end, |token| token.end);
-        if value.kind == Kind::Quoted || end == value.end {
-            return self.unexpected("");
+    pub(super) fn missing_quotes_error(&self, value: &Token) -> ExampleError {
+        let following_tokens = self
+            .tokens
+            .iter()
+            .take_while(|token| !token.is_keyword(RESERVED) || token.is_keyword("and"));
+        let end = following_tokens
+            .filter(|token| token.is_text())
+            .last()
+            .map_or(value.end, |token| token.end);
+        if value.kind == TokenKind::Quoted || end == value.end {
+            return self.unexpected_word_error("");
         }
-        let whole = Token {
+        let whole_value = Token {
             end,
             ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()
         };
         let quoted = format!("\"{}\"", &self.line.text[value.start..end]);
-        self.line.correct(
-            &Token { start: value.start, ..whole },
+        self.line.error_with_fix(
+            &Token { start: value.start, ..whole_value },
             text!("A value of several words needs quotes."),
             &quoted,
         )

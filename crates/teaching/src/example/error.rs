@@ -31,7 +31,7 @@ pub enum Suggestion {
 
 impl ExampleError {
     /// Formats the location and the reason, without the suggestion.
-    pub fn finding(&self) -> String {
+    pub fn message(&self) -> String {
         let Self { line, reason, .. } = self;
         if self.word.is_empty() {
             return text!("line {line}: {reason}");
@@ -48,7 +48,7 @@ impl ExampleError {
 
 impl fmt::Display for ExampleError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.finding())?;
+        f.write_str(&self.message())?;
         match &self.suggestion {
             Suggestion::Correction(line) => {
                 write!(f, " {}", text!("Try: {line}", line = super::statement_of(line)))
@@ -62,7 +62,7 @@ impl fmt::Display for ExampleError {
 impl std::error::Error for ExampleError {}
 
 /// Returns the candidate that `word` is most likely a misspelling of, or `None` if no candidate is similar enough.
-pub(super) fn nearest<'word>(word: &str, candidates: &[&'word str]) -> Option<&'word str> {
+pub(super) fn closest_match<'word>(word: &str, candidates: &[&'word str]) -> Option<&'word str> {
     let word = word.to_lowercase();
     let max_distance = if word.chars().count() > 4 { 2 } else { 1 };
     let distances = candidates
@@ -75,11 +75,13 @@ pub(super) fn nearest<'word>(word: &str, candidates: &[&'word str]) -> Option<&'
 }
 
 /// If `word` names a feature that a Dynamo-style store lacks, returns an explanation and a sample of a valid line.
-pub(super) fn absent_feature(word: &str) -> Option<(&'static str, &'static str)> {
+pub(super) fn unsupported_feature(word: &str) -> Option<(&'static str, &'static str)> {
     let word = word.to_lowercase();
     let stem = word.split(['(', ':']).next().unwrap_or_default();
     let is_among = |keywords: &str| {
-        keywords.split(' ').any(|known| stem == known || stem.strip_suffix('s') == Some(known))
+        keywords
+            .split(' ')
+            .any(|keyword| stem == keyword || stem.strip_suffix('s') == Some(keyword))
     };
     if is_among("cas compare compare-and-set compare-and-swap swap if") {
         let reason = text!(

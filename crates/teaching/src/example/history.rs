@@ -4,7 +4,7 @@ use ringside_lab::checker::{Call, Datum, History, RecordedHistory};
 use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion};
-use super::line::{check_size, normalized, without_marks};
+use super::line::{check_size, normalized, strip_bullets};
 
 /// The maximum number of operations in a history.
 const MAX_OPERATIONS: usize = 10_000;
@@ -26,7 +26,7 @@ pub struct TextbookHistory {
 
 impl TextbookHistory {
     /// Returns the initial value of all keys, with a remark for the user if the value was assumed.
-    pub fn beginning(&self) -> (Datum, Option<&'static str>) {
+    pub fn initial_value(&self) -> (Datum, Option<&'static str>) {
         if self.is_zero_presumed {
             return (
                 Datum::Int(0),
@@ -40,12 +40,16 @@ impl TextbookHistory {
 
     /// Whether `text` looks like a textbook history: after any title and initial values, its first line starts with a
     /// process name, a colon and an operation.
-    pub fn is_one(text: &str) -> bool {
-        let mut lines =
-            text.lines().take(super::MAX_LINES).map(statement).filter(|line| !line.is_empty());
-        let first = lines.find(|line| after_word(line, "title").or(initial_values(line)).is_none());
+    pub fn looks_like_history(text: &str) -> bool {
+        let mut lines = text
+            .lines()
+            .take(super::MAX_LINES)
+            .map(strip_decoration)
+            .filter(|line| !line.is_empty());
+        let first =
+            lines.find(|line| strip_keyword(line, "title").or(initial_assignments(line)).is_none());
         first.and_then(|line| line.split_once(':')).is_some_and(|(name, rest)| {
-            !name.trim().contains([' ', '{', '"']) && opening(rest.trim_start()).is_some()
+            !name.trim().contains([' ', '{', '"']) && parse_opening(rest.trim_start()).is_some()
         })
     }
 
@@ -58,19 +62,19 @@ impl TextbookHistory {
         let text = normalized(text);
         check_size(&text)?;
         let mut history = History::new();
-        let mut lines = Vec::new();
+        let mut line_numbers = Vec::new();
         let mut names: Vec<String> = Vec::new();
-        let mut starts = Starts::default();
+        let mut initial_values = InitialValues::default();
         let mut title = None;
-        for (line, number) in
-            text.lines().map(statement).zip(1..).filter(|(line, _)| !line.is_empty())
+        for (line, line_number) in
+            text.lines().map(strip_decoration).zip(1..).filter(|(line, _)| !line.is_empty())
         {
-            if let Some(rest) = after_word(line, "title") {
+            if let Some(rest) = strip_keyword(line, "title") {
                 title = Some(rest.to_owned());
                 continue;
             }
-            if let Some(rest) = initial_values(line) {
-                starts.read(number, rest)?;
+            if let Some(rest) = initial_assignments(line) {
+                initial_values.add_line(line_number, rest)?;
                 continue;
             }
             let Some((name, mut rest)) = line
@@ -78,15 +82,17 @@ impl TextbookHistory {
                 .filter(|(name, _)| !name.contains('(') && !name.trim().is_empty())
             else {
                 return Err(error(
-                    number,
+                    line_number,
                     line,
                     text!("A line of a history begins with its process and a colon."),
                     "P1: W(x)a R(x)b",
                 ));
             };
             let name = name.trim();
-            let process =
-                names.iter().position(|known| *known == name.to_lowercase()).unwrap_or_else(|| {
+            let process = names
+                .iter()
+                .position(|known_name| *known_name == name.to_lowercase())
+                .unwrap_or_else(|| {
                     history.name_process(names.len() as u64, name.to_owned());
                     names.push(name.to_lowercase());
                     names.len() - 1
@@ -94,11 +100,11 @@ impl TextbookHistory {
             while let rest_of_line = rest.trim_start_matches(is_separator)
                 && !rest_of_line.is_empty()
             {
-                if lines.len() == MAX_OPERATIONS {
+                if line_numbers.len() == MAX_OPERATIONS {
                     return Err(ExampleError {
                         suggestion: Suggestion::Nothing,
                         ..error(
-                            number,
+                            line_number,
                             rest_of_line,
                             &text!(
                                 "A typed history can have up to {MOST_OPERATIONS} operations.",
@@ -108,70 +114,78 @@ impl TextbookHistory {
                         )
                     });
                 }
-                let Some(operation) = Operation::read(rest_of_line) else {
+                let Some(operation) = Operation::parse(rest_of_line) else {
                     let reason = text!(
                         "An operation is a write W(x)a or a read R(x)a, with a key and a value."
                     );
                     return Err(error(
-                        number,
+                        line_number,
                         rest_of_line,
                         reason,
                         &format!("{name}: W(x)a R(x)b"),
                     ));
                 };
                 operation.add_to(&mut history, process);
-                lines.push(number);
+                line_numbers.push(line_number);
                 rest = operation.rest;
             }
         }
-        let initial = starts.value(&history)?;
+        let initial = initial_values.into_value(&history)?;
         let is_zero_presumed = initial.is_none() && begins_with_zero(&history);
-        Ok(Self { record: RecordedHistory::new(history, lines), initial, is_zero_presumed, title })
+        Ok(Self {
+            record: RecordedHistory::new(history, line_numbers),
+            initial,
+            is_zero_presumed,
+            title,
+        })
     }
 }
 
 /// The initial value of the keys, collected from lines such as `initially 0` and `x = y = 0`.
 #[derive(Default)]
-struct Starts {
+struct InitialValues {
     /// The value, and the number of the line that gives it.
-    given: Option<(Datum, u32)>,
+    value_and_line: Option<(Datum, u32)>,
     /// The keys that the lines name. An empty list means all keys.
     keys: Vec<Datum>,
 }
 
-impl Starts {
-    fn read(&mut self, number: u32, text: &str) -> Result<(), ExampleError> {
+impl InitialValues {
+    fn add_line(&mut self, line_number: u32, text: &str) -> Result<(), ExampleError> {
         for assignment in text.split([',', ';']).flat_map(|part| part.split(" and ")) {
             let mut operands = assignment.split('=').map(str::trim);
-            let word = operands.next_back().unwrap_or_default();
-            let differs = self.given.as_ref().is_some_and(|(value, _)| *value != datum(word));
-            if word.is_empty() || word.contains(char::is_whitespace) || differs {
-                return Err(one_value(number, assignment));
+            let value_text = operands.next_back().unwrap_or_default();
+            let differs = self
+                .value_and_line
+                .as_ref()
+                .is_some_and(|(value, _)| *value != parse_datum(value_text));
+            if value_text.is_empty() || value_text.contains(char::is_whitespace) || differs {
+                return Err(single_value_error(line_number, assignment));
             }
-            self.given = Some((datum(word), number));
+            self.value_and_line = Some((parse_datum(value_text), line_number));
             self.keys.extend(operands.map(|key| Datum::Text(key.to_owned())));
         }
         Ok(())
     }
 
     /// Returns the initial value, after checking that it applies to every key in `history`.
-    fn value(self, history: &History<Datum, Datum>) -> Result<Option<Datum>, ExampleError> {
-        let Some((value, number)) = self.given else { return Ok(None) };
-        let mut used = history.operations().iter().map(|operation| &operation.key);
-        match used.find(|key| !self.keys.is_empty() && !self.keys.contains(key)) {
-            Some(key) => Err(one_value(number, &key.to_string())),
+    fn into_value(self, history: &History<Datum, Datum>) -> Result<Option<Datum>, ExampleError> {
+        let Some((value, line_number)) = self.value_and_line else { return Ok(None) };
+        let mut used_keys = history.operations().iter().map(|operation| &operation.key);
+        match used_keys.find(|key| !self.keys.is_empty() && !self.keys.contains(key)) {
+            Some(key) => Err(single_value_error(line_number, &key.to_string())),
             None => Ok(Some(value)),
         }
     }
 }
 
-fn one_value(number: u32, word: &str) -> ExampleError {
-    error(number, word, text!("All keys must begin with the same value."), "initially 0")
+fn single_value_error(line_number: u32, word: &str) -> ExampleError {
+    error(line_number, word, text!("All keys must begin with the same value."), "initially 0")
 }
 
 /// Returns the assignments in a line that sets initial values, or `None` for any other line.
-fn initial_values(line: &str) -> Option<&str> {
-    after_word(line, INITIALLY)
+fn initial_assignments(line: &str) -> Option<&str> {
+    strip_keyword(line, INITIALLY)
         .or_else(|| (line.contains('=') && !line.contains([':', '('])).then_some(line))
 }
 
@@ -179,7 +193,7 @@ fn initial_values(line: &str) -> Option<&str> {
 fn begins_with_zero(history: &History<Datum, Datum>) -> bool {
     let operations = history.operations();
     let zero = Some(&Datum::Int(0));
-    let written: Vec<&Datum> = operations
+    let keys_written_zero: Vec<&Datum> = operations
         .iter()
         .filter(|write| write.call.written() == zero)
         .map(|write| &write.key)
@@ -187,7 +201,7 @@ fn begins_with_zero(history: &History<Datum, Datum>) -> bool {
     operations.iter().all(|read| read.call.observed() != Some(&Datum::Nil))
         && operations
             .iter()
-            .any(|read| read.call.observed() == zero && !written.contains(&&read.key))
+            .any(|read| read.call.observed() == zero && !keys_written_zero.contains(&&read.key))
 }
 
 /// An operation parsed from the start of a string.
@@ -201,8 +215,8 @@ struct Operation<'text> {
 
 impl<'text> Operation<'text> {
     /// Parses `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)` or `W(x=a)`.
-    fn read(text: &'text str) -> Option<Self> {
-        let (is_write, inside) = opening(text)?;
+    fn parse(text: &'text str) -> Option<Self> {
+        let (is_write, inside) = parse_opening(text)?;
         let (inside, after) = inside.split_once(')')?;
         let (key, value, rest) = if let Some((key, value)) = inside.split_once([',', '=']) {
             (key.trim(), value.trim(), after)
@@ -227,18 +241,18 @@ impl<'text> Operation<'text> {
     fn add_to(&self, history: &mut History<Datum, Datum>, process: u64) {
         let key = Datum::Text(self.key.to_owned());
         if self.is_write {
-            let id = history.invoke(process, key, Call::Write(datum(self.value)));
+            let id = history.invoke(process, key, Call::Write(parse_datum(self.value)));
             history.ok(id);
         } else {
             let id = history.invoke(process, key, Call::Read(None));
-            history.ok_read(id, datum(self.value));
+            history.ok_read(id, parse_datum(self.value));
         }
     }
 }
 
 /// Parses the start of an operation: `W(`, `r1(` or `read(`. Returns whether the operation is a write, and the text
 /// after the bracket.
-fn opening(text: &str) -> Option<(bool, &str)> {
+fn parse_opening(text: &str) -> Option<(bool, &str)> {
     let (verb, rest) = text.split_once('(')?;
     match verb.trim_end().trim_end_matches(char::is_numeric).to_lowercase().as_str() {
         "w" | "write" => Some((true, rest)),
@@ -247,7 +261,7 @@ fn opening(text: &str) -> Option<(bool, &str)> {
     }
 }
 
-fn datum(word: &str) -> Datum {
+fn parse_datum(word: &str) -> Datum {
     match word.to_lowercase().as_str() {
         "nil" | "null" | "\u{22a5}" => Datum::Nil,
         _ => word.parse().map_or_else(|_| Datum::Text(word.to_owned()), Datum::Int),
@@ -259,13 +273,13 @@ fn is_separator(letter: char) -> bool {
 }
 
 /// Strips the bullet, the comment and any final full stop from a line.
-fn statement(line: &str) -> &str {
-    let line = without_marks(line.trim_start_matches('\u{feff}'));
+fn strip_decoration(line: &str) -> &str {
+    let line = strip_bullets(line.trim_start_matches('\u{feff}'));
     line.split('#').next().unwrap_or_default().trim_end().trim_end_matches('.')
 }
 
 /// If `line` begins with `keyword`, returns the rest of the line.
-fn after_word<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
+fn strip_keyword<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
     let (first, rest) = line.split_once(char::is_whitespace)?;
     first.eq_ignore_ascii_case(keyword).then(|| rest.trim())
 }

@@ -11,7 +11,7 @@ pub const MAX_LINES: usize = 2_000;
 const LONGEST_LINE: usize = 5_000;
 
 /// The bullets that slides use, and the `>` that quotes a line in an email.
-const MARKS: [char; 11] = [
+const BULLETS: [char; 11] = [
     '>', '*', '-', '\u{2013}', '\u{2014}', '\u{2022}', '\u{25e6}', '\u{25aa}', '\u{25cf}',
     '\u{b7}', '\u{f0b7}',
 ];
@@ -19,19 +19,19 @@ const DOUBLE_QUOTES: [char; 6] = ['"', '\u{201c}', '\u{201d}', '\u{201e}', '\u{a
 /// Single quotes are also apostrophes, so they open a quoted string only at the start of a word.
 const SINGLE_QUOTES: [char; 4] = ['\'', '\u{2018}', '\u{2019}', '\u{201a}'];
 /// Each spelling of a punctuation token, with its kind.
-const SIGNS: [(&str, Kind); 7] = [
-    ("=", Kind::Equals),
-    (":=", Kind::Equals),
-    ("<-", Kind::Equals),
-    ("\u{2190}", Kind::Equals),
-    (",", Kind::Comma),
-    ("|", Kind::Bar),
-    ("?", Kind::Question),
+const PUNCTUATION: [(&str, TokenKind); 7] = [
+    ("=", TokenKind::Equals),
+    (":=", TokenKind::Equals),
+    ("<-", TokenKind::Equals),
+    ("\u{2190}", TokenKind::Equals),
+    (",", TokenKind::Comma),
+    ("|", TokenKind::Bar),
+    ("?", TokenKind::Question),
 ];
 
 /// The kind of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum TokenKind {
     Word,
     /// A string in quotes or brackets, which is never treated as a keyword.
     Quoted,
@@ -44,7 +44,7 @@ pub(super) enum Kind {
 /// A word or a punctuation mark, with its byte range in the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Token {
-    pub(super) kind: Kind,
+    pub(super) kind: TokenKind,
     /// The text, without quotes.
     pub(super) text: String,
     pub(super) start: usize,
@@ -53,14 +53,14 @@ pub(super) struct Token {
 
 impl Token {
     /// Whether the token is one of the space-separated `keywords`, ignoring case.
-    pub(super) fn is(&self, keywords: &str) -> bool {
-        self.kind == Kind::Word
+    pub(super) fn is_keyword(&self, keywords: &str) -> bool {
+        self.kind == TokenKind::Word
             && keywords.split(' ').any(|keyword| self.text.eq_ignore_ascii_case(keyword))
     }
 
     /// Whether the token can be a name, a key or a value.
     pub(super) const fn is_text(&self) -> bool {
-        matches!(self.kind, Kind::Word | Kind::Quoted)
+        matches!(self.kind, TokenKind::Word | TokenKind::Quoted)
     }
 }
 
@@ -74,12 +74,12 @@ pub(super) struct Line {
 
 /// Converts all line endings to `\n`, and removes invisible characters.
 pub fn normalized(text: &str) -> String {
-    let plain = |letter: char| match letter {
+    let normalize_char = |letter: char| match letter {
         '\r' | '\u{b}' | '\u{c}' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some('\n'),
         '\u{feff}' | '\u{200b}' | '\u{2060}' | '\u{ad}' => None,
         other => Some(other),
     };
-    text.replace("\r\n", "\n").chars().filter_map(plain).collect()
+    text.replace("\r\n", "\n").chars().filter_map(normalize_char).collect()
 }
 
 /// Checks that the text is within the size limits and has no control characters.
@@ -112,25 +112,25 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
 }
 
 /// Tokenizes each line of a normalized text, and drops the lines that have no tokens.
-pub(super) fn lines(text: &str) -> Result<Vec<Line>, ExampleError> {
+pub(super) fn tokenize_lines(text: &str) -> Result<Vec<Line>, ExampleError> {
     check_size(text)?;
     let mut lines = Vec::new();
     for (line, number) in text.lines().zip(1..) {
-        lines.push(Line::read(number, line)?);
+        lines.push(Line::tokenize(number, line)?);
     }
     lines.retain(|line| !line.tokens.is_empty());
     Ok(lines)
 }
 
 /// Strips leading bullets, list numbers and email quote marks from a line.
-pub(super) fn without_marks(mut line: &str) -> &str {
+pub(super) fn strip_bullets(mut line: &str) -> &str {
     loop {
         line = line.trim_start();
         let after_number = line.trim_start_matches(|letter: char| letter.is_ascii_digit());
-        let numbered = after_number.strip_prefix(['.', ')']).filter(|rest| {
+        let after_list_number = after_number.strip_prefix(['.', ')']).filter(|rest| {
             after_number.len() < line.len() && rest.starts_with(char::is_whitespace)
         });
-        match line.strip_prefix(MARKS).or(numbered) {
+        match line.strip_prefix(BULLETS).or(after_list_number) {
             Some(rest) => line = rest,
             None => return line,
         }
@@ -138,21 +138,21 @@ pub(super) fn without_marks(mut line: &str) -> &str {
 }
 
 impl Line {
-    pub(super) fn read(number: u32, text: &str) -> Result<Self, ExampleError> {
+    pub(super) fn tokenize(number: u32, text: &str) -> Result<Self, ExampleError> {
         let mut line = Self { number, text: text.to_owned(), tokens: Vec::new() };
-        let mut rest = without_marks(text);
+        let mut rest = strip_bullets(text);
         while !rest.is_empty() && !rest.starts_with('#') {
             let start = text.len() - rest.len();
-            let is_title = matches!(&line.tokens[..], [first] if first.is("title title:"))
+            let is_title = matches!(&line.tokens[..], [first] if first.is_keyword("title title:"))
                 && !rest.starts_with('=');
             let (kind, inner, length) =
-                if is_title { title(rest) } else { line.token(start, rest)? };
+                if is_title { scan_title(rest) } else { line.scan_token(start, rest)? };
             line.tokens.push(Token { kind, text: inner.to_owned(), start, end: start + length });
             rest = rest[length..].trim_start();
         }
         // A line from a slide may end with a full stop or a semicolon, which is not part of the last word.
         if let Some(last) = line.tokens.last_mut()
-            && last.kind == Kind::Word
+            && last.kind == TokenKind::Word
             && last.text.ends_with(['.', ';'])
             && !last.text.ends_with("..")
         {
@@ -165,12 +165,12 @@ impl Line {
 
     /// Scans the token at the start of `rest`, and returns its kind, its text and its length in bytes. `start` is the
     /// offset of `rest` in the line.
-    fn token<'text>(
+    fn scan_token<'text>(
         &self,
         start: usize,
         rest: &'text str,
-    ) -> Result<(Kind, &'text str, usize), ExampleError> {
-        if let Some((sign, kind)) = sign(rest) {
+    ) -> Result<(TokenKind, &'text str, usize), ExampleError> {
+        if let Some((sign, kind)) = scan_punctuation(rest) {
             return Ok((kind, sign, sign.len()));
         }
         let first = rest.chars().next().unwrap_or_default();
@@ -184,23 +184,23 @@ impl Line {
                     letter.is_whitespace()
                         || *letter == '#'
                         || DOUBLE_QUOTES.contains(letter)
-                        || sign(&rest[*at..]).is_some()
+                        || scan_punctuation(&rest[*at..]).is_some()
                 };
                 let length = rest.char_indices().find(ends_word).map_or(rest.len(), |(at, _)| at);
-                return Ok((Kind::Word, &rest[..length], length));
+                return Ok((TokenKind::Word, &rest[..length], length));
             }
         };
         let Some((at, closer)) =
             rest.char_indices().skip(1).find(|(_, letter)| closers.contains(letter))
         else {
             let token = Token {
-                kind: Kind::Word,
+                kind: TokenKind::Word,
                 text: rest.trim_end().to_owned(),
                 start,
                 end: start + rest.trim_end().len(),
             };
             let closed = format!("{}{}", token.text, closers[0]);
-            return Err(self.correct(
+            return Err(self.error_with_fix(
                 &token,
                 text!("The closing quote or bracket is missing."),
                 &closed,
@@ -209,11 +209,11 @@ impl Line {
         let length = at + closer.len_utf8();
         // Brackets are part of the value, but quotes are not.
         let inner = if closers.len() == 1 { &rest[..length] } else { &rest[first.len_utf8()..at] };
-        Ok((Kind::Quoted, inner, length))
+        Ok((TokenKind::Quoted, inner, length))
     }
 
     /// Returns the text from the first token to the last.
-    pub(super) fn code(&self) -> &str {
+    pub(super) fn statement_text(&self) -> &str {
         match (self.tokens.first(), self.tokens.last()) {
             (Some(first), Some(last)) => &self.text[first.start..last.end],
             _ => "",
@@ -236,7 +236,7 @@ impl Line {
     }
 
     /// Builds an error at `token` that suggests this line with the token replaced by `replacement`.
-    pub(super) fn correct(
+    pub(super) fn error_with_fix(
         &self,
         token: &Token,
         reason: impl Into<String>,
@@ -259,12 +259,12 @@ impl Line {
     }
 }
 
-fn sign(text: &str) -> Option<(&'static str, Kind)> {
-    SIGNS.into_iter().find(|(sign, _)| text.starts_with(sign))
+fn scan_punctuation(text: &str) -> Option<(&'static str, TokenKind)> {
+    PUNCTUATION.into_iter().find(|(sign, _)| text.starts_with(sign))
 }
 
 /// Scans a title, which extends to a comment or to the end of the line.
-fn title(rest: &str) -> (Kind, &str, usize) {
+fn scan_title(rest: &str) -> (TokenKind, &str, usize) {
     let title = rest.split(" #").next().unwrap_or_default().trim_end();
-    (Kind::Quoted, title, title.len())
+    (TokenKind::Quoted, title, title.len())
 }

@@ -36,7 +36,7 @@ use ringside_lab::scenario::ExampleText;
 use ringside_lab::{Instant, Scenario};
 
 use cast::Cast;
-use statement::{Parsed, Statement};
+use statement::{ParsedLine, Statement};
 
 /// The version of the format of typed examples.
 pub const FORMAT: u32 = 1;
@@ -45,7 +45,7 @@ pub const FORMAT: u32 = 1;
 #[derive(Debug)]
 pub struct Script {
     text: String,
-    lines: Vec<Parsed>,
+    lines: Vec<ParsedLine>,
 }
 
 /// A typed example that has been compiled into a scenario.
@@ -54,14 +54,14 @@ pub struct Example {
     /// The scenario, which includes the example's source text.
     pub scenario: Scenario,
     /// The lines after the setup.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ExampleStep>,
     /// The time at which the starting values are stored and no action has begun.
     pub begins: Instant,
 }
 
 /// An action line of an example, with its start and end times.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct ExampleStep {
     /// The line number, starting at 1.
     pub line: u32,
     /// The time at which the action begins. A `meanwhile` line has the same start and end as the previous line.
@@ -82,8 +82,8 @@ impl Script {
     /// Returns an error at the first word that cannot be parsed, or if the text exceeds a size limit.
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
-        let lines =
-            line::lines(&text).and_then(|lines| lines.into_iter().map(statement::parse).collect());
+        let lines = line::tokenize_lines(&text)
+            .and_then(|lines| lines.into_iter().map(statement::parse).collect());
         Ok(Self { lines: lines.map_err(statement::with_valid_suggestion)?, text })
     }
 
@@ -94,7 +94,7 @@ impl Script {
     ///
     /// Returns an error at the word that contradicts another line.
     pub fn setup(&self, title: &str) -> Result<Scenario, ExampleError> {
-        setup::scenario(&self.lines, &Cast::of(&self.lines)?, title)
+        setup::scenario(&self.lines, &Cast::from_lines(&self.lines)?, title)
     }
 
     /// Builds the complete scenario, with its setup and its events.
@@ -113,7 +113,7 @@ impl Script {
     ///
     /// Returns an error at the first line that cannot be run, such as a crash of a node that is already down.
     pub fn compile_on(&self, setup: Scenario) -> Result<Example, ExampleError> {
-        let cast = Cast::of(&self.lines)?;
+        let cast = Cast::from_lines(&self.lines)?;
         let names = setup.names.clone();
         names.in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text))
     }
@@ -121,11 +121,11 @@ impl Script {
 
 /// Whether `text` looks like a typed example or a textbook history, even if it has mistakes: some line is a request, a
 /// `show` or a list of nodes, or the text starts like a history.
-pub fn is_typed(text: &str) -> bool {
+pub fn looks_like_example(text: &str) -> bool {
     let beginning: String = text.chars().take(20_000).collect();
     let beginning = normalized(&beginning);
     let is_example_line = |(text, number)| {
-        let parsed = line::Line::read(number, text).and_then(statement::parse);
+        let parsed = line::Line::tokenize(number, text).and_then(statement::parse);
         parsed.is_ok_and(|parsed| {
             matches!(
                 parsed.statement,
@@ -133,16 +133,18 @@ pub fn is_typed(text: &str) -> bool {
             )
         })
     };
-    TextbookHistory::is_one(&beginning) || beginning.lines().zip(1..).any(is_example_line)
+    TextbookHistory::looks_like_history(&beginning)
+        || beginning.lines().zip(1..).any(is_example_line)
 }
 
 /// Returns the statement of a line: its text without a comment, a bullet or a quote mark.
 pub fn statement_of(line: &str) -> String {
-    line::Line::read(1, line).map_or_else(|_| line.trim().to_owned(), |line| line.code().to_owned())
+    line::Line::tokenize(1, line)
+        .map_or_else(|_| line.trim().to_owned(), |line| line.statement_text().to_owned())
 }
 
 /// Wraps `text` in a scenario without events, so that a link can carry a text that cannot be run.
-pub fn carrier(text: &str, title: &str) -> Scenario {
+pub fn text_only_scenario(text: &str, title: &str) -> Scenario {
     let example = Some(ExampleText { text: text.to_owned(), lines: Vec::new() });
     Scenario { title: title.to_owned(), example, ..Scenario::default() }
 }

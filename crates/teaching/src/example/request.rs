@@ -4,8 +4,8 @@ use ringside_lab::Operation;
 use ringside_language::text;
 
 use super::cursor::{Number, TokenCursor};
-use super::error::{ExampleError, nearest};
-use super::line::{Kind, Token};
+use super::error::{ExampleError, closest_match};
+use super::line::{Token, TokenKind};
 
 const WRITES: &str = "writes write puts put sets set";
 const READS: &str = "reads read gets get";
@@ -31,7 +31,7 @@ pub(super) struct Request {
 }
 
 /// Returns the operation that `verb` names, or `None` if it is not a known verb.
-pub(super) fn operation(verb: &Token) -> Option<Operation> {
+pub(super) fn operation_for_verb(verb: &Token) -> Option<Operation> {
     let verbs = [
         (WRITES, Operation::Put),
         (READS, Operation::Get),
@@ -40,7 +40,10 @@ pub(super) fn operation(verb: &Token) -> Option<Operation> {
         ("subtracts subtract", Operation::Subtract),
         ("removes remove", Operation::Remove),
     ];
-    verbs.into_iter().find(|(spellings, _)| verb.is(spellings)).map(|(_, operation)| operation)
+    verbs
+        .into_iter()
+        .find(|(spellings, _)| verb.is_keyword(spellings))
+        .map(|(_, operation)| operation)
 }
 
 /// Parses the part of a request that follows the verb.
@@ -58,9 +61,9 @@ pub(super) fn parse(
         Operation::Remove => "Ann removes milk from cart",
     };
     let (key, value) = if operation.is_update() {
-        update(cursor, operation)?
+        parse_update(cursor, operation)?
     } else {
-        key_and_value(cursor, operation)?
+        parse_key_and_value(cursor, operation)?
     };
     let mut request = Request {
         person,
@@ -75,65 +78,66 @@ pub(super) fn parse(
         is_reply_lost: false,
         quorum: None,
     };
-    let mut is_first = true;
+    let mut is_first_clause = true;
     loop {
-        cursor.separators();
+        cursor.skip_separators();
         let Some(next) = cursor.peek(0) else { return Ok(request) };
-        if !clause(cursor, &mut request)? {
+        if !parse_clause(cursor, &mut request)? {
             let is_misspelt =
-                nearest(&next.text, &CLAUSES.split(' ').collect::<Vec<_>>()).is_some();
+                closest_match(&next.text, &CLAUSES.split(' ').collect::<Vec<_>>()).is_some();
             return Err(match &request.value {
-                Some(value) if is_first && !is_misspelt && !operation.is_update() => {
-                    cursor.absent_feature().unwrap_or_else(|| cursor.unquoted(value))
-                }
-                _ => cursor.unexpected(CLAUSES),
+                Some(value) if is_first_clause && !is_misspelt && !operation.is_update() => cursor
+                    .unsupported_feature_error()
+                    .unwrap_or_else(|| cursor.missing_quotes_error(value)),
+                _ => cursor.unexpected_word_error(CLAUSES),
             });
         }
-        is_first = false;
+        is_first_clause = false;
     }
 }
 
 /// Parses `x`, or `x = v1` for a write.
-fn key_and_value(
+fn parse_key_and_value(
     cursor: &mut TokenCursor<'_>,
     operation: Operation,
 ) -> Result<(Token, Option<Token>), ExampleError> {
     let key = cursor.key()?;
-    if let Some(sign) =
-        cursor.peek(0).filter(|token| token.kind == Kind::Equals && operation != Operation::Put)
+    if let Some(sign) = cursor
+        .peek(0)
+        .filter(|token| token.kind == TokenKind::Equals && operation != Operation::Put)
     {
         let end = cursor.peek(1).map_or(sign.end, |value| value.end);
         let reason = text!("Only a write has a value. The store supplies the answer to a read.");
-        return Err(cursor.line.correct(&Token { end, ..sign.clone() }, reason, ""));
+        return Err(cursor.line.error_with_fix(&Token { end, ..sign.clone() }, reason, ""));
     }
     Ok((key, (operation == Operation::Put).then(|| cursor.value()).transpose()?))
 }
 
 /// Parses the operands of an update: `2 to likes` or `milk from cart`.
-fn update(
+fn parse_update(
     cursor: &mut TokenCursor<'_>,
     operation: Operation,
 ) -> Result<(Token, Option<Token>), ExampleError> {
     let reason = text!("An update names one amount or member, and then the key.");
     let value = cursor.text(reason)?;
     cursor
-        .keyword(if operation == Operation::Add { "to" } else { "from" })
+        .take_keyword(if operation == Operation::Add { "to" } else { "from" })
         .ok_or_else(|| cursor.error(reason))?;
     Ok((cursor.key()?, Some(value)))
 }
 
 /// Parses one clause into `request`. Returns `false` if the next word does not begin a clause.
-fn clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<bool, ExampleError> {
+fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<bool, ExampleError> {
     let line = cursor.line;
     let is_read = request.operation == Operation::Get;
-    let twice = |word: &Token| {
+    let duplicate_error = |word: &Token| {
         line.error(word, text!("This clause appears twice in the line."), "Ann reads x via A, R=2")
     };
-    if let Some(word) = cursor.keyword("via through") {
+    if let Some(word) = cursor.take_keyword("via through") {
         if request.via.replace(cursor.name()?).is_some() {
-            return Err(twice(word));
+            return Err(duplicate_error(word));
         }
-    } else if let Some(word) = cursor.keyword("from only") {
+    } else if let Some(word) = cursor.take_keyword("from only") {
         if !is_read {
             return Err(line.error(
                 word,
@@ -141,41 +145,42 @@ fn clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<bool, E
                 cursor.sample,
             ));
         }
-        if word.is("only") {
-            cursor.keyword("from").ok_or_else(|| cursor.unexpected("from"))?;
+        if word.is_keyword("only") {
+            cursor.take_keyword("from").ok_or_else(|| cursor.unexpected_word_error("from"))?;
         }
-        request.is_only_from |= word.is("only") || cursor.keyword("only").is_some();
+        request.is_only_from |= word.is_keyword("only") || cursor.take_keyword("only").is_some();
         request.from.extend(cursor.names()?);
-        request.is_only_from |= cursor.keyword("only").is_some();
-    } else if let Some(word) = cursor.keyword("lost late") {
-        if cursor.keyword("to").is_none() {
-            return Err(line.correct(
+        request.is_only_from |= cursor.take_keyword("only").is_some();
+    } else if let Some(word) = cursor.take_keyword("lost late") {
+        if cursor.take_keyword("to").is_none() {
+            return Err(line.error_with_fix(
                 word,
                 text!("This word needs \u{201c}to\u{201d} and the replicas."),
                 &format!("{} to", word.text),
             ));
         }
-        let list = if word.is("lost") { &mut request.lost_to } else { &mut request.late_to };
+        let list =
+            if word.is_keyword("lost") { &mut request.lost_to } else { &mut request.late_to };
         list.extend(cursor.names()?);
-    } else if cursor.keyword("reply").is_some() {
+    } else if cursor.take_keyword("reply").is_some() {
         cursor.sample = "Ann writes x = v1, reply lost";
-        cursor.keyword("is");
-        cursor.keyword("lost").ok_or_else(|| cursor.unexpected("lost"))?;
+        cursor.take_keyword("is");
+        cursor.take_keyword("lost").ok_or_else(|| cursor.unexpected_word_error("lost"))?;
         request.is_reply_lost = true;
     } else if cursor.is_assignment()
-        && let Some(letter) = cursor.keyword("n r w")
+        && let Some(letter) = cursor.take_keyword("n r w")
     {
-        let own = if is_read { "R" } else { "W" };
-        if !letter.is(own) {
-            return Err(line.correct(
+        let allowed_letter = if is_read { "R" } else { "W" };
+        if !letter.is_keyword(allowed_letter) {
+            return Err(line.error_with_fix(
                 letter,
                 text!("A read can set only its R, and a write only its W."),
-                own,
+                allowed_letter,
             ));
         }
-        cursor.sign(Kind::Equals);
+        cursor.take_punctuation(TokenKind::Equals);
         if request.quorum.replace(cursor.number()?).is_some() {
-            return Err(twice(letter));
+            return Err(duplicate_error(letter));
         }
     } else {
         return Ok(false);

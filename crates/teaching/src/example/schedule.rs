@@ -9,19 +9,19 @@ use ringside_lab::{
 };
 use ringside_language::text;
 
-use super::actions::{Actions, finish};
+use super::actions::{ActionRunner, finish};
 use super::cast::Cast;
 use super::error::{ExampleError, Suggestion};
-use super::setup::{Sizes, first_action};
-use super::statement::{Parsed, Statement};
-use super::{Example, Step};
+use super::setup::{QuorumSizes, first_action_index};
+use super::statement::{ParsedLine, Statement};
+use super::{Example, ExampleStep};
 
 /// The time between the end of a line and the start of the next.
-const GAP: Duration = Duration::from_us(200);
+const LINE_GAP: Duration = Duration::from_us(200);
 /// The interval at which `wait_until` checks its condition.
-const LOOK: Duration = Duration::from_ms(100);
+const POLL_INTERVAL: Duration = Duration::from_ms(100);
 /// The time after which `wait_until` gives up.
-const PATIENCE: Duration = Duration::from_secs(120);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 /// The maximum number of journal entries in an example's run. Only gossip during long waits comes near this limit.
 const MAX_ENTRIES: u64 = 3_000_000;
 
@@ -30,36 +30,36 @@ pub(super) struct Scheduler<'script> {
     pub(super) lab: Lab,
     events: Vec<Event>,
     /// The source line of each event in `events`.
-    lines: Vec<u32>,
+    event_lines: Vec<u32>,
     /// The line that is being run.
-    current: Option<&'script Parsed>,
+    current_line: Option<&'script ParsedLine>,
     /// The requests that the next line may have to wait for.
-    open: Vec<RequestId>,
+    open_requests: Vec<RequestId>,
 }
 
 /// Runs the lines, and returns the scenario with their commands as its events.
 pub(super) fn schedule(
-    lines: &[Parsed],
+    lines: &[ParsedLine],
     cast: &Cast,
     setup: Scenario,
     text: &str,
 ) -> Result<Example, ExampleError> {
     let lab =
-        Lab::open(setup.clone()).map_err(|error| failure(lines.first(), &error.to_string()))?;
+        Lab::open(setup.clone()).map_err(|error| run_error(lines.first(), &error.to_string()))?;
     let mut scheduler = Scheduler {
         lab: lab.for_interest(Interest::Operations),
         events: Vec::new(),
-        lines: Vec::new(),
-        current: lines.first(),
-        open: Vec::new(),
+        event_lines: Vec::new(),
+        current_line: lines.first(),
+        open_requests: Vec::new(),
     };
-    let mut actions = Actions::new(cast, Sizes::at_start(lines, cast)?);
-    let (beginning, later) = lines.split_at(first_action(lines));
+    let mut actions = ActionRunner::new(cast, QuorumSizes::at_start(lines, cast)?);
+    let (setup_lines, action_lines) = lines.split_at(first_action_index(lines));
     if setup.store.hints.on {
         scheduler.command(Command::HoldHints)?;
     }
-    for parsed in beginning {
-        scheduler.current = Some(parsed);
+    for parsed in setup_lines {
+        scheduler.current_line = Some(parsed);
         for (key, value) in parsed.statement.starting_values() {
             scheduler
                 .command(Command::Preload { key: cast.key(key), value: value.text.clone() })?;
@@ -72,30 +72,31 @@ pub(super) fn schedule(
         }
         _ => 0,
     });
-    scheduler.wait(GAP)?;
+    scheduler.wait(LINE_GAP)?;
     scheduler.wait(Duration::from_us(lag_us.max().unwrap_or_default()))?;
     let begins = scheduler.lab.now();
 
-    let mut steps: Vec<Step> = Vec::new();
-    let clocks = beginning.iter().filter(|parsed| matches!(parsed.statement, Statement::Clock(..)));
-    let played: Vec<&Parsed> = clocks.chain(later).collect();
-    for (index, group) in played.chunk_by(|_, next| next.is_meanwhile).enumerate() {
+    let mut steps: Vec<ExampleStep> = Vec::new();
+    let clock_lines =
+        setup_lines.iter().filter(|parsed| matches!(parsed.statement, Statement::Clock(..)));
+    let lines_to_run: Vec<&ParsedLine> = clock_lines.chain(action_lines).collect();
+    for (index, group) in lines_to_run.chunk_by(|_, next| next.is_meanwhile).enumerate() {
         if index == 0 && group[0].is_meanwhile {
-            return Err(group[0].line.correct(
+            return Err(group[0].line.error_with_fix(
                 &group[0].line.tokens[0],
                 text!("No action comes before this line."),
                 "",
             ));
         }
-        scheduler.current = Some(group[0]);
-        scheduler.wait(GAP)?;
+        scheduler.current_line = Some(group[0]);
+        scheduler.wait(LINE_GAP)?;
         actions.prepare(&mut scheduler, group)?;
-        let first = steps.len();
+        let first_step = steps.len();
         let start = scheduler.lab.now();
         for parsed in group {
-            scheduler.current = Some(parsed);
+            scheduler.current_line = Some(parsed);
             let sentence = actions.start(&mut scheduler, parsed)?;
-            steps.push(Step {
+            steps.push(ExampleStep {
                 line: parsed.line.number,
                 start,
                 end: start,
@@ -104,18 +105,18 @@ pub(super) fn schedule(
             });
         }
         finish(&mut scheduler, group)?;
-        steps[first..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
+        steps[first_step..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
     }
-    scheduler.wait(GAP)?;
-    let Scheduler { lab, events, lines: numbers, current, .. } = scheduler;
-    let example = Some(ExampleText { text: text.to_owned(), lines: numbers });
+    scheduler.wait(LINE_GAP)?;
+    let Scheduler { lab, events, event_lines, current_line, .. } = scheduler;
+    let example = Some(ExampleText { text: text.to_owned(), lines: event_lines });
     let scenario = Scenario { events, example, duration: lab.now().since_start(), ..setup };
-    scenario.check().map_err(|error| failure(current, &error.to_string()))?;
+    scenario.check().map_err(|error| run_error(current_line, &error.to_string()))?;
     Ok(Example { scenario, steps, begins })
 }
 
 /// Builds the error for a line that the cluster cannot run. `reason` is a clause, which is turned into a sentence.
-fn failure(parsed: Option<&Parsed>, reason: &str) -> ExampleError {
+fn run_error(parsed: Option<&ParsedLine>, reason: &str) -> ExampleError {
     let reason = format!("{}.", capitalised(reason));
     match parsed {
         Some(parsed) => {
@@ -131,8 +132,8 @@ impl Scheduler<'_> {
     /// Issues a command now, and records it as part of the current line.
     pub(super) fn command(&mut self, command: Command) -> Result<(), ExampleError> {
         if self.events.len() == MAX_EVENTS {
-            return Err(failure(
-                self.current,
+            return Err(run_error(
+                self.current_line,
                 &text!(
                     "an example can have up to {MOST_EVENTS} commands",
                     MOST_EVENTS = MAX_EVENTS
@@ -142,10 +143,10 @@ impl Scheduler<'_> {
         let request = self
             .lab
             .command(command.clone())
-            .map_err(|error| failure(self.current, &error.to_string()))?;
-        self.open.extend(request);
+            .map_err(|error| run_error(self.current_line, &error.to_string()))?;
+        self.open_requests.extend(request);
         self.events.push(Event { at: self.lab.now().since_start(), command });
-        self.lines.push(self.current.map_or(1, |parsed| parsed.line.number));
+        self.event_lines.push(self.current_line.map_or(1, |parsed| parsed.line.number));
         Ok(())
     }
 
@@ -157,8 +158,8 @@ impl Scheduler<'_> {
         if self.lab.advance(until, MAX_ENTRIES.saturating_sub(self.lab.entries_written())) {
             return Ok(());
         }
-        Err(failure(
-            self.current,
+        Err(run_error(
+            self.current_line,
             text!(
                 "the example is too long to run, because the nodes gossip all the time; use shorter times or fewer nodes"
             ),
@@ -173,13 +174,13 @@ impl Scheduler<'_> {
             self.run_to(due)?;
         }
         let cluster = self.lab.cluster();
-        self.open.retain(|request| cluster.is_waiting_for_delivery(*request));
+        self.open_requests.retain(|request| cluster.is_waiting_for_delivery(*request));
         Ok(())
     }
 
     fn is_busy(&self) -> bool {
         let cluster = self.lab.cluster();
-        let is_moving = cluster.in_flight().any(|flight| {
+        let has_messages_in_flight = cluster.in_flight().any(|flight| {
             flight.held.is_none()
                 && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
         });
@@ -194,7 +195,7 @@ impl Scheduler<'_> {
             !cluster.is_waiting_for_delivery(*request)
                 && (cluster.deadline(*request).is_some() || may_hint(*request))
         };
-        is_moving || self.open.iter().any(is_open)
+        has_messages_in_flight || self.open_requests.iter().any(is_open)
     }
 
     /// Runs until a condition holds, for at most two minutes. Returns whether the condition holds.
@@ -202,12 +203,12 @@ impl Scheduler<'_> {
         &mut self,
         holds: &mut dyn FnMut(&Lab) -> bool,
     ) -> Result<bool, ExampleError> {
-        let latest = self.lab.now() + PATIENCE;
+        let deadline = self.lab.now() + WAIT_TIMEOUT;
         while !holds(&self.lab) {
-            if self.lab.now() >= latest {
+            if self.lab.now() >= deadline {
                 return Ok(false);
             }
-            self.wait(LOOK)?;
+            self.wait(POLL_INTERVAL)?;
         }
         Ok(true)
     }
@@ -220,7 +221,7 @@ impl Scheduler<'_> {
     ) -> Result<(), ExampleError> {
         if self.lab.cluster().settings().hints.on {
             self.wait_until(&mut |lab| {
-                nodes.retain(|node| !is_detector_right(lab, *node));
+                nodes.retain(|node| !is_detector_accurate(lab, *node));
                 nodes.is_empty()
             })?;
         }
@@ -228,7 +229,7 @@ impl Scheduler<'_> {
     }
 }
 
-fn is_detector_right(lab: &Lab, id: NodeId) -> bool {
+fn is_detector_accurate(lab: &Lab, id: NodeId) -> bool {
     let cluster = lab.cluster();
     let running =
         cluster.node(id).filter(|view| id.person().is_some() || !view.disk.status().is_gone());

@@ -11,7 +11,7 @@ use super::cast::Cast;
 use super::cursor::Number;
 use super::error::ExampleError;
 use super::line::{Line, Token};
-use super::statement::{Mechanism, Parsed, Statement};
+use super::statement::{Mechanism, ParsedLine, Statement};
 
 /// The latency of every message, between nodes or between a person and a node. The value is typical of a local network,
 /// so that a clock that is off by a few milliseconds has the effect that a slide expects.
@@ -22,38 +22,38 @@ const MAX_POSITIONS: u32 = 1_000_000_000;
 
 /// The quorum sizes N, R and W.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Sizes {
+pub(super) struct QuorumSizes {
     n: u16,
     /// R and W, if a line has set them. Each defaults to a majority of N.
-    chosen: [Option<u16>; 2],
+    explicit_r_w: [Option<u16>; 2],
 }
 
-impl Sizes {
+impl QuorumSizes {
     /// Returns the sizes that the lines before the first action set.
-    pub(super) fn at_start(lines: &[Parsed], cast: &Cast) -> Result<Self, ExampleError> {
-        let mut sizes = Self { n: cast.first_nodes.min(3), chosen: [None; 2] };
-        let mut last = None;
-        for parsed in &lines[..first_action(lines)] {
-            if let Statement::Sizes(given) = &parsed.statement {
-                sizes.set(&parsed.line, given, cast.first_nodes)?;
-                last = Some(parsed);
+    pub(super) fn at_start(lines: &[ParsedLine], cast: &Cast) -> Result<Self, ExampleError> {
+        let mut sizes = Self { n: cast.initial_node_count.min(3), explicit_r_w: [None; 2] };
+        let mut last_sizes_line = None;
+        for parsed in &lines[..first_action_index(lines)] {
+            if let Statement::Sizes(new_sizes) = &parsed.statement {
+                sizes.set(&parsed.line, new_sizes, cast.initial_node_count)?;
+                last_sizes_line = Some(parsed);
             }
         }
-        last.map_or(Ok(sizes), |parsed| sizes.check(parsed).map(|()| sizes))
+        last_sizes_line.map_or(Ok(sizes), |parsed| sizes.check(parsed).map(|()| sizes))
     }
 
     /// Applies the sizes that a line gives, after checking them against the number of nodes.
     pub(super) fn set(
         &mut self,
         line: &Line,
-        given: &[Option<Number>; 3],
+        new_sizes: &[Option<Number>; 3],
         nodes: u16,
     ) -> Result<(), ExampleError> {
-        for (index, number) in given.iter().enumerate() {
+        for (index, number) in new_sizes.iter().enumerate() {
             let Some(Number { value, token }) = number else { continue };
             if !(1..=u32::from(nodes)).contains(value) {
                 let nearest = value.clamp(&1, &u32::from(nodes)).to_string();
-                return Err(line.correct(
+                return Err(line.error_with_fix(
                     token,
                     text!(
                         "N, R and W must be between 1 and the number of nodes, which is {nodes}."
@@ -63,15 +63,15 @@ impl Sizes {
             }
             match index {
                 0 => self.n = *value as u16,
-                _ => self.chosen[index - 1] = Some(*value as u16),
+                _ => self.explicit_r_w[index - 1] = Some(*value as u16),
             }
         }
         Ok(())
     }
 
     /// Checks that R and W are at most N.
-    pub(super) fn check(self, parsed: &Parsed) -> Result<(), ExampleError> {
-        let [n, r, w] = self.numbers();
+    pub(super) fn check(self, parsed: &ParsedLine) -> Result<(), ExampleError> {
+        let [n, r, w] = self.n_r_w();
         if r.max(w) <= n {
             return Ok(());
         }
@@ -79,15 +79,15 @@ impl Sizes {
         Err(parsed.error(reason, format!("N={n} R={} W={}", r.min(n), w.min(n))))
     }
 
-    pub(super) fn numbers(self) -> [u16; 3] {
-        let [r, w] = self.chosen.map(|chosen| chosen.unwrap_or(self.n / 2 + 1));
+    pub(super) fn n_r_w(self) -> [u16; 3] {
+        let [r, w] = self.explicit_r_w.map(|size| size.unwrap_or(self.n / 2 + 1));
         [self.n, r, w]
     }
 }
 
 /// Returns the index of the first line after the setup. Lines that set quorum sizes or clocks do not end the setup.
-pub(super) fn first_action(lines: &[Parsed]) -> usize {
-    let is_action = |parsed: &Parsed| {
+pub(super) fn first_action_index(lines: &[ParsedLine]) -> usize {
+    let is_action = |parsed: &ParsedLine| {
         !parsed.statement.is_setup()
             && !matches!(parsed.statement, Statement::Sizes(_) | Statement::Clock(..))
     };
@@ -96,7 +96,7 @@ pub(super) fn first_action(lines: &[Parsed]) -> usize {
 
 /// Builds the scenario that the setup describes, without any events.
 pub(super) fn scenario(
-    lines: &[Parsed],
+    lines: &[ParsedLine],
     cast: &Cast,
     title: &str,
 ) -> Result<Scenario, ExampleError> {
@@ -107,26 +107,26 @@ pub(super) fn scenario(
     scenario.network.client_latency = LatencyModel::Constant(LATENCY);
     scenario.store.read_repair = ReadRepair::Off;
     let cluster = &mut scenario.cluster;
-    cluster.nodes = cast.first_nodes;
-    [cluster.n, cluster.r, cluster.w] = Sizes::at_start(lines, cast)?.numbers();
-    let ring = Ring::of(lines, cast)?;
+    cluster.nodes = cast.initial_node_count;
+    [cluster.n, cluster.r, cluster.w] = QuorumSizes::at_start(lines, cast)?.n_r_w();
+    let layout = RingLayout::from_lines(lines, cast)?;
     for parsed in lines {
         match &parsed.statement {
             Statement::Title(title) => scenario.title = shortened(title, 200),
             Statement::With(mechanisms) => {
-                mechanisms.iter().for_each(|mechanism| switch_on(*mechanism, &mut scenario));
+                mechanisms.iter().for_each(|mechanism| enable(*mechanism, &mut scenario));
             }
             Statement::Join(_) | Statement::Leave(_) => scenario.store.gossip.on = true,
-            Statement::On { key, .. } | Statement::At { key, .. } => {
-                let placed = ring.place(parsed, key, cast, scenario.cluster.n)?;
-                if scenario.keys.iter().any(|other| other.key == placed.key) {
+            Statement::KeyOnNodes { key, .. } | Statement::KeyAtPosition { key, .. } => {
+                let declared_key = layout.place_key(parsed, key, cast, scenario.cluster.n)?;
+                if scenario.keys.iter().any(|other| other.key == declared_key.key) {
                     return Err(parsed.line.error(
                         key,
                         text!("An earlier line has already placed this key."),
                         "y on A B C",
                     ));
                 }
-                scenario.keys.push(placed);
+                scenario.keys.push(declared_key);
             }
             _ => {}
         }
@@ -139,35 +139,37 @@ pub(super) fn scenario(
     {
         scenario.store.hints.holder = Holder::Coordinator;
     }
-    scenario.cluster.tokens = Tokens::Placed(ring.tokens);
+    scenario.cluster.tokens = Tokens::Placed(layout.tokens);
     Ok(scenario)
 }
 
 /// Records the declared type of each key, and checks that all starting values and requests suit their key's type.
 fn declare_types(
-    lines: &[Parsed],
+    lines: &[ParsedLine],
     cast: &Cast,
     scenario: &mut Scenario,
 ) -> Result<(), ExampleError> {
     for parsed in lines {
-        if let Statement::Type { key, data_type, .. } = &parsed.statement {
+        if let Statement::KeyType { key, data_type, .. } = &parsed.statement {
             let key = cast.key(key);
             let data_type = Some(*data_type);
             match scenario.keys.iter_mut().find(|declared| declared.key == key) {
-                Some(placed) => placed.data_type = data_type,
+                Some(declared_key) => declared_key.data_type = data_type,
                 None => {
                     scenario.keys.push(DeclaredKey { key, data_type, ..DeclaredKey::default() });
                 }
             }
         }
     }
-    for Parsed { line, statement, .. } in lines {
+    for ParsedLine { line, statement, .. } in lines {
         let (key, operation, values) = match statement {
             Statement::Request(request) => {
                 (&request.key, request.operation, request.value.as_slice())
             }
-            Statement::Type { key, values, .. } => (key, Operation::Add, values.as_slice()),
-            Statement::Value { key, value } if scenario.data_type(&cast.key(key)).is_some() => {
+            Statement::KeyType { key, values, .. } => (key, Operation::Add, values.as_slice()),
+            Statement::StartingValue { key, value }
+                if scenario.data_type(&cast.key(key)).is_some() =>
+            {
                 (key, Operation::Add, std::slice::from_ref(value))
             }
             _ => continue,
@@ -193,25 +195,28 @@ fn declare_types(
 }
 
 /// Checks that the setup comes before the actions, and that no setup line repeats an earlier line.
-fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
-    if let Some(late) =
-        lines[first_action(lines)..].iter().find(|parsed| parsed.statement.is_setup())
+fn check_order(lines: &[ParsedLine]) -> Result<(), ExampleError> {
+    if let Some(misplaced) =
+        lines[first_action_index(lines)..].iter().find(|parsed| parsed.statement.is_setup())
     {
         let reason =
             text!("This line is part of the setup, so it must come before the first action.");
-        return Err(match &late.statement {
-            Statement::Value { key, .. } => late.line.correct(
+        return Err(match &misplaced.statement {
+            Statement::StartingValue { key, .. } => misplaced.line.error_with_fix(
                 key,
                 reason,
-                &format!("Ann writes {}", &late.line.text[key.start..key.end]),
+                &format!("Ann writes {}", &misplaced.line.text[key.start..key.end]),
             ),
-            _ => late.error(reason, late.line.code()),
+            _ => misplaced.error(reason, misplaced.line.statement_text()),
         });
     }
     for (index, parsed) in lines.iter().enumerate() {
-        let repeats = |earlier: &Parsed| match (&earlier.statement, &parsed.statement) {
-            (Statement::Value { key: one, .. }, Statement::Value { key: other, .. })
-            | (Statement::Type { key: one, .. }, Statement::Type { key: other, .. }) => {
+        let repeats = |earlier: &ParsedLine| match (&earlier.statement, &parsed.statement) {
+            (
+                Statement::StartingValue { key: one, .. },
+                Statement::StartingValue { key: other, .. },
+            )
+            | (Statement::KeyType { key: one, .. }, Statement::KeyType { key: other, .. }) => {
                 one.text.to_lowercase() == other.text.to_lowercase()
             }
             (Statement::Ring(_), Statement::Ring(_))
@@ -223,7 +228,7 @@ fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
         {
             return Err(parsed.error(
                 text!("Line {number} has already set this.", number = earlier.line.number),
-                earlier.line.code(),
+                earlier.line.statement_text(),
             ));
         }
     }
@@ -231,7 +236,7 @@ fn check_order(lines: &[Parsed]) -> Result<(), ExampleError> {
 }
 
 /// Enables a mechanism and the settings that it depends on.
-const fn switch_on(mechanism: Mechanism, scenario: &mut Scenario) {
+const fn enable(mechanism: Mechanism, scenario: &mut Scenario) {
     let store = &mut scenario.store;
     match mechanism {
         Mechanism::ReadRepair => store.read_repair = ReadRepair::Asynchronous,
@@ -239,7 +244,7 @@ const fn switch_on(mechanism: Mechanism, scenario: &mut Scenario) {
         Mechanism::LastWriteWins => store.versions.order = Order::LastWriteWins,
         Mechanism::VectorClocks => store.versions.order = Order::Dotted,
         Mechanism::Registers => store.quorum.register = true,
-        Mechanism::Grace(time) => store.deletes.grace = Some(time),
+        Mechanism::TombstoneGrace(time) => store.deletes.grace = Some(time),
         Mechanism::SloppyQuorum | Mechanism::HintedHandoff | Mechanism::CoordinatorHints => {
             if matches!(mechanism, Mechanism::CoordinatorHints) {
                 store.hints.holder = Holder::Coordinator;
@@ -252,20 +257,20 @@ const fn switch_on(mechanism: Mechanism, scenario: &mut Scenario) {
 }
 
 /// The layout of the ring, which has one token for each node.
-struct Ring {
+struct RingLayout {
     tokens: PlacedTokens,
     /// Whether the example gives the positions. Otherwise the nodes are evenly spaced, in order.
-    is_given: bool,
+    has_explicit_positions: bool,
 }
 
-impl Ring {
-    fn of(lines: &[Parsed], cast: &Cast) -> Result<Self, ExampleError> {
+impl RingLayout {
+    fn from_lines(lines: &[ParsedLine], cast: &Cast) -> Result<Self, ExampleError> {
         let mut size = None;
         let mut nodes = Vec::new();
         for parsed in lines {
             match &parsed.statement {
                 Statement::Ring(number) if !(1..=MAX_POSITIONS).contains(&number.value) => {
-                    return Err(parsed.line.correct(
+                    return Err(parsed.line.error_with_fix(
                         &number.token,
                         text!(
                             "A ring has 1 to {MOST_POSITIONS} positions.",
@@ -275,16 +280,16 @@ impl Ring {
                     ));
                 }
                 Statement::Ring(number) => size = Some((parsed, number.value)),
-                Statement::Nodes(named) => {
-                    nodes.extend(named.iter().map(|node| (&parsed.line, node)));
+                Statement::Nodes(declared_nodes) => {
+                    nodes.extend(declared_nodes.iter().map(|node| (&parsed.line, node)));
                 }
                 Statement::Join(node) => nodes.push((&parsed.line, node)),
                 _ => {}
             }
         }
-        let Some((ring_line, ring)) = size else {
+        let Some((ring_line, ring_size)) = size else {
             if let Some((line, at)) =
-                nodes.iter().find_map(|(line, node)| Some((line, node.at.as_ref()?)))
+                nodes.iter().find_map(|(line, node)| Some((line, node.position.as_ref()?)))
             {
                 return Err(line.error(
                     &at.token,
@@ -292,54 +297,60 @@ impl Ring {
                     "ring 64",
                 ));
             }
-            return Ok(Self::even(cast));
+            return Ok(Self::evenly_spaced(cast));
         };
-        let mut at = Vec::new();
-        let needs_positions = text!("On a ring of a given size, every node needs its position.");
+        let mut positions = Vec::new();
+        let missing_position_reason =
+            text!("On a ring of a given size, every node needs its position.");
         for (line, node) in nodes {
-            let Some(position) = &node.at else {
+            let Some(position) = &node.position else {
                 return Err(line.error(
                     &node.name,
-                    needs_positions,
+                    missing_position_reason,
                     "nodes A at 8, B at 20, C at 32",
                 ));
             };
-            check_position(line, position, ring)?;
-            if at.contains(&position.value) {
-                return Err(line.correct(
+            check_position(line, position, ring_size)?;
+            if positions.contains(&position.value) {
+                return Err(line.error_with_fix(
                     &position.token,
                     text!("Another node has this position."),
-                    &((position.value + 1) % ring).to_string(),
+                    &((position.value + 1) % ring_size).to_string(),
                 ));
             }
-            at.push(position.value);
+            positions.push(position.value);
         }
-        if at.len() < cast.names.nodes.len() {
-            return Err(ring_line.error(needs_positions, "nodes A at 8, B at 20, C at 32"));
+        if positions.len() < cast.names.nodes.len() {
+            return Err(ring_line.error(missing_position_reason, "nodes A at 8, B at 20, C at 32"));
         }
-        Ok(Self { tokens: PlacedTokens { ring, at }, is_given: true })
+        Ok(Self {
+            tokens: PlacedTokens { ring: ring_size, at: positions },
+            has_explicit_positions: true,
+        })
     }
 
     /// Spaces the initial nodes evenly. Each node that joins splits the longest arc in half; of equal arcs, it splits
     /// the last.
-    fn even(cast: &Cast) -> Self {
-        let ring = SPACING * u32::from(cast.first_nodes);
-        let mut tokens = PlacedTokens { ring, at: (0..ring).step_by(SPACING as usize).collect() };
+    fn evenly_spaced(cast: &Cast) -> Self {
+        let ring_size = SPACING * u32::from(cast.initial_node_count);
+        let mut tokens = PlacedTokens {
+            ring: ring_size,
+            at: (0..ring_size).step_by(SPACING as usize).collect(),
+        };
         while tokens.at.len() < cast.names.nodes.len() {
-            let arcs = tokens
-                .at
-                .iter()
-                .map(|end| (arc_before(&tokens.at, ring, *end), (end + ring - 1) % ring, *end));
+            let arcs = tokens.at.iter().map(|end| {
+                (arc_before(&tokens.at, ring_size, *end), (end + ring_size - 1) % ring_size, *end)
+            });
             let (length, _, end) = arcs.max().unwrap_or_default();
-            tokens.at.push((end + ring - length / 2) % ring);
+            tokens.at.push((end + ring_size - length / 2) % ring_size);
         }
-        Self { tokens, is_given: false }
+        Self { tokens, has_explicit_positions: false }
     }
 
     /// Places a key on the ring, as a line such as `x at 14` or `x on B C D` asks.
-    fn place(
+    fn place_key(
         &self,
-        parsed: &Parsed,
+        parsed: &ParsedLine,
         key: &Token,
         cast: &Cast,
         n: u16,
@@ -347,8 +358,8 @@ impl Ring {
         let line = &parsed.line;
         let key = cast.key(key);
         let names = match &parsed.statement {
-            Statement::On { nodes, .. } => nodes,
-            Statement::At { position, .. } if self.is_given => {
+            Statement::KeyOnNodes { nodes, .. } => nodes,
+            Statement::KeyAtPosition { position, .. } if self.has_explicit_positions => {
                 check_position(line, position, self.tokens.ring)?;
                 return Ok(DeclaredKey { key, at: Some(position.value), ..DeclaredKey::default() });
             }
@@ -359,51 +370,61 @@ impl Ring {
                 ));
             }
         };
-        let first_nodes = usize::from(cast.first_nodes);
-        let mut on = Vec::new();
+        let initial_node_count = usize::from(cast.initial_node_count);
+        let mut replicas = Vec::new();
         for name in names {
-            let node = cast.node(line, name, first_nodes)?;
-            if on.contains(&node) {
-                return Err(line.correct(name, text!("This node appears twice in the line."), ""));
+            let node = cast.node(line, name, initial_node_count)?;
+            if replicas.contains(&node) {
+                return Err(line.error_with_fix(
+                    name,
+                    text!("This node appears twice in the line."),
+                    "",
+                ));
             }
-            on.push(node);
+            replicas.push(node);
         }
-        if on.len() != usize::from(n) {
+        if replicas.len() != usize::from(n) {
             return Err(parsed.error(
                 text!("N is {n}, so a key needs that many replicas."),
-                format!("N={}", on.len()),
+                format!("N={}", replicas.len()),
             ));
         }
-        let PlacedTokens { ring, at } = &self.tokens;
-        let at = &at[..first_nodes];
-        let first = at[on[0].index()];
-        let mut clockwise: Vec<NodeId> = (0..cast.first_nodes).map(NodeId).collect();
+        let PlacedTokens { ring: ring_size, at: positions } = &self.tokens;
+        let positions = &positions[..initial_node_count];
+        let first_position = positions[replicas[0].index()];
+        let mut clockwise: Vec<NodeId> = (0..cast.initial_node_count).map(NodeId).collect();
         ringside_sorted::sort_by_key(&mut clockwise, |node| {
-            (at[node.index()] + ring - first) % ring
+            (positions[node.index()] + ring_size - first_position) % ring_size
         });
-        if clockwise.starts_with(&on) {
-            let position = (first + ring - arc_before(at, *ring, first) / 3) % ring;
+        if clockwise.starts_with(&replicas) {
+            let position = (first_position + ring_size
+                - arc_before(positions, *ring_size, first_position) / 3)
+                % ring_size;
             return Ok(DeclaredKey { key, at: Some(position), ..DeclaredKey::default() });
         }
-        if self.is_given {
+        if self.has_explicit_positions {
             let neighbours: Vec<String> =
-                clockwise[..on.len()].iter().map(|node| cast.names.of(*node)).collect();
-            let whole = Token { end: names[names.len() - 1].end, ..names[0].clone() };
-            return Err(line.correct(&whole, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
+                clockwise[..replicas.len()].iter().map(|node| cast.names.of(*node)).collect();
+            let all_names = Token { end: names[names.len() - 1].end, ..names[0].clone() };
+            return Err(line.error_with_fix(&all_names, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
         }
-        Ok(DeclaredKey { key, on, ..DeclaredKey::default() })
+        Ok(DeclaredKey { key, on: replicas, ..DeclaredKey::default() })
     }
 }
 
 /// Returns the distance from the previous token to the token at position `end`.
-fn arc_before(tokens: &[u32], ring: u32, end: u32) -> u32 {
-    tokens.iter().map(|other| (end + ring - other - 1) % ring + 1).min().unwrap_or(ring)
+fn arc_before(tokens: &[u32], ring_size: u32, end: u32) -> u32 {
+    tokens
+        .iter()
+        .map(|other| (end + ring_size - other - 1) % ring_size + 1)
+        .min()
+        .unwrap_or(ring_size)
 }
 
-fn check_position(line: &Line, position: &Number, ring: u32) -> Result<(), ExampleError> {
-    if position.value < ring {
+fn check_position(line: &Line, position: &Number, ring_size: u32) -> Result<(), ExampleError> {
+    if position.value < ring_size {
         return Ok(());
     }
-    let reason = text!("The positions on this ring are 0 to {last}.", last = ring - 1);
-    Err(line.correct(&position.token, reason, &(position.value % ring).to_string()))
+    let reason = text!("The positions on this ring are 0 to {last}.", last = ring_size - 1);
+    Err(line.error_with_fix(&position.token, reason, &(position.value % ring_size).to_string()))
 }

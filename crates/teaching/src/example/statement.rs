@@ -7,8 +7,8 @@ use ringside_language::text;
 
 use super::FORMAT;
 use super::cursor::{Number, TokenCursor};
-use super::error::{ExampleError, Suggestion, nearest};
-use super::line::{Kind, Line, Token};
+use super::error::{ExampleError, Suggestion, closest_match};
+use super::line::{Line, Token, TokenKind};
 use super::request::{self, Request};
 
 /// The keywords that begin a statement, each with a sample line for error messages.
@@ -39,9 +39,9 @@ const MECHANISMS: [(&str, Mechanism); 13] = [
     ("sloppy quorum", Mechanism::SloppyQuorum),
     ("hinted handoff", Mechanism::HintedHandoff),
     ("hints at the coordinator", Mechanism::CoordinatorHints),
-    ("tombstones kept for", Mechanism::Grace(Duration::ZERO)),
-    ("tombstone grace", Mechanism::Grace(Duration::ZERO)),
-    ("gc grace", Mechanism::Grace(Duration::ZERO)),
+    ("tombstones kept for", Mechanism::TombstoneGrace(Duration::ZERO)),
+    ("tombstone grace", Mechanism::TombstoneGrace(Duration::ZERO)),
+    ("gc grace", Mechanism::TombstoneGrace(Duration::ZERO)),
     ("last write wins", Mechanism::LastWriteWins),
     ("last writer wins", Mechanism::LastWriteWins),
     ("lww", Mechanism::LastWriteWins),
@@ -51,7 +51,7 @@ const MECHANISMS: [(&str, Mechanism); 13] = [
 
 /// A line with its statement.
 #[derive(Debug)]
-pub(super) struct Parsed {
+pub(super) struct ParsedLine {
     pub(super) line: Line,
     pub(super) statement: Statement,
     /// Whether the line begins with "meanwhile", and so starts together with the previous line.
@@ -67,19 +67,19 @@ pub(super) enum Statement {
     Nodes(Vec<NewNode>),
     Ring(Number),
     With(Vec<Mechanism>),
-    Value {
+    StartingValue {
         key: Token,
         value: Token,
     },
-    On {
+    KeyOnNodes {
         key: Token,
         nodes: Vec<Token>,
     },
-    At {
+    KeyAtPosition {
         key: Token,
         position: Number,
     },
-    Type {
+    KeyType {
         key: Token,
         data_type: DataType,
         /// The initial members of a set, or the initial value of a counter.
@@ -107,7 +107,7 @@ pub(super) enum Statement {
 #[derive(Clone, Debug)]
 pub(super) struct NewNode {
     pub(super) name: Token,
-    pub(super) at: Option<Number>,
+    pub(super) position: Option<Number>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,7 +118,7 @@ pub(super) enum Mechanism {
     HintedHandoff,
     CoordinatorHints,
     /// The time for which tombstones are kept.
-    Grace(Duration),
+    TombstoneGrace(Duration),
     LastWriteWins,
     Registers,
     VectorClocks,
@@ -135,8 +135,8 @@ impl Statement {
     /// Lists the starting values that the statement sets, as pairs of key and value.
     pub(super) fn starting_values(&self) -> Vec<(&Token, &Token)> {
         match self {
-            Self::Value { key, value } => vec![(key, value)],
-            Self::Type { key, values, .. } => values.iter().map(|value| (key, value)).collect(),
+            Self::StartingValue { key, value } => vec![(key, value)],
+            Self::KeyType { key, values, .. } => values.iter().map(|value| (key, value)).collect(),
             _ => Vec::new(),
         }
     }
@@ -150,15 +150,15 @@ impl Statement {
                 | Self::Nodes(_)
                 | Self::Ring(_)
                 | Self::With(_)
-                | Self::Value { .. }
-                | Self::On { .. }
-                | Self::At { .. }
-                | Self::Type { .. }
+                | Self::StartingValue { .. }
+                | Self::KeyOnNodes { .. }
+                | Self::KeyAtPosition { .. }
+                | Self::KeyType { .. }
         )
     }
 }
 
-impl Parsed {
+impl ParsedLine {
     /// Builds an error at the line's first word.
     pub(super) fn error(
         &self,
@@ -172,7 +172,7 @@ impl Parsed {
 /// Checks that the corrected line in an error parses. If it does not, suggests a sample line instead.
 pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
     if let Suggestion::Correction(corrected) = &error.suggestion {
-        error.suggestion = match Line::read(error.line, corrected).and_then(parse) {
+        error.suggestion = match Line::tokenize(error.line, corrected).and_then(parse) {
             Ok(_) => Suggestion::Correction(corrected.trim_end().to_owned()),
             Err(ExampleError { suggestion: sample @ Suggestion::Sample(_), .. }) => sample,
             Err(_) => Suggestion::Sample("Ann writes x = v1".to_owned()),
@@ -182,9 +182,9 @@ pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
 }
 
 /// Parses a line.
-pub(super) fn parse(line: Line) -> Result<Parsed, ExampleError> {
+pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     let mut tokens = line.tokens.as_slice();
-    let question = tokens.split_last().filter(|(last, _)| last.kind == Kind::Question);
+    let question = tokens.split_last().filter(|(last, _)| last.kind == TokenKind::Question);
     if let Some((_, before)) = question {
         tokens = before;
     }
@@ -198,12 +198,12 @@ pub(super) fn parse(line: Line) -> Result<Parsed, ExampleError> {
         });
     }
     let mut cursor = TokenCursor::new(&line, tokens);
-    let meanwhile = if cursor.is_assignment() { None } else { cursor.keyword("meanwhile") };
+    let meanwhile = if cursor.is_assignment() { None } else { cursor.take_keyword("meanwhile") };
     if meanwhile.is_some() {
-        cursor.separators();
+        cursor.skip_separators();
     }
-    let statement = statement(&mut cursor)?;
-    cursor.end()?;
+    let statement = parse_statement(&mut cursor)?;
+    cursor.expect_end()?;
     if let Some((mark, _)) = question
         && !matches!(
             statement,
@@ -213,7 +213,7 @@ pub(super) fn parse(line: Line) -> Result<Parsed, ExampleError> {
                 | Statement::ShowClocks(_)
         )
     {
-        return Err(line.correct(
+        return Err(line.error_with_fix(
             mark,
             text!("Only a request or \u{201c}show\u{201d} has an answer to guess."),
             "",
@@ -222,102 +222,110 @@ pub(super) fn parse(line: Line) -> Result<Parsed, ExampleError> {
     if let Some(word) = meanwhile
         && statement.is_setup()
     {
-        return Err(line.correct(word, text!("Only an action can happen meanwhile."), ""));
+        return Err(line.error_with_fix(word, text!("Only an action can happen meanwhile."), ""));
     }
     let is_meanwhile = meanwhile.is_some();
     let is_question = question.is_some();
-    Ok(Parsed { line, statement, is_meanwhile, is_question })
+    Ok(ParsedLine { line, statement, is_meanwhile, is_question })
 }
 
-fn statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     let Some(first) = cursor.peek(0).filter(|token| token.is_text()) else {
         return Err(cursor.error(text!("A line begins with a person, a key or a keyword.")));
     };
     if cursor.is_assignment() {
-        return if first.is("n r w") { sizes(cursor) } else { starting_value(cursor) };
+        return if first.is_keyword("n r w") {
+            parse_sizes(cursor)
+        } else {
+            parse_starting_value(cursor)
+        };
     }
     let spelling = first.text.strip_suffix(':').unwrap_or(&first.text);
-    let keyword = KEYWORDS
-        .into_iter()
-        .find(|(keyword, _)| first.kind == Kind::Word && spelling.eq_ignore_ascii_case(keyword));
+    let keyword = KEYWORDS.into_iter().find(|(keyword, _)| {
+        first.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword)
+    });
     if let Some((keyword, sample)) = keyword {
         cursor.sample = sample;
         cursor.skip();
-        return after_keyword(cursor, keyword);
+        return parse_keyword_statement(cursor, keyword);
     }
     let second = cursor.peek(1);
-    if let Some(operation) = second.and_then(request::operation) {
+    if let Some(operation) = second.and_then(request::operation_for_verb) {
         cursor.skip();
         cursor.skip();
         return Ok(Statement::Request(Box::new(request::parse(cursor, first.clone(), operation)?)));
     }
-    if second.is_some_and(|token| token.is("is"))
-        && cursor.line.tokens.iter().skip(2).any(|token| token.is("a counter set"))
+    if second.is_some_and(|token| token.is_keyword("is"))
+        && cursor.line.tokens.iter().skip(2).any(|token| token.is_keyword("a counter set"))
     {
-        return declaration(cursor);
+        return parse_declaration(cursor);
     }
-    if second.is_some_and(|token| token.is("retries retry on at")) {
+    if second.is_some_and(|token| token.is_keyword("retries retry on at")) {
         cursor.sample = "x on A B C";
-        let subject = if second.is_some_and(|token| token.is("on at")) {
+        let subject = if second.is_some_and(|token| token.is_keyword("on at")) {
             cursor.key()?
         } else {
             cursor.name()?
         };
-        return Ok(if cursor.keyword("on").is_some() {
-            Statement::On { key: subject, nodes: cursor.names()? }
-        } else if cursor.keyword("at").is_some() {
+        return Ok(if cursor.take_keyword("on").is_some() {
+            Statement::KeyOnNodes { key: subject, nodes: cursor.names()? }
+        } else if cursor.take_keyword("at").is_some() {
             cursor.sample = "x at 14";
-            Statement::At { key: subject, position: cursor.number()? }
+            Statement::KeyAtPosition { key: subject, position: cursor.number()? }
         } else {
             cursor.skip();
             Statement::Retry(subject)
         });
     }
-    Err(unknown_statement(cursor, first))
+    Err(unknown_statement_error(cursor, first))
 }
 
 /// Builds the error for a line whose first two words match no statement.
-fn unknown_statement(cursor: &mut TokenCursor<'_>, first: &Token) -> ExampleError {
+fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> ExampleError {
     let line = cursor.line;
     let reason = text!("This word is not known here.");
     let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
-    if request::operation(first).is_some() {
+    if request::operation_for_verb(first).is_some() {
         let verb = format!("Ann {}s", first.text.to_lowercase().trim_end_matches('s'));
-        return line.correct(first, text!("A request begins with the person who makes it."), &verb);
+        return line.error_with_fix(
+            first,
+            text!("A request begins with the person who makes it."),
+            &verb,
+        );
     }
     if let Some(second) = cursor.peek(1) {
-        if let Some(verb) = nearest(
+        if let Some(verb) = closest_match(
             &second.text,
             &["writes", "reads", "deletes", "retries", "adds", "subtracts", "removes"],
         ) {
-            return line.correct(second, reason, verb);
+            return line.error_with_fix(second, reason, verb);
         }
         // The user may have written "C crashes" for "crash C".
-        if let Some(keyword) = nearest(&second.text, &["crash", "restart", "join", "leave"]) {
-            let both = Token { start: first.start, ..second.clone() };
-            return line.correct(
-                &both,
+        if let Some(keyword) = closest_match(&second.text, &["crash", "restart", "join", "leave"]) {
+            let both_words = Token { start: first.start, ..second.clone() };
+            return line.error_with_fix(
+                &both_words,
                 text!("The keyword comes first."),
                 &format!("{keyword} {}", first.text),
             );
         }
     }
-    if let Some(error) = cursor.absent_feature() {
+    if let Some(error) = cursor.unsupported_feature_error() {
         return error;
     }
-    if cursor.line.tokens.iter().any(|token| token.is("tombstone tombstones")) {
+    if cursor.line.tokens.iter().any(|token| token.is_keyword("tombstone tombstones")) {
         let reason = text!("Tombstones are kept forever, unless the setup gives them a time.");
         return line.error(first, reason, "with tombstones kept for 10 days");
     }
     keywords.push("meanwhile");
-    if let Some(keyword) = nearest(&first.text, &keywords) {
-        return line.correct(first, reason, keyword);
+    if let Some(keyword) = closest_match(&first.text, &keywords) {
+        return line.error_with_fix(first, reason, keyword);
     }
-    if first.is("replicas servers node") {
-        return line.correct(first, reason, "nodes");
+    if first.is_keyword("replicas servers node") {
+        return line.error_with_fix(first, reason, "nodes");
     }
-    if first.is("recover recovers revive") {
-        return line.correct(first, reason, "restart");
+    if first.is_keyword("recover recovers revive") {
+        return line.error_with_fix(first, reason, "restart");
     }
     if cursor.peek(1).is_some() {
         cursor.skip();
@@ -325,7 +333,10 @@ fn unknown_statement(cursor: &mut TokenCursor<'_>, first: &Token) -> ExampleErro
     cursor.error(text!("A person writes, reads, deletes or retries. Any other line begins with a keyword, such as partition or show."))
 }
 
-fn after_keyword(cursor: &mut TokenCursor<'_>, keyword: &str) -> Result<Statement, ExampleError> {
+fn parse_keyword_statement(
+    cursor: &mut TokenCursor<'_>,
+    keyword: &str,
+) -> Result<Statement, ExampleError> {
     Ok(match keyword {
         "title" => Statement::Title(cursor.text(text!("The title is missing."))?.text),
         "format" => {
@@ -339,16 +350,16 @@ fn after_keyword(cursor: &mut TokenCursor<'_>, keyword: &str) -> Result<Statemen
         "nodes" => {
             let mut nodes = Vec::new();
             while nodes.is_empty() || cursor.peek(0).is_some_and(Token::is_text) {
-                nodes.push(new_node(cursor)?);
-                cursor.separators();
+                nodes.push(parse_new_node(cursor)?);
+                cursor.skip_separators();
             }
             Statement::Nodes(nodes)
         }
         "ring" => Statement::Ring(cursor.number()?),
-        "with" => Statement::With(mechanisms(cursor)?),
+        "with" => Statement::With(parse_mechanisms(cursor)?),
         "partition" => {
             let mut sides = vec![cursor.names()?];
-            while cursor.sign(Kind::Bar) {
+            while cursor.take_punctuation(TokenKind::Bar) {
                 sides.push(cursor.names()?);
             }
             if sides.len() == 1 {
@@ -362,79 +373,79 @@ fn after_keyword(cursor: &mut TokenCursor<'_>, keyword: &str) -> Result<Statemen
         "crash" => Statement::Fault(Fault::Crash, cursor.names()?),
         "restart" => Statement::Fault(Fault::Restart, cursor.names()?),
         "wipe" => Statement::Fault(Fault::Wipe, cursor.names()?),
-        "join" => Statement::Join(new_node(cursor)?),
+        "join" => Statement::Join(parse_new_node(cursor)?),
         "leave" => Statement::Leave(cursor.name()?),
         "clock" => Statement::Clock(cursor.name()?, cursor.time()?),
-        "deliver" if cursor.keyword("hints hint").is_some() => Statement::DeliverHints,
-        "deliver" if cursor.keyword("to").is_some() || cursor.peek(0).is_some() => {
+        "deliver" if cursor.take_keyword("hints hint").is_some() => Statement::DeliverHints,
+        "deliver" if cursor.take_keyword("to").is_some() || cursor.peek(0).is_some() => {
             Statement::Deliver(cursor.names()?)
         }
         "deliver" => Statement::Deliver(Vec::new()),
         "sync" => {
             let first = cursor.name()?;
-            cursor.separators();
-            cursor.keyword("with");
+            cursor.skip_separators();
+            cursor.take_keyword("with");
             Statement::Sync(first, cursor.name()?)
         }
         "wait" => Statement::Wait(cursor.duration()?),
-        "show" => show(cursor)?,
+        "show" => parse_show(cursor)?,
         other => unreachable!("{other} is among the keywords"),
     })
 }
 
 /// Parses `likes is a counter` or `cart is a set with milk, eggs`.
-fn declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+fn parse_declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "cart is a set with milk, eggs";
     let key = cursor.key()?;
     cursor.skip();
-    cursor.keyword("a");
-    let Some(kind) = cursor.keyword("counter set") else {
+    cursor.take_keyword("a");
+    let Some(kind) = cursor.take_keyword("counter set") else {
         return Err(cursor
-            .absent_feature()
+            .unsupported_feature_error()
             .unwrap_or_else(|| cursor.error(text!("A key can be a counter or a set."))));
     };
-    let data_type = if kind.is("set") { DataType::Set } else { DataType::Counter };
+    let data_type = if kind.is_keyword("set") { DataType::Set } else { DataType::Counter };
     let mut values = Vec::new();
-    if cursor.keyword("with").is_some() {
+    if cursor.take_keyword("with").is_some() {
         while values.is_empty() || (data_type == DataType::Set && cursor.peek(0).is_some()) {
             values
                 .push(cursor.text(text!("The value is missing. A value with a # needs quotes."))?);
-            cursor.separators();
+            cursor.skip_separators();
         }
     }
-    Ok(Statement::Type { key, data_type, values })
+    Ok(Statement::KeyType { key, data_type, values })
 }
 
 /// Parses the text after "show": `x`, `x with clocks` or `clocks of x`.
-fn show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+fn parse_show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     const CLOCKS: &str = "clocks clock timestamps";
-    if cursor.peek(1).is_some() && cursor.keyword(CLOCKS).is_some() {
-        cursor.keyword("of");
+    if cursor.peek(1).is_some() && cursor.take_keyword(CLOCKS).is_some() {
+        cursor.take_keyword("of");
         return Ok(Statement::ShowClocks(cursor.key()?));
     }
     let key = cursor.key()?;
-    if cursor.keyword("with").is_none() {
+    if cursor.take_keyword("with").is_none() {
         return Ok(Statement::Show(key));
     }
     cursor.sample = "show x with clocks";
-    cursor.keyword(CLOCKS).ok_or_else(|| cursor.unexpected(CLOCKS))?;
+    cursor.take_keyword(CLOCKS).ok_or_else(|| cursor.unexpected_word_error(CLOCKS))?;
     Ok(Statement::ShowClocks(key))
 }
 
-fn new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError> {
+fn parse_new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError> {
     let name = cursor.name()?;
-    let at = cursor.keyword("at").map(|_| cursor.number()).transpose()?;
-    Ok(NewNode { name, at })
+    let position = cursor.take_keyword("at").map(|_| cursor.number()).transpose()?;
+    Ok(NewNode { name, position })
 }
 
-fn sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+fn parse_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "N=3 R=2 W=2";
     let mut sizes = [None, None, None];
     while cursor.is_assignment()
-        && let Some(letter) = cursor.keyword("n r w")
+        && let Some(letter) = cursor.take_keyword("n r w")
     {
-        cursor.sign(Kind::Equals);
-        let index = usize::from(letter.is("r")) + 2 * usize::from(letter.is("w"));
+        cursor.take_punctuation(TokenKind::Equals);
+        let index = usize::from(letter.is_keyword("r")) + 2 * usize::from(letter.is_keyword("w"));
         if sizes[index].replace(cursor.number()?).is_some() {
             return Err(cursor.line.error(
                 letter,
@@ -442,43 +453,43 @@ fn sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
                 cursor.sample,
             ));
         }
-        cursor.separators();
+        cursor.skip_separators();
     }
     Ok(Statement::Sizes(sizes))
 }
 
-fn starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+fn parse_starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "x = v0";
     let key = cursor.key()?;
     let value = cursor.value()?;
     let has_another_key =
-        cursor.line.tokens.iter().filter(|token| token.kind == Kind::Equals).count() > 1;
+        cursor.line.tokens.iter().filter(|token| token.kind == TokenKind::Equals).count() > 1;
     if cursor.peek(0).is_some() && !has_another_key {
-        return Err(cursor.unquoted(&value));
+        return Err(cursor.missing_quotes_error(&value));
     }
-    Ok(Statement::Value { key, value })
+    Ok(Statement::StartingValue { key, value })
 }
 
 /// Parses the mechanisms after "with". A mechanism's name may be hyphenated or plural.
-fn mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, ExampleError> {
-    let letters =
+fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, ExampleError> {
+    let normalize =
         |text: &str| text.to_lowercase().replace([' ', '-'], "").trim_end_matches('s').to_owned();
-    let mut found = Vec::new();
-    while found.is_empty() || cursor.peek(0).is_some() {
-        let absent = cursor.absent_feature();
+    let mut mechanisms = Vec::new();
+    while mechanisms.is_empty() || cursor.peek(0).is_some() {
+        let unsupported_error = cursor.unsupported_feature_error();
         let mut phrase = cursor.text(text!("The name of a mechanism is missing."))?;
-        let known = |phrase: &Token| {
-            MECHANISMS.into_iter().find(|(name, _)| letters(name) == letters(&phrase.text))
+        let find_mechanism = |phrase: &Token| {
+            MECHANISMS.into_iter().find(|(name, _)| normalize(name) == normalize(&phrase.text))
         };
-        while known(&phrase).is_none()
-            && let Some(next) = cursor.take_if(|token| token.is_text() && !token.is("and"))
+        while find_mechanism(&phrase).is_none()
+            && let Some(next) = cursor.take_if(|token| token.is_text() && !token.is_keyword("and"))
         {
             phrase.text = format!("{} {}", phrase.text, next.text);
             phrase.end = next.end;
         }
-        let Some((_, mechanism)) = known(&phrase) else {
-            if letters(&phrase.text).starts_with("antientropy")
-                || letters(&phrase.text).starts_with("merkle")
+        let Some((_, mechanism)) = find_mechanism(&phrase) else {
+            if normalize(&phrase.text).starts_with("antientropy")
+                || normalize(&phrase.text).starts_with("merkle")
             {
                 let reason = text!(
                     "In an example, a Merkle exchange happens only where a \u{201c}sync\u{201d} \
@@ -489,22 +500,22 @@ fn mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, ExampleErr
             let reason = text!(
                 "The mechanisms are read repair, blocking read repair, sloppy quorum, hinted handoff, hints at the coordinator, tombstones kept for a time, last write wins and linearizable registers."
             );
-            return Err(absent.unwrap_or_else(|| {
-                match nearest(&phrase.text, &MECHANISMS.map(|(name, _)| name)) {
-                    Some(name) => cursor.line.correct(&phrase, reason, name),
+            return Err(unsupported_error.unwrap_or_else(|| {
+                match closest_match(&phrase.text, &MECHANISMS.map(|(name, _)| name)) {
+                    Some(name) => cursor.line.error_with_fix(&phrase, reason, name),
                     None => cursor.line.error(&phrase, reason, cursor.sample),
                 }
             }));
         };
-        found.push(match mechanism {
-            Mechanism::Grace(_) => {
+        mechanisms.push(match mechanism {
+            Mechanism::TombstoneGrace(_) => {
                 cursor.sample = "with tombstones kept for 10 days";
-                cursor.keyword("of");
-                Mechanism::Grace(cursor.duration()?)
+                cursor.take_keyword("of");
+                Mechanism::TombstoneGrace(cursor.duration()?)
             }
             other => other,
         });
-        cursor.separators();
+        cursor.skip_separators();
     }
-    Ok(found)
+    Ok(mechanisms)
 }

@@ -11,10 +11,10 @@ use ringside_lab::story::{EmptyFilter, Moment, NodeFilter, OperationFilter};
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ConditionError {
     /// No condition was given.
-    #[error("a condition is missing; the conditions are {}", conditions().join(", "))]
+    #[error("a condition is missing; the conditions are {}", condition_names().join(", "))]
     Empty,
     /// No condition has this name.
-    #[error("there is no condition {}; the conditions are {}", .0, conditions().join(", "))]
+    #[error("there is no condition {}; the conditions are {}", .0, condition_names().join(", "))]
     Unknown(String),
     /// The condition is a time, which every run reaches.
     #[error("every run reaches that time: name an event instead")]
@@ -24,7 +24,7 @@ pub enum ConditionError {
     Filter(String),
     /// The condition has an invalid field or value.
     #[error("{name}: {reason}")]
-    Impossible {
+    Invalid {
         /// The name of the condition.
         name: String,
         /// The explanation of the error.
@@ -33,7 +33,7 @@ pub enum ConditionError {
 }
 
 /// Lists the names of the conditions, as a user types them.
-pub fn conditions() -> Vec<String> {
+pub fn condition_names() -> Vec<String> {
     let names = Moment::VARIANTS.iter().filter(|name| **name != "at");
     // Files call a lost write `lost_update`. Users see `lost-write`, because a lost update is a different anomaly.
     names.map(|name| name.replace("lost_update", "lost_write").replace('_', "-")).collect()
@@ -55,63 +55,63 @@ pub fn conditions() -> Vec<String> {
 pub fn parse<T: AsRef<str>>(texts: &[T]) -> Result<Moment, ConditionError> {
     let texts: Vec<&str> = texts.iter().map(AsRef::as_ref).collect();
     let moment = match texts[..] {
-        [json] if json.trim_start().starts_with('{') => read(json)?,
+        [json] if json.trim_start().starts_with('{') => parse_json(json)?,
         // A single string is split at spaces, so a filter whose value has spaces must be a separate string.
-        [all] => parse_name_and_filters(&all.split_whitespace().collect::<Vec<_>>())?,
+        [text] => parse_name_and_filters(&text.split_whitespace().collect::<Vec<_>>())?,
         _ => parse_name_and_filters(&texts)?,
     };
     if matches!(moment, Moment::At(_)) { Err(ConditionError::Time) } else { Ok(moment) }
 }
 
 /// Serializes a condition as JSON that [`parse`] accepts.
-pub fn written(condition: &Moment) -> String {
+pub fn to_json(condition: &Moment) -> String {
     serde_json::to_string(condition).unwrap_or_default()
 }
 
 /// Lists the conditions that the app offers, most instructive first. Conditions that a run meets at once are left out.
-pub fn choices() -> Vec<Moment> {
-    let (of, node) = (OperationFilter::default, NodeFilter::default);
+pub fn suggested_conditions() -> Vec<Moment> {
+    let (any_operation, any_node) = (OperationFilter::default, NodeFilter::default);
     vec![
-        Moment::BackwardRead(of()),
-        Moment::MissedWrite(of()),
-        Moment::StaleRead(of()),
-        Moment::LostUpdate(of()),
-        Moment::Conflict(of()),
-        Moment::NotFound(of()),
-        Moment::Fails(OperationFilter { operation: Some(Operation::Get), ..of() }),
-        Moment::Fails(OperationFilter { operation: Some(Operation::Put), ..of() }),
+        Moment::BackwardRead(any_operation()),
+        Moment::MissedWrite(any_operation()),
+        Moment::StaleRead(any_operation()),
+        Moment::LostUpdate(any_operation()),
+        Moment::Conflict(any_operation()),
+        Moment::NotFound(any_operation()),
+        Moment::Fails(OperationFilter { operation: Some(Operation::Get), ..any_operation() }),
+        Moment::Fails(OperationFilter { operation: Some(Operation::Put), ..any_operation() }),
         Moment::Alert(EmptyFilter::default()),
-        Moment::ReadRepair(node()),
-        Moment::HintKept(node()),
-        Moment::HintsExpired(node()),
-        Moment::Suspects(node()),
-        Moment::Exchanged(node()),
-        Moment::MailboxFull(node()),
+        Moment::ReadRepair(any_node()),
+        Moment::HintKept(any_node()),
+        Moment::HintsExpired(any_node()),
+        Moment::Suspects(any_node()),
+        Moment::Exchanged(any_node()),
+        Moment::MailboxFull(any_node()),
     ]
 }
 
-fn read(json: &str) -> Result<Moment, ConditionError> {
-    let impossible = |error: serde_json::Error| ConditionError::Impossible {
+fn parse_json(json: &str) -> Result<Moment, ConditionError> {
+    let invalid = |error: serde_json::Error| ConditionError::Invalid {
         name: "the condition".to_owned(),
         reason: error.to_string(),
     };
-    let value: Value = serde_json::from_str(json).map_err(impossible)?;
+    let value: Value = serde_json::from_str(json).map_err(invalid)?;
     match value.as_object().map(|object| object.keys().collect::<Vec<_>>()).as_deref() {
-        Some([name]) => known(name)?,
+        Some([name]) => canonical_name(name)?,
         _ => return Err(ConditionError::Empty),
     };
-    serde_json::from_value(value).map_err(impossible)
+    serde_json::from_value(value).map_err(invalid)
 }
 
 fn parse_name_and_filters(arguments: &[&str]) -> Result<Moment, ConditionError> {
     let [name, filters @ ..] = arguments else { return Err(ConditionError::Empty) };
-    let field = known(name)?;
+    let field = canonical_name(name)?;
     let value = match (field, filters) {
         ("at", _) => return Err(ConditionError::Time),
         ("changed", [change]) => json!(change.replace('-', "_")),
         ("changed", _) => {
             let reason = "name the change, such as `changed crash`".to_owned();
-            return Err(ConditionError::Impossible { name: (*name).to_owned(), reason });
+            return Err(ConditionError::Invalid { name: (*name).to_owned(), reason });
         }
         _ => {
             let mut object = Map::new();
@@ -124,23 +124,23 @@ fn parse_name_and_filters(arguments: &[&str]) -> Result<Moment, ConditionError> 
             Value::Object(object)
         }
     };
-    serde_json::from_value(json!({ field: value })).map_err(|error| ConditionError::Impossible {
+    serde_json::from_value(json!({ field: value })).map_err(|error| ConditionError::Invalid {
         name: (*name).to_owned(),
         reason: error.to_string(),
     })
 }
 
 /// Resolves a typed name or an alias to the condition's name in files.
-fn known(name: &str) -> Result<&'static str, ConditionError> {
-    let plain = name.trim().replace('-', "_").to_lowercase();
+fn canonical_name(name: &str) -> Result<&'static str, ConditionError> {
+    let normalized = name.trim().replace('-', "_").to_lowercase();
     // The JSON of `ringside quorum` has these names for the same anomalies.
-    let plain = match plain.as_str() {
+    let normalized = match normalized.as_str() {
         "lost_write" => "lost_update",
         "own_write_missed" => "missed_write",
         "siblings" => "conflict",
         other => other,
     };
-    let found = Moment::VARIANTS.iter().find(|variant| **variant == plain);
+    let found = Moment::VARIANTS.iter().find(|variant| **variant == normalized);
     found.copied().ok_or_else(|| ConditionError::Unknown(name.trim().to_owned()))
 }
 
@@ -150,12 +150,12 @@ mod tests {
 
     #[test]
     fn every_condition_can_be_written_by_its_name() {
-        for name in conditions() {
+        for name in condition_names() {
             let text = if name == "changed" { "changed crash".to_owned() } else { name.clone() };
             let condition = parse(&[&text]).unwrap_or_else(|error| panic!("{name}: {error}"));
             let stored_name = name.replace("lost-write", "lost-update").replace('-', "_");
             assert_eq!(condition.name(), stored_name);
-            assert_eq!(parse(&[written(&condition)]), Ok(condition));
+            assert_eq!(parse(&[to_json(&condition)]), Ok(condition));
         }
     }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
-pub use condition::{ConditionError, choices, conditions, parse, written};
+pub use condition::{ConditionError, condition_names, parse, suggested_conditions, to_json};
 
 use ringside_lab::Lab;
 use ringside_lab::Scenario;
@@ -20,7 +20,7 @@ use ringside_lab::frame::LogLine;
 use ringside_lab::story::{Look, Moment, Step, StepSearch, Story, TimedStep};
 
 /// The default number of seeds to try.
-pub const SEEDS: u32 = 1_000;
+pub const DEFAULT_SEED_COUNT: u32 = 1_000;
 
 /// A condition to search for, with the scenario whose runs are searched.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ pub struct Query {
     /// The scenario to search. Its story is replaced by a single step that waits for the condition.
     search_scenario: Scenario,
     /// The scenario's original duration, which the links to the results use.
-    duration: Duration,
+    original_duration: Duration,
     condition: Moment,
 }
 
@@ -47,7 +47,7 @@ pub enum Progress {
     /// The run met the condition.
     Found(Found),
     /// The search ended without meeting the condition.
-    Nothing,
+    NotFound,
 }
 
 /// A run that meets a condition.
@@ -90,7 +90,7 @@ impl Query {
         search_scenario.duration = until.unwrap_or(scenario.duration);
         search_scenario.story = Some(Arc::new(story));
         Lab::open(search_scenario.clone())?;
-        Ok(Self { search_scenario, duration: scenario.duration, condition })
+        Ok(Self { search_scenario, original_duration: scenario.duration, condition })
     }
 
     /// Creates a query for the scenario of a running lab, including any commands that the user has given.
@@ -98,7 +98,7 @@ impl Query {
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn of_run(lab: &Lab, condition: Moment) -> Result<Self, ScenarioError> {
+    pub fn from_lab(lab: &Lab, condition: Moment) -> Result<Self, ScenarioError> {
         Self::new(&scenario_of(lab), condition, None)
     }
 
@@ -114,8 +114,8 @@ impl Query {
     /// Returns an error that names the invalid field of the scenario.
     pub fn begin(&self, seed: u64) -> Result<SeedSearch, ScenarioError> {
         let scenario = Scenario { seed, ..self.search_scenario.clone() };
-        let nothing = || ScenarioError::new("story", "there is no condition");
-        let search = StepSearch::begin(&scenario)?.ok_or_else(nothing)?;
+        let no_condition_error = || ScenarioError::new("story", "there is no condition");
+        let search = StepSearch::begin(&scenario)?.ok_or_else(no_condition_error)?;
         Ok(SeedSearch { seed, search })
     }
 
@@ -132,24 +132,28 @@ impl Query {
         if !run.search.advance(max_entries) {
             return Ok(Progress::Searching);
         }
-        let Some(step) = run.search.steps().first() else { return Ok(Progress::Nothing) };
-        self.found(run.seed, step).map(Progress::Found)
+        let Some(step) = run.search.steps().first() else { return Ok(Progress::NotFound) };
+        self.build_result(run.seed, step).map(Progress::Found)
     }
 
     /// Replays the run of `seed` up to `step`, where the condition is met, and builds the result.
-    fn found(&self, seed: u64, step: &TimedStep) -> Result<Found, ScenarioError> {
+    fn build_result(&self, seed: u64, step: &TimedStep) -> Result<Found, ScenarioError> {
         let (at, request, key) = (step.at, step.request, step.key.clone());
-        let scenario =
-            Scenario { seed, story: None, duration: self.duration, ..self.search_scenario.clone() };
+        let scenario = Scenario {
+            seed,
+            story: None,
+            duration: self.original_duration,
+            ..self.search_scenario.clone()
+        };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
         let lines = lab.log(usize::MAX);
-        let is_it = |line: &&LogLine| match request {
+        let is_about_event = |line: &&LogLine| match request {
             Some(request) => line.request == Some(request),
             None => line.at == at,
         };
-        let said = lines.iter().rev().find(is_it).map(|line| line.text.clone());
-        let caption = said.unwrap_or_else(|| capitalised(&self.condition.describe()));
+        let logged_text = lines.iter().rev().find(is_about_event).map(|line| line.text.clone());
+        let caption = logged_text.unwrap_or_else(|| capitalised(&self.condition.describe()));
         let link = lab.link();
         Ok(Found { seed, at, request, key, caption, link })
     }
@@ -167,17 +171,17 @@ impl Found {
 pub struct Scan {
     query: Query,
     /// The seed that is being searched, or that will be searched next.
-    next: u64,
+    next_seed: u64,
     searched: u32,
     /// The number of seeds to try.
-    seeds: u32,
+    seed_count: u32,
     run: Option<SeedSearch>,
 }
 
 impl Scan {
-    /// Creates a search through `seeds` consecutive seeds, starting at `from`.
-    pub const fn new(query: Query, from: u64, seeds: u32) -> Self {
-        Self { query, next: from, searched: 0, seeds, run: None }
+    /// Creates a search through `seed_count` consecutive seeds, starting at `first_seed`.
+    pub const fn new(query: Query, first_seed: u64, seed_count: u32) -> Self {
+        Self { query, next_seed: first_seed, searched: 0, seed_count, run: None }
     }
 
     /// Returns the number of seeds that have been searched without a match.
@@ -186,30 +190,30 @@ impl Scan {
     }
 
     /// Continues the search for about `max_entries` journal entries, or until the current run ends. Returns
-    /// [`Progress::Nothing`] once no seed is left.
+    /// [`Progress::NotFound`] once no seed is left.
     ///
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
     pub fn advance(&mut self, max_entries: u64) -> Result<Progress, ScenarioError> {
-        if self.searched >= self.seeds {
-            return Ok(Progress::Nothing);
+        if self.searched >= self.seed_count {
+            return Ok(Progress::NotFound);
         }
         let mut run = match self.run.take() {
             Some(run) => run,
-            None => self.query.begin(self.next)?,
+            None => self.query.begin(self.next_seed)?,
         };
         match self.query.advance(&mut run, max_entries)? {
             Progress::Searching => self.run = Some(run),
-            Progress::Nothing => {
+            Progress::NotFound => {
                 self.searched += 1;
                 // Seeds wrap around, so that a scan can start at any seed.
-                self.next = self.next.wrapping_add(1);
+                self.next_seed = self.next_seed.wrapping_add(1);
             }
             found @ Progress::Found(_) => return Ok(found),
         }
-        let is_over = self.searched >= self.seeds;
-        Ok(if is_over { Progress::Nothing } else { Progress::Searching })
+        let is_over = self.searched >= self.seed_count;
+        Ok(if is_over { Progress::NotFound } else { Progress::Searching })
     }
 }
 

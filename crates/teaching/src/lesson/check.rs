@@ -6,7 +6,7 @@ use ringside_language::text;
 use ringside_sorted::SortedSet;
 use ringside_store::{Duration, Instant};
 
-use super::grade::{Refused, grade};
+use super::grade::{GradeError, grade};
 use super::{Challenge, FORMAT, Lesson, Text};
 use ringside_lab::BuiltIn;
 use ringside_lab::Command;
@@ -18,9 +18,9 @@ use ringside_lab::scenario::read_json;
 /// The maximum number of runs in a lesson, and of questions in a run.
 const MAX_LIST_LENGTH: usize = 20;
 /// The maximum length of a text, in bytes.
-const LONGEST: usize = 2_000;
+const MAX_TEXT_BYTES: usize = 2_000;
 /// The maximum length of a lesson's name, in bytes.
-const LONGEST_NAME: usize = 60;
+const MAX_NAME_BYTES: usize = 60;
 
 /// A problem that [`Lesson::examine`] finds in a lesson, with the path of the field at fault.
 pub type Flaw = ScenarioError;
@@ -63,10 +63,10 @@ impl Lesson {
             );
             return error("format", reason);
         }
-        check_length("name", &self.name, LONGEST_NAME)?;
-        let is_plain =
+        check_length("name", &self.name, MAX_NAME_BYTES)?;
+        let is_allowed =
             |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
-        if self.name.is_empty() || !self.name.chars().all(is_plain) {
+        if self.name.is_empty() || !self.name.chars().all(is_allowed) {
             return error(
                 "name",
                 text!("may contain only lowercase letters, digits and hyphens").to_owned(),
@@ -81,9 +81,9 @@ impl Lesson {
             );
         }
         for (index, run) in self.runs.iter().enumerate() {
-            let within = |error: ScenarioError| error.within(format!("runs[{index}]"));
-            run.check().map_err(within)?;
-            run.scenario(&self.text).map_err(within)?;
+            let within_run = |error: ScenarioError| error.within(format!("runs[{index}]"));
+            run.check().map_err(within_run)?;
+            run.scenario(&self.text).map_err(within_run)?;
         }
         self.free.scenario().map_err(|error| error.within("free"))?;
         self.challenge
@@ -101,7 +101,7 @@ impl Lesson {
     /// Returns an error that names the invalid field.
     pub fn examine(&self) -> Result<Report, ScenarioError> {
         let mut report = Report { questions: self.questions(), ..Report::default() };
-        report.flaws.extend(self.texts());
+        report.flaws.extend(self.text_flaws());
         for (index, run) in self.runs.iter().enumerate() {
             let path = format!("runs[{index}]");
             let scenario = run.scenario(&self.text).map_err(|error| error.within(&path))?;
@@ -115,18 +115,19 @@ impl Lesson {
                 match question.ask(scenario.clone(), &timed_story) {
                     Ok(trial) => {
                         let answer = trial.answer();
-                        let right: Vec<&str> = (question.choices.iter().zip(&answer.findings))
-                            .filter(|(_, finding)| finding.holds)
-                            .map(|(choice, _)| choice.id.as_str())
-                            .collect();
-                        if right != [question.explains.as_str()] {
-                            let made = if right.is_empty() {
+                        let correct_ids: Vec<&str> =
+                            (question.choices.iter().zip(&answer.findings))
+                                .filter(|(_, finding)| finding.holds)
+                                .map(|(choice, _)| choice.id.as_str())
+                                .collect();
+                        if correct_ids != [question.explains.as_str()] {
+                            let correct_choices = if correct_ids.is_empty() {
                                 "none".to_owned()
                             } else {
-                                right.join(" and ")
+                                correct_ids.join(" and ")
                             };
                             let reason = format!(
-                                "the text explains {}, but in the run the correct choice is {made}",
+                                "the text explains {}, but in the run the correct choice is {correct_choices}",
                                 question.explains
                             );
                             report.flaws.push(Flaw::new(path, reason));
@@ -136,7 +137,7 @@ impl Lesson {
                 }
             }
         }
-        report.flaws.extend(self.try_challenge()?);
+        report.flaws.extend(self.challenge_flaws()?);
         Ok(report)
     }
 
@@ -145,9 +146,11 @@ impl Lesson {
     /// # Errors
     ///
     /// Returns an error if a command is refused, or if the lesson has no challenge.
-    pub fn attempt(&self, commands: &[(Instant, Command)]) -> Result<String, ScenarioError> {
-        let challenge =
-            self.challenge.as_ref().ok_or_else(|| ScenarioError::new("", Refused::NoChallenge))?;
+    pub fn attempt_link(&self, commands: &[(Instant, Command)]) -> Result<String, ScenarioError> {
+        let challenge = self
+            .challenge
+            .as_ref()
+            .ok_or_else(|| ScenarioError::new("", GradeError::NoChallenge))?;
         let mut lab = Lab::open(challenge.scenario()?)?;
         for (index, (at, command)) in commands.iter().enumerate() {
             lab.advance_to(*at);
@@ -159,7 +162,7 @@ impl Lesson {
     }
 
     /// Checks that the challenge passes with its solution, and fails without any commands.
-    fn try_challenge(&self) -> Result<Vec<Flaw>, ScenarioError> {
+    fn challenge_flaws(&self) -> Result<Vec<Flaw>, ScenarioError> {
         let Some(Challenge { solution, .. }) = &self.challenge else { return Ok(Vec::new()) };
         let solution: Vec<(Instant, Command)> = solution
             .iter()
@@ -167,14 +170,14 @@ impl Lesson {
             .collect();
         let mut flaws = Vec::new();
         let lesson = Arc::new(self.clone());
-        let mut check_attempt = |commands: &[(Instant, Command)], passes: bool| {
-            let link = self.attempt(commands).map_err(|error| error.within("challenge"))?;
+        let mut check_attempt = |commands: &[(Instant, Command)], should_pass: bool| {
+            let link = self.attempt_link(commands).map_err(|error| error.within("challenge"))?;
             let grading = grade(&lesson, &link).map_err(|error| Flaw::new("challenge", error))?;
-            if let (true, Some(failed)) = (passes, grading.failed()) {
+            if let (true, Some(failed)) = (should_pass, grading.first_failure()) {
                 let reason = format!("the solution fails at {}: {}", failed.at, failed.description);
                 flaws.push(Flaw::new("challenge", reason));
             }
-            if !passes && grading.passed() {
+            if !should_pass && grading.passed() {
                 flaws.push(Flaw::new("challenge", "it is solved without any action"));
             }
             Ok::<(), ScenarioError>(())
@@ -185,32 +188,32 @@ impl Lesson {
     }
 
     /// Returns a flaw for each text that is missing, too long or unused.
-    fn texts(&self) -> Vec<Flaw> {
-        let mut wanted: SortedSet<String> =
+    fn text_flaws(&self) -> Vec<Flaw> {
+        let mut required_keys: SortedSet<String> =
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {
-            wanted.extend(run.steps.iter().map(|step| step.says.clone()));
+            required_keys.extend(run.steps.iter().map(|step| step.says.clone()));
             for question in &run.questions {
-                wanted.insert(question.id.clone());
+                required_keys.insert(question.id.clone());
                 for choice in &question.choices {
-                    wanted.extend([choice.id.clone(), format!("{}.why", choice.id)]);
+                    required_keys.extend([choice.id.clone(), format!("{}.why", choice.id)]);
                 }
             }
         }
         if let Some(challenge) = &self.challenge {
-            wanted.insert("challenge".to_owned());
-            wanted.extend(challenge.goals.iter().map(|goal| goal.id.clone()));
+            required_keys.insert("challenge".to_owned());
+            required_keys.extend(challenge.goals.iter().map(|goal| goal.id.clone()));
         }
         let flaw = |key: &str, reason: &str| Flaw::new(format!("text.{key}"), reason);
-        let missing = wanted.iter().filter(|key| self.text.find(key).is_none());
+        let missing = required_keys.iter().filter(|key| self.text.find(key).is_none());
         let mut flaws: Vec<Flaw> = missing.map(|key| flaw(key, "is missing")).collect();
         for key in self.text.keys() {
             let is_numbered =
                 ["rule.", "note.", "wrong."].iter().any(|prefix| key.starts_with(prefix));
-            if !is_numbered && !wanted.contains(key) {
+            if !is_numbered && !required_keys.contains(key) {
                 flaws.push(flaw(key, "is not used"));
             }
-            if self.text.get(key).len() > LONGEST {
+            if self.text.get(key).len() > MAX_TEXT_BYTES {
                 flaws.push(flaw(key, "is too long"));
             }
         }
@@ -238,17 +241,21 @@ impl super::LessonRun {
             return Err(ScenarioError::new("questions", reason));
         }
         for (index, question) in self.questions.iter().enumerate() {
-            let within = |error: ScenarioError| error.within(format!("questions[{index}]"));
-            let error = |path: &str, reason: &str| Err(within(ScenarioError::new(path, reason)));
-            let before = index.checked_sub(1).map(|before| self.questions[before].after);
-            if question.after == 0 || before.is_some_and(|before| before >= question.after) {
+            let within_question =
+                |error: ScenarioError| error.within(format!("questions[{index}]"));
+            let error =
+                |path: &str, reason: &str| Err(within_question(ScenarioError::new(path, reason)));
+            let previous_step = index.checked_sub(1).map(|previous| self.questions[previous].after);
+            if question.after == 0
+                || previous_step.is_some_and(|previous_step| previous_step >= question.after)
+            {
                 let reason = text!(
                     "steps count from 1, and each question needs a later step than the one before"
                 );
                 return error("after", reason);
             }
-            let next = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
-            if question.shown_by.is_some_and(|step| step < question.after || step > next) {
+            let next_step = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
+            if question.shown_by.is_some_and(|step| step < question.after || step > next_step) {
                 let reason =
                     text!("must be between this question's step and the next question's step");
                 return error("shown_by", reason);
@@ -260,14 +267,16 @@ impl super::LessonRun {
                 return error("explains", text!("is not one of the choices"));
             }
             for (choice_index, choice) in question.choices.iter().enumerate() {
-                let inside =
-                    |error: ScenarioError| within(error.within(format!("choices[{choice_index}]")));
-                choice.when.check().map_err(|error| inside(error.within("when")))?;
-                let other =
+                let within_choice = |error: ScenarioError| {
+                    within_question(error.within(format!("choices[{choice_index}]")))
+                };
+                choice.when.check().map_err(|error| within_choice(error.within("when")))?;
+                let unknown_scenario =
                     choice.refuted_by.as_deref().filter(|name| BuiltIn::find(name).is_none());
-                if let Some(other) = other {
-                    let reason = text!("there is no built-in scenario {name}", name = other);
-                    return Err(inside(ScenarioError::new("refuted_by", reason)));
+                if let Some(unknown_scenario) = unknown_scenario {
+                    let reason =
+                        text!("there is no built-in scenario {name}", name = unknown_scenario);
+                    return Err(within_choice(ScenarioError::new("refuted_by", reason)));
                 }
             }
         }

@@ -21,9 +21,9 @@ pub enum Condition {
     /// The event does not happen during the interval.
     Never(Moment),
     /// The last successful read returns exactly these values.
-    Returns(Returned),
+    Returns(ExpectedRead),
     /// At the end a node holds exactly these values of a key.
-    Holds(Held),
+    Holds(ExpectedValues),
     /// At the end the key has these replicas, in ring order.
     Replicas {
         /// The key.
@@ -67,7 +67,7 @@ pub enum Condition {
 /// The values that a read is expected to return.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Returned {
+pub struct ExpectedRead {
     /// The key of the read, or `None` for any key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
@@ -81,7 +81,7 @@ pub struct Returned {
 /// The values that a node is expected to hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Held {
+pub struct ExpectedValues {
     /// The key.
     pub key: String,
     /// The node.
@@ -141,11 +141,11 @@ impl QuorumClaim {
     /// Whether N, R and W have all the expected properties.
     pub(super) fn holds(&self) -> Result<bool, ScenarioError> {
         let facts = QuorumFacts::new(self.n, self.r, self.w)?;
-        let survived = facts.reads_survive.min(facts.writes_survive);
+        let tolerated_failures = facts.reads_survive.min(facts.writes_survive);
         Ok(self.overlaps.is_none_or(|expected| expected == (facts.overlap > 0))
             && self.miss_min.is_none_or(|min| facts.p_miss >= min)
             && self.miss_max.is_none_or(|max| facts.p_miss <= max)
-            && self.survives.is_none_or(|expected| expected == survived))
+            && self.survives.is_none_or(|expected| expected == tolerated_failures))
     }
 }
 
@@ -160,10 +160,12 @@ impl Condition {
             Self::Clocks { first, second, .. } => Clocks::parse(first, second)
                 .map(|_| ())
                 .map_err(|error| ScenarioError::new("clocks", error)),
-            Self::Quorum(choice) => {
-                choice.holds().map(|_| ()).map_err(|error| error.within("quorum"))
+            Self::Quorum(claim) => {
+                claim.holds().map(|_| ()).map_err(|error| error.within("quorum"))
             }
-            Self::All(all) | Self::Any(all) => all.iter().try_for_each(Self::check),
+            Self::All(conditions) | Self::Any(conditions) => {
+                conditions.iter().try_for_each(Self::check)
+            }
             Self::Not(condition) => condition.check(),
             _ => Ok(()),
         }
@@ -171,12 +173,12 @@ impl Condition {
 
     /// Appends the leaves of the condition tree to `leaves`, in order. A leaf is any condition but `All`, `Any` and
     /// `Not`.
-    pub(super) fn leaves<'a>(&'a self, leaves: &mut Vec<&'a Self>) {
+    pub(super) fn collect_leaves<'a>(&'a self, leaves: &mut Vec<&'a Self>) {
         match self {
-            Self::All(all) | Self::Any(all) => {
-                all.iter().for_each(|condition| condition.leaves(leaves))
+            Self::All(conditions) | Self::Any(conditions) => {
+                conditions.iter().for_each(|condition| condition.collect_leaves(leaves))
             }
-            Self::Not(condition) => condition.leaves(leaves),
+            Self::Not(condition) => condition.collect_leaves(leaves),
             leaf => leaves.push(leaf),
         }
     }
@@ -184,7 +186,7 @@ impl Condition {
     /// Whether the condition depends on the run, rather than on arithmetic alone.
     pub(super) fn is_about_run(&self) -> bool {
         let mut leaves = Vec::new();
-        self.leaves(&mut leaves);
+        self.collect_leaves(&mut leaves);
         leaves.iter().any(|leaf| !matches!(leaf, Self::Clocks { .. } | Self::Quorum(_)))
     }
 
@@ -195,8 +197,8 @@ impl Condition {
             Self::Never(moment) => {
                 text!("it never happens that {moment}", moment = moment.describe())
             }
-            Self::Returns(returned) => returned.describe(),
-            Self::Holds(Held { key, node, values }) => {
+            Self::Returns(expected) => expected.describe(),
+            Self::Holds(ExpectedValues { key, node, values }) => {
                 text!("in the end {node} holds {values} of {key}", values = quoted(values))
             }
             Self::Replicas { key, nodes } => {
@@ -216,12 +218,12 @@ impl Condition {
             Self::Quorum(QuorumClaim { n, r, w, .. }) => {
                 text!("N = {n}, R = {r} and W = {w} match the choice")
             }
-            Self::All(all) => {
-                let clauses = all.iter().map(Self::describe);
+            Self::All(conditions) => {
+                let clauses = conditions.iter().map(Self::describe);
                 clauses.reduce(|all, next| text!("{all}, and {next}")).unwrap_or_default()
             }
-            Self::Any(all) => {
-                let clauses = all.iter().map(Self::describe);
+            Self::Any(conditions) => {
+                let clauses = conditions.iter().map(Self::describe);
                 clauses.reduce(|all, next| text!("{all}, or {next}")).unwrap_or_default()
             }
             Self::Not(condition) => {
@@ -231,7 +233,7 @@ impl Condition {
     }
 }
 
-impl Returned {
+impl ExpectedRead {
     fn describe(&self) -> String {
         let values = quoted(&self.values);
         match (&self.key, self.through) {
@@ -247,12 +249,12 @@ impl Returned {
 
 impl Bounds {
     fn describe(&self) -> String {
-        let number = |value: f64| rounded(value, 3);
+        let format_number = |value: f64| rounded(value, 3);
         let figure = match self.of.unit() {
             "" => self.of.describe().to_owned(),
             _ => text!("{figure}, in ms,", figure = self.of.describe()),
         };
-        match (self.min.map(number), self.max.map(number)) {
+        match (self.min.map(format_number), self.max.map(format_number)) {
             (Some(min), Some(max)) => text!("{figure} is from {min} to {max}"),
             (Some(min), None) => text!("{figure} is at least {min}"),
             (None, Some(max)) => text!("{figure} is at most {max}"),

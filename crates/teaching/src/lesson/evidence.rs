@@ -18,35 +18,43 @@ impl Finding {
         Self { holds, at }
     }
 
-    /// Combines the findings of subconditions. If `all` is true, all of them must hold; otherwise at least one must.
-    fn combine(findings: &[Self], all: bool, end: Instant) -> Self {
-        let decisive =
-            findings.iter().filter(|finding| finding.holds != all).map(|finding| finding.at).min();
-        match decisive {
-            Some(at) => Self::new(!all, at),
-            None => Self::new(all, findings.iter().map(|finding| finding.at).max().unwrap_or(end)),
+    /// Combines the findings of subconditions. If `requires_all` is true, all of them must hold; otherwise at least one must.
+    fn combine(findings: &[Self], requires_all: bool, end: Instant) -> Self {
+        let decided_at = findings
+            .iter()
+            .filter(|finding| finding.holds != requires_all)
+            .map(|finding| finding.at)
+            .min();
+        match decided_at {
+            Some(at) => Self::new(!requires_all, at),
+            None => Self::new(
+                requires_all,
+                findings.iter().map(|finding| finding.at).max().unwrap_or(end),
+            ),
         }
     }
 }
 
 impl Condition {
-    /// Evaluates the condition tree. `found` yields the finding for each leaf, in order.
+    /// Evaluates the condition tree. `leaf_findings` yields the finding for each leaf, in order.
     pub(super) fn evaluate(
         &self,
-        found: &mut dyn Iterator<Item = Finding>,
+        leaf_findings: &mut dyn Iterator<Item = Finding>,
         end: Instant,
     ) -> Finding {
         match self {
-            Self::All(all) | Self::Any(all) => {
-                let findings: Vec<Finding> =
-                    all.iter().map(|condition| condition.evaluate(found, end)).collect();
+            Self::All(conditions) | Self::Any(conditions) => {
+                let findings: Vec<Finding> = conditions
+                    .iter()
+                    .map(|condition| condition.evaluate(leaf_findings, end))
+                    .collect();
                 Finding::combine(&findings, matches!(self, Self::All(_)), end)
             }
             Self::Not(condition) => {
-                let finding = condition.evaluate(found, end);
+                let finding = condition.evaluate(leaf_findings, end);
                 Finding { holds: !finding.holds, ..finding }
             }
-            _ => found.next().unwrap_or(Finding::new(false, end)),
+            _ => leaf_findings.next().unwrap_or(Finding::new(false, end)),
         }
     }
 }

@@ -70,17 +70,17 @@ impl Figure {
         self.into()
     }
 
-    /// Returns the current value, or `None` if nothing was measured. `before` is the placement when the question was
+    /// Returns the current value, or `None` if nothing was measured. `initial_placement` is the placement when the question was
     /// asked.
-    pub(super) fn value(self, lab: &Lab, before: &Placement) -> Option<f64> {
+    pub(super) fn value(self, lab: &Lab, initial_placement: &Placement) -> Option<f64> {
         let count = |number: u64| Some(number as f64);
         match self {
             Self::ReadP50Ms => lab.summary().report().reads.latency_ms.p50,
             Self::ReadP99Ms => lab.summary().report().reads.latency_ms.p99,
             Self::WriteP50Ms => lab.summary().report().writes.latency_ms.p50,
             Self::WriteP99Ms => lab.summary().report().writes.latency_ms.p99,
-            Self::RingMoved => Some(before.moved(&Placement::of(lab))),
-            Self::RingPeak => Some(1.0 / Placement::balance(lab)),
+            Self::RingMoved => Some(initial_placement.moved_share(&Placement::from_lab(lab))),
+            Self::RingPeak => Some(1.0 / Placement::balance_efficiency(lab)),
             Self::Messages => count(lab.cluster().journal().messages().sent.iter().sum()),
             _ => {
                 let measured = lab.measured();
@@ -158,7 +158,7 @@ pub(super) struct Placement {
 
 impl Placement {
     /// Takes a snapshot of the lab's current placement.
-    pub(super) fn of(lab: &Lab) -> Self {
+    pub(super) fn from_lab(lab: &Lab) -> Self {
         Self {
             ring: Some(std::sync::Arc::clone(lab.cluster().ring())),
             n: lab.cluster().quorum().n(),
@@ -166,32 +166,32 @@ impl Placement {
     }
 
     /// Returns the share of the ring, from 0 to 1, whose replicas differ between this placement and `other`.
-    fn moved(&self, other: &Self) -> f64 {
-        let (Some(ring), Some(now)) = (&self.ring, &other.ring) else { return 0.0 };
+    fn moved_share(&self, other: &Self) -> f64 {
+        let (Some(ring), Some(other_ring)) = (&self.ring, &other.ring) else { return 0.0 };
         // The replicas can change only at a token of either ring, so one comparison for each arc is enough.
         let mut positions: Vec<u64> =
-            ring.tokens().iter().chain(now.tokens()).map(|token| token.position).collect();
+            ring.tokens().iter().chain(other_ring.tokens()).map(|token| token.position).collect();
         ringside_sorted::sort_few(&mut positions);
         positions.dedup();
-        let mut moved = 0_u128;
+        let mut moved_width = 0_u128;
         for (index, position) in positions.iter().enumerate() {
-            let before = if index == 0 { positions.last() } else { positions.get(index - 1) };
-            let width = position.wrapping_sub(*before.unwrap_or(position));
+            let previous = if index == 0 { positions.last() } else { positions.get(index - 1) };
+            let width = position.wrapping_sub(*previous.unwrap_or(position));
             let at = *position;
-            let same = |ring: &Ring, n| {
+            let sorted_replicas = |ring: &Ring, n| {
                 let mut nodes = ring.preference_list(at, n).to_vec();
                 ringside_sorted::sort_few(&mut nodes);
                 nodes
             };
-            if same(ring, self.n) != same(now, other.n) {
+            if sorted_replicas(ring, self.n) != sorted_replicas(other_ring, other.n) {
                 // With a single token, the arc is the whole ring.
-                moved += if positions.len() == 1 { 1 << 64 } else { u128::from(width) };
+                moved_width += if positions.len() == 1 { 1 << 64 } else { u128::from(width) };
             }
         }
-        moved as f64 / (1_u128 << 64) as f64
+        moved_width as f64 / (1_u128 << 64) as f64
     }
 
-    fn balance(lab: &Lab) -> f64 {
+    fn balance_efficiency(lab: &Lab) -> f64 {
         lab.cluster().ring().load_balance_efficiency(lab.cluster().quorum().n())
     }
 }

@@ -15,15 +15,15 @@ use ringside_lab::clean_link;
 use ringside_lab::format::{capitalised, rounded};
 
 /// The URL parameter that names the lesson.
-const PARAMETER: &str = "lesson";
+const LESSON_PARAMETER: &str = "lesson";
 
 /// The suffix that marks a link as an attempt at a lesson's challenge. Older links have a number after the `~`, which
 /// is ignored.
-const CHALLENGE: &str = "~challenge";
+const CHALLENGE_SUFFIX: &str = "~challenge";
 
 /// Returns the value of the `lesson` parameter for links to the challenge of the lesson `name`.
 pub fn challenge_mark(name: &str) -> String {
-    format!("{name}{CHALLENGE}")
+    format!("{name}{CHALLENGE_SUFFIX}")
 }
 
 /// Extracts the lesson's name from a value of the `lesson` parameter, or returns `None` if the value lacks the
@@ -54,7 +54,7 @@ pub struct CriterionVerdict {
 
 /// The reason why a link cannot be graded.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum Refused {
+pub enum GradeError {
     /// The link cannot be opened.
     #[error("{0}")]
     Link(#[from] LinkError),
@@ -101,9 +101,9 @@ pub enum Refused {
 
 /// Returns the name of the lesson whose challenge the link attempts, if the link names a lesson.
 fn lesson_of(link: &str) -> Option<&str> {
-    let view = link.split_once('?')?.1;
-    let mut parameters = view.split('&').filter_map(|parameter| parameter.split_once('='));
-    marked_challenge(parameters.find(|(name, _)| *name == PARAMETER)?.1)
+    let query = link.split_once('?')?.1;
+    let mut parameters = query.split('&').filter_map(|parameter| parameter.split_once('='));
+    marked_challenge(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)
 }
 
 impl Grading {
@@ -113,7 +113,7 @@ impl Grading {
     }
 
     /// Returns the criterion that failed earliest, if any failed.
-    pub fn failed(&self) -> Option<&CriterionVerdict> {
+    pub fn first_failure(&self) -> Option<&CriterionVerdict> {
         self.verdicts.iter().filter(|verdict| !verdict.met).min_by_key(|verdict| verdict.at)
     }
 }
@@ -123,7 +123,7 @@ impl Grading {
 pub struct Grader {
     lesson: Arc<Lesson>,
     /// The moment at which the link was copied.
-    moment: Instant,
+    link_time: Instant,
     trial: Trial,
 }
 
@@ -136,31 +136,32 @@ impl Grader {
     /// # Errors
     ///
     /// Returns an error if the link cannot be opened or was not made for this challenge.
-    pub fn new(lesson: Arc<Lesson>, link: &str) -> Result<Self, Refused> {
-        let challenge = lesson.challenge.as_ref().ok_or(Refused::NoChallenge)?;
+    pub fn new(lesson: Arc<Lesson>, link: &str) -> Result<Self, GradeError> {
+        let challenge = lesson.challenge.as_ref().ok_or(GradeError::NoChallenge)?;
         let link = clean_link(link);
-        let made_for = lesson_of(&link);
-        if let Some(found) = made_for.filter(|found| *found != lesson.name) {
+        let linked_lesson = lesson_of(&link);
+        if let Some(found) = linked_lesson.filter(|found| *found != lesson.name) {
             let (found, wanted) = (found.to_owned(), lesson.name.clone());
-            return Err(Refused::OtherLesson { found, wanted });
+            return Err(GradeError::OtherLesson { found, wanted });
         }
-        let (lab, moment) = Lab::open_link(&link)?;
-        let wanted = challenge.scenario();
-        let wanted = wanted.map_err(|error| Refused::Challenge(error.to_string()))?;
-        if !lab.scenario().has_same_run(&wanted) {
-            if made_for.is_some() {
-                return Err(Refused::Changed { name: lesson.name.clone() });
+        let (lab, link_time) = Lab::open_link(&link)?;
+        let challenge_scenario = challenge.scenario();
+        let challenge_scenario =
+            challenge_scenario.map_err(|error| GradeError::Challenge(error.to_string()))?;
+        if !lab.scenario().has_same_run(&challenge_scenario) {
+            if linked_lesson.is_some() {
+                return Err(GradeError::Changed { name: lesson.name.clone() });
             }
             let found = lab.scenario().title.clone();
-            return Err(Refused::OtherScenario { found, wanted: wanted.title });
+            return Err(GradeError::OtherScenario { found, wanted: challenge_scenario.title });
         }
         let lab = lab
-            .restart_with_scenario(wanted)
-            .map_err(|error| Refused::Challenge(error.to_string()))?;
+            .restart_with_scenario(challenge_scenario)
+            .map_err(|error| GradeError::Challenge(error.to_string()))?;
         let end = Instant::ZERO + challenge.lasts;
         let conditions = challenge.goals.iter().map(|goal| goal.when.clone()).collect();
-        let trial = Trial::of(lab, Instant::ZERO, moment.min(end), conditions);
-        Ok(Self { lesson, moment, trial })
+        let trial = Trial::from_lab(lab, Instant::ZERO, link_time.min(end), conditions);
+        Ok(Self { lesson, link_time, trial })
     }
 
     /// Continues the replay for about `max_entries` journal entries. Returns whether the run is over.
@@ -170,25 +171,29 @@ impl Grader {
 
     /// Returns the grade. Call this after [`Self::advance`] has returned `true`.
     pub fn grading(&self) -> Grading {
-        let Self { lesson, moment, trial } = self;
+        let Self { lesson, link_time, trial } = self;
         let Some(challenge) = &lesson.challenge else { unreachable!("only a challenge is graded") };
         let end = Instant::ZERO + challenge.lasts;
         let mut verdicts: Vec<CriterionVerdict> = Vec::new();
         if !challenge.allowed.is_empty() {
             let commands = trial.lab().commands();
-            let other = commands.iter().find(|(_, command)| !challenge.allows(command));
-            let description = match other {
+            let disallowed = commands.iter().find(|(_, command)| !challenge.allows(command));
+            let description = match disallowed {
                 Some((_, command)) => text!(
                     "\u{201c}{command}\u{201d} is not allowed here",
                     command = command.describe()
                 ),
                 None => text!("Only allowed actions were used").to_owned(),
             };
-            let at = other.map_or(trial.until(), |timed_command| timed_command.0);
-            verdicts.push(CriterionVerdict { description, met: other.is_none(), at });
+            let at = disallowed.map_or(trial.until(), |timed_command| timed_command.0);
+            verdicts.push(CriterionVerdict { description, met: disallowed.is_none(), at });
         }
         let description = text!("The run lasts {length}", length = challenge.lasts);
-        verdicts.push(CriterionVerdict { description, met: *moment >= end, at: end.min(*moment) });
+        verdicts.push(CriterionVerdict {
+            description,
+            met: *link_time >= end,
+            at: end.min(*link_time),
+        });
         let goals = challenge.goals.iter().zip(trial.findings());
         verdicts.extend(goals.map(|(goal, finding)| CriterionVerdict {
             description: match lesson.text.find(&goal.id) {
@@ -215,7 +220,7 @@ impl Grader {
 /// # Errors
 ///
 /// Returns an error if the link cannot be opened or was not made for this challenge.
-pub fn grade(lesson: &Arc<Lesson>, link: &str) -> Result<Grading, Refused> {
+pub fn grade(lesson: &Arc<Lesson>, link: &str) -> Result<Grading, GradeError> {
     let mut grader = Grader::new(Arc::clone(lesson), link)?;
     while !grader.advance(u64::MAX) {}
     Ok(grader.grading())

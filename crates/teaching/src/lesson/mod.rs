@@ -25,7 +25,7 @@ pub use condition::Condition;
 pub use evidence::Finding;
 pub use figure::Figure;
 pub use grade::{
-    CriterionVerdict, Grader, Grading, Refused, challenge_mark, grade, marked_challenge,
+    CriterionVerdict, GradeError, Grader, Grading, challenge_mark, grade, marked_challenge,
 };
 pub use question::{Answer, Choice, Question};
 pub use simplified::{Simplified, simplified};

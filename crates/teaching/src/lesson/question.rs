@@ -58,10 +58,10 @@ pub struct Answer {
 
 impl Answer {
     /// Returns the index of the correct choice, or `None` unless exactly one choice is correct.
-    pub fn right(&self) -> Option<usize> {
-        let mut right = self.findings.iter().enumerate().filter(|(_, finding)| finding.holds);
-        let first = right.next()?.0;
-        right.next().is_none().then_some(first)
+    pub fn correct_index(&self) -> Option<usize> {
+        let mut correct = self.findings.iter().enumerate().filter(|(_, finding)| finding.holds);
+        let first = correct.next()?.0;
+        correct.next().is_none().then_some(first)
     }
 }
 
@@ -97,11 +97,11 @@ impl Question {
         scenario: Scenario,
         timed_story: &TimedStory,
     ) -> Result<Trial, ScenarioError> {
-        let missing = || {
+        let unreached_error = || {
             let reason = text!("the run does not reach step {step}", step = self.after);
             ScenarioError::new("after", reason)
         };
-        let from = timed_story.steps.get(self.index()).ok_or_else(missing)?.at;
+        let from = timed_story.steps.get(self.index()).ok_or_else(unreached_error)?.at;
         if let Some(step) =
             self.shown_by.filter(|step| usize::from(*step) > timed_story.steps.len())
         {

@@ -33,8 +33,8 @@ impl Source {
 }
 
 /// Builds a scenario from a built-in name or from JSON, and applies `changes`. A built-in scenario includes its story.
-pub(super) fn read(named: &Value, changes: &Map<String, Value>) -> Result<Scenario, ScenarioError> {
-    let built_in = match named {
+pub(super) fn read(base: &Value, changes: &Map<String, Value>) -> Result<Scenario, ScenarioError> {
+    let built_in = match base {
         Value::String(name) => Some(BuiltIn::find(name).ok_or_else(|| {
             ScenarioError::new("scenario", text!("there is no built-in scenario {name}"))
         })?),
@@ -42,10 +42,10 @@ pub(super) fn read(named: &Value, changes: &Map<String, Value>) -> Result<Scenar
     };
     let mut value = match built_in {
         Some(built_in) => read_json(built_in.json())?,
-        None => named.clone(),
+        None => base.clone(),
     };
-    for (path, to) in changes {
-        set(&mut value, path, &to.to_string()).map_err(|error| error.within("set"))?;
+    for (path, new_value) in changes {
+        set(&mut value, path, &new_value.to_string()).map_err(|error| error.within("set"))?;
     }
     let mut scenario = Scenario::from_value(value).map_err(|error| error.within("scenario"))?;
     if let (None, Some(built_in)) = (&scenario.story, built_in) {

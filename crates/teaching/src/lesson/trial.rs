@@ -3,7 +3,7 @@
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 
-use super::condition::{Condition, Held, Returned};
+use super::condition::{Condition, ExpectedRead, ExpectedValues};
 use super::evidence::Finding;
 use super::figure::Placement;
 use super::question::Answer;
@@ -17,9 +17,9 @@ use ringside_lab::guarantees::Invariant;
 use ringside_lab::story::{Moment, WatchedOperation, WatchedOperations};
 
 /// The number of journal entries that are examined at once.
-const SLICE: u64 = 2_000;
+const ENTRIES_PER_SLICE: u64 = 2_000;
 /// The interval at which metrics are sampled.
-const LOOK_EVERY: Duration = Duration::from_ms(1_000);
+const SAMPLE_INTERVAL: Duration = Duration::from_ms(1_000);
 
 /// A run that evaluates conditions over an interval. It advances in slices, so that the app stays responsive.
 #[derive(Debug)]
@@ -28,13 +28,13 @@ pub struct Trial {
     conditions: Vec<Condition>,
     /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
-    watched: WatchedOperations,
+    requests: WatchedOperations,
     from: Instant,
     until: Instant,
     /// The next time at which to sample the metrics, or `None` if no condition uses a metric.
-    look: Option<Instant>,
+    next_sample_at: Option<Instant>,
     /// The placement of replicas at `from`, or `None` until the run has reached that time.
-    before: Option<Placement>,
+    initial_placement: Option<Placement>,
 }
 
 /// A condition without subconditions, and the evidence collected for it so far.
@@ -42,9 +42,9 @@ pub struct Trial {
 struct Leaf {
     condition: Condition,
     /// The time of the event that decided the condition, if that event has happened.
-    decided: Option<Instant>,
+    decided_at: Option<Instant>,
     /// The values of the latest matching read, for a `Condition::Returns`.
-    returned: Option<Vec<String>>,
+    last_read_values: Option<Vec<String>>,
 }
 
 impl Trial {
@@ -59,23 +59,38 @@ impl Trial {
         until: Instant,
         conditions: Vec<Condition>,
     ) -> Result<Self, ScenarioError> {
-        Ok(Self::of(Lab::open(scenario)?, from, until, conditions))
+        Ok(Self::from_lab(Lab::open(scenario)?, from, until, conditions))
     }
 
     /// Creates a trial from a lab that is still at time zero.
-    pub(super) fn of(lab: Lab, from: Instant, until: Instant, conditions: Vec<Condition>) -> Self {
-        let mut found = Vec::new();
-        conditions.iter().for_each(|condition| condition.leaves(&mut found));
-        let has_figures = found.iter().any(|condition| matches!(condition, Condition::Figure(_)));
-        let leaf = |condition: &&Condition| Leaf {
+    pub(super) fn from_lab(
+        lab: Lab,
+        from: Instant,
+        until: Instant,
+        conditions: Vec<Condition>,
+    ) -> Self {
+        let mut leaf_conditions = Vec::new();
+        conditions.iter().for_each(|condition| condition.collect_leaves(&mut leaf_conditions));
+        let has_figures =
+            leaf_conditions.iter().any(|condition| matches!(condition, Condition::Figure(_)));
+        let new_leaf = |condition: &&Condition| Leaf {
             condition: (**condition).clone(),
-            decided: None,
-            returned: None,
+            decided_at: None,
+            last_read_values: None,
         };
-        let leaves = found.iter().map(leaf).collect();
-        let look = has_figures.then_some(from + LOOK_EVERY);
-        let watched = WatchedOperations::default();
-        Self { lab, conditions, leaves, watched, from, until, look, before: None }
+        let leaves = leaf_conditions.iter().map(new_leaf).collect();
+        let next_sample_at = has_figures.then_some(from + SAMPLE_INTERVAL);
+        let requests = WatchedOperations::default();
+        Self {
+            lab,
+            conditions,
+            leaves,
+            requests,
+            from,
+            until,
+            next_sample_at,
+            initial_placement: None,
+        }
     }
 
     /// Returns the time at which the trial ends.
@@ -85,29 +100,30 @@ impl Trial {
 
     /// Continues the run for about `max_entries` journal entries. Returns whether the trial is over.
     pub fn advance(&mut self, max_entries: u64) -> bool {
-        let stop = self.lab.entries_written().saturating_add(max_entries);
+        let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
-            let target = match (&self.before, self.look) {
+            let target = match (&self.initial_placement, self.next_sample_at) {
                 (None, _) => self.from,
-                (Some(_), Some(look)) => look.min(self.until),
+                (Some(_), Some(next_sample_at)) => next_sample_at.min(self.until),
                 (Some(_), None) => self.until,
             };
             let mut entries = Vec::new();
-            let arrived =
-                self.lab.advance_with(target, SLICE, &mut |entry| entries.push(entry.clone()));
+            let arrived = self
+                .lab
+                .advance_with(target, ENTRIES_PER_SLICE, &mut |entry| entries.push(entry.clone()));
             self.examine(&entries);
             if arrived {
-                if self.before.is_none() {
-                    self.before = Some(Placement::of(&self.lab));
+                if self.initial_placement.is_none() {
+                    self.initial_placement = Some(Placement::from_lab(&self.lab));
                 } else if target >= self.until {
-                    self.measure(self.until);
+                    self.sample_metrics(self.until);
                     return true;
                 } else {
-                    self.measure(target);
-                    self.look = Some(target + LOOK_EVERY);
+                    self.sample_metrics(target);
+                    self.next_sample_at = Some(target + SAMPLE_INTERVAL);
                 }
             }
-            if self.lab.entries_written() >= stop {
+            if self.lab.entries_written() >= entry_limit {
                 return false;
             }
         }
@@ -121,10 +137,10 @@ impl Trial {
 
     /// Returns the finding for each condition. Call this after [`Self::advance`] has returned `true`.
     pub fn findings(&self) -> Vec<Finding> {
-        let mut leaves = self.leaves.iter().map(|leaf| self.evaluate(leaf));
+        let mut leaf_findings = self.leaves.iter().map(|leaf| self.evaluate(leaf));
         self.conditions
             .iter()
-            .map(|condition| condition.evaluate(&mut leaves, self.until))
+            .map(|condition| condition.evaluate(&mut leaf_findings, self.until))
             .collect()
     }
 
@@ -136,66 +152,67 @@ impl Trial {
     fn examine(&mut self, entries: &[Entry]) {
         let marks = self.lab.take_marks();
         for entry in entries {
-            let request = self.watched.observe(entry);
+            let request = self.requests.observe(entry);
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
-            let seen = self.watched.get(request);
+            let request_info = self.requests.get(request);
             for leaf in &mut self.leaves {
-                leaf.examine(entry, request, seen);
+                leaf.examine(entry, request, request_info);
             }
         }
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
-            let seen = self.watched.get(mark.request);
-            for leaf in self.leaves.iter_mut().filter(|leaf| leaf.decided.is_none()) {
-                if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, seen)) {
-                    leaf.decided = Some(mark.at);
+            let request_info = self.requests.get(mark.request);
+            for leaf in self.leaves.iter_mut().filter(|leaf| leaf.decided_at.is_none()) {
+                if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, request_info)) {
+                    leaf.decided_at = Some(mark.at);
                 }
             }
         }
     }
 
     /// Samples each bounded metric, and records since when it has been out of bounds.
-    fn measure(&mut self, now: Instant) {
-        let (lab, Some(before)) = (&self.lab, &self.before) else { return };
+    fn sample_metrics(&mut self, now: Instant) {
+        let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {
             let Condition::Figure(bounds) = &leaf.condition else { continue };
-            let is_beyond = !bounds.contains(bounds.of.value(lab, before));
-            leaf.decided = is_beyond.then(|| leaf.decided.unwrap_or(now));
+            let is_out_of_bounds = !bounds.contains(bounds.of.value(lab, initial_placement));
+            leaf.decided_at = is_out_of_bounds.then(|| leaf.decided_at.unwrap_or(now));
         }
     }
 
     fn evaluate(&self, leaf: &Leaf) -> Finding {
         let end = self.until;
-        let at = leaf.decided.unwrap_or(end);
-        let is_same = |one: &[String], other: &[String]| sorted(one) == sorted(other);
+        let at = leaf.decided_at.unwrap_or(end);
+        let has_same_values = |one: &[String], other: &[String]| sorted(one) == sorted(other);
         let holds = match &leaf.condition {
             Condition::Happens(Moment::At(time)) => {
                 let at = Instant::ZERO + *time;
                 return Finding::new(at > self.from && at <= end, at.min(end));
             }
-            Condition::Happens(_) => leaf.decided.is_some(),
-            Condition::Never(_) | Condition::Figure(_) => leaf.decided.is_none(),
-            Condition::Returns(Returned { values, .. }) => {
-                leaf.returned.as_ref().is_some_and(|returned| is_same(returned, values))
+            Condition::Happens(_) => leaf.decided_at.is_some(),
+            Condition::Never(_) | Condition::Figure(_) => leaf.decided_at.is_none(),
+            Condition::Returns(ExpectedRead { values, .. }) => leaf
+                .last_read_values
+                .as_ref()
+                .is_some_and(|returned| has_same_values(returned, values)),
+            Condition::Holds(ExpectedValues { key, node, values }) => {
+                let held_values = self.key_frame(key).and_then(|frame| values_at(&frame, *node));
+                has_same_values(&held_values.unwrap_or_default(), values)
             }
-            Condition::Holds(Held { key, node, values }) => {
-                let held = self.key(key).and_then(|frame| held(&frame, *node));
-                is_same(&held.unwrap_or_default(), values)
-            }
-            Condition::Replicas { key, nodes } => self.key(key).is_some_and(|frame| {
+            Condition::Replicas { key, nodes } => self.key_frame(key).is_some_and(|frame| {
                 frame.replicas.iter().map(|replica| replica.node).eq(nodes.iter().copied())
             }),
             Condition::Keeps { invariant, key } => {
-                let broken = self.broken(*invariant, key);
-                return Finding::new(broken.is_none(), broken.unwrap_or(end));
+                let violated_at = self.violation_time(*invariant, key);
+                return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
             }
-            Condition::Agreed { key } => self.key(key).is_some_and(|frame| frame.agreed),
+            Condition::Agreed { key } => self.key_frame(key).is_some_and(|frame| frame.agreed),
             Condition::Clocks { first, second, are } => {
                 let clocks = crate::clocks::Clocks::parse(first, second);
                 clocks.is_ok_and(|clocks| clocks.relation() == *are)
             }
-            Condition::Quorum(choice) => choice.holds().unwrap_or(false),
+            Condition::Quorum(claim) => claim.holds().unwrap_or(false),
             Condition::All(_) | Condition::Any(_) | Condition::Not(_) => false,
         };
         Finding::new(holds, at)
@@ -203,17 +220,17 @@ impl Trial {
 
     /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. An undecided
     /// invariant counts as violated at the end of the trial.
-    fn broken(&self, invariant: Invariant, key: &str) -> Option<Instant> {
+    fn violation_time(&self, invariant: Invariant, key: &str) -> Option<Instant> {
         let verdict = self.lab.verdict(key)?;
-        let list = self.lab.invariants(Some(&verdict));
-        match &list.iter().find(|status| status.invariant == invariant)?.finding {
+        let statuses = self.lab.invariants(Some(&verdict));
+        match &statuses.iter().find(|status| status.invariant == invariant)?.finding {
             guarantees::Finding::Holds => None,
             guarantees::Finding::Broken(evidence) => Some(evidence.at),
             _ => Some(self.until),
         }
     }
 
-    fn key(&self, key: &str) -> Option<KeyFrame> {
+    fn key_frame(&self, key: &str) -> Option<KeyFrame> {
         self.lab.frame(&Focus { key: Some(key.to_owned()), operation: None }).key
     }
 }
@@ -230,28 +247,28 @@ impl Leaf {
         &mut self,
         entry: &Entry,
         request: Option<RequestId>,
-        seen: Option<&WatchedOperation>,
+        request_info: Option<&WatchedOperation>,
     ) {
-        if self.decided.is_none()
-            && self.moment().is_some_and(|moment| moment.matches_entry(entry, seen))
+        if self.decided_at.is_none()
+            && self.moment().is_some_and(|moment| moment.matches_entry(entry, request_info))
         {
-            self.decided = Some(entry.at);
+            self.decided_at = Some(entry.at);
         }
         if let (Condition::Returns(filter), EntryKind::Returned { outcome, .. }) =
             (&self.condition, &entry.kind)
-            && let (Some(request), Some(seen)) = (request, seen)
-            && seen.is_get_of(request, filter.key.as_deref(), filter.through)
+            && let (Some(request), Some(request_info)) = (request, request_info)
+            && request_info.is_get_of(request, filter.key.as_deref(), filter.through)
             && let Outcome::Answered(Response::Found { siblings, .. }) = outcome
         {
             let values = siblings.iter().filter_map(|version| version.value.as_ref());
-            self.returned = Some(values.map(|value| value.as_str().to_owned()).collect());
-            self.decided = Some(entry.at);
+            self.last_read_values = Some(values.map(|value| value.as_str().to_owned()).collect());
+            self.decided_at = Some(entry.at);
         }
     }
 }
 
 /// Returns the values of a key at `node`, or `None` if the node is not a replica of the key.
-fn held(frame: &KeyFrame, node: NodeId) -> Option<Vec<String>> {
+fn values_at(frame: &KeyFrame, node: NodeId) -> Option<Vec<String>> {
     let replica = frame.replicas.iter().find(|replica| replica.node == node)?;
     Some(replica.versions.iter().filter_map(|version| version.value.clone()).collect())
 }

@@ -7,7 +7,7 @@ use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
-use ringside_teaching::example::is_typed;
+use ringside_teaching::example::looks_like_example;
 
 use super::advisor::AdvisorMessage;
 use super::example::ExampleMessage;
@@ -61,7 +61,7 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
     };
     match FileKind::of(&text) {
         FileKind::Scenario => open_scenario(session, &name, &text),
-        FileKind::Workload | FileKind::Latencies if is_typed(&text) => {
+        FileKind::Workload | FileKind::Latencies if looks_like_example(&text) => {
             session.post(ExampleMessage::OpenFile(name, text));
         }
         FileKind::Lesson => session.post(LessonMessage::OpenFile(name, text)),

@@ -4,7 +4,7 @@ use ringside_lab::Lab;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::story::Moment;
 use ringside_language::text;
-use ringside_teaching::find::{Found, SEEDS, choices, written};
+use ringside_teaching::find::{DEFAULT_SEED_COUNT, Found, suggested_conditions, to_json};
 
 use crate::session::{Arrival, Goal};
 use crate::state::history::Origin;
@@ -15,7 +15,7 @@ use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot, format};
 
 /// The number of seeds that a search tries.
-pub const MAX_SEEDS: u32 = SEEDS;
+pub const MAX_SEEDS: u32 = DEFAULT_SEED_COUNT;
 
 /// The state of the Find dialog.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,7 +60,7 @@ pub enum FindMessage {
 
 impl FindState {
     fn new(condition: Option<&Moment>) -> Self {
-        let conditions = choices();
+        let conditions = suggested_conditions();
         let chosen_index =
             conditions.iter().position(|other| Some(other) == condition).unwrap_or_default();
         Self { conditions, chosen_index, only_key: false, phase: FindPhase::Idle }
@@ -98,7 +98,7 @@ impl Find {
         self.state.phase = match session.run.timeline.link() {
             Ok(link) => {
                 let (condition, _) = self.state.condition(&session.selection.key);
-                let job = FindJob { link, condition: written(&condition), seeds: MAX_SEEDS };
+                let job = FindJob { link, condition: to_json(&condition), seeds: MAX_SEEDS };
                 self.search_number += 1;
                 session.emit(Effect::SendToWorker(
                     WorkerKind::Finder,

@@ -116,7 +116,7 @@ impl FindWork {
                 (scan.searched() > searched_before).then(|| FindAnswer::Searched(scan.searched()))
             }
             Progress::Found(found) => Some(FindAnswer::Found(Box::new(found))),
-            Progress::Nothing => Some(FindAnswer::Nothing),
+            Progress::NotFound => Some(FindAnswer::Nothing),
         })
     }
 }

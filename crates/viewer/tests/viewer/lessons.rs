@@ -56,7 +56,9 @@ fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
     let solved = frame.solution.clone().expect("the answer is known");
     assert!(
-        solved.answer.right().is_some() && tab.now() >= solved.shown_at() && !tab.model().playing
+        solved.answer.correct_index().is_some()
+            && tab.now() >= solved.shown_at()
+            && !tab.model().playing
     );
     assert_eq!(frame.progress.as_ref().and_then(|progress| progress.picked_choice), Some(1));
 }
@@ -95,7 +97,7 @@ fn a_challenge_is_graded_before_its_link_is_copied() {
     tab.send(LessonMessage::CheckAndShare);
     assert_eq!(tab.clipboard(), None);
     tab.wait_ms(100);
-    assert!(grade(&tab).is_some_and(|grading| grading.failed().is_some()));
+    assert!(grade(&tab).is_some_and(|grading| grading.first_failure().is_some()));
     assert_says(tab.clipboard().expect("a link"), "lesson=stale");
     tab.send(RunMessage::Reset);
     assert!(grade(&tab).is_none(), "the grade belongs to the run that was left");

@@ -92,7 +92,7 @@ fn starters(runtime: &Runtime, frame: &ExampleFrame) -> Html {
 fn mistake(runtime: &Runtime, error: &ExampleError) -> Html {
     html! {
         <p class="example-error">
-            { format::capitalised(&error.finding()) }{ " " }
+            { format::capitalised(&error.message()) }{ " " }
             if let Suggestion::Correction(line) = &error.suggestion {
                 <button type="button" class="link" onclick={runtime.sends(ExampleMessage::Correct)}>
                     { text!("Try: {line}", line = statement_of(line)) }

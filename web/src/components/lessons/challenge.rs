@@ -86,7 +86,7 @@ fn verdict(grade: &Result<Grading, String>) -> Html {
         Ok(grading) => grading,
         Err(reason) => return html! { <p class="lesson-verdict">{ reason }</p> },
     };
-    let text = match grading.failed() {
+    let text = match grading.first_failure() {
         None => text!("Solved: all criteria are met.").to_owned(),
         Some(failed) => {
             text!("Not yet: a criterion fails at {moment}.", moment = format::moment(failed.at))

@@ -33,7 +33,7 @@ pub(super) struct Outcome<'a> {
 /// Renders an outcome.
 pub(super) fn outcome(outcome: Outcome) -> Html {
     let Outcome { text, question, number, picked, solved, on_why, on_next } = outcome;
-    let right = solved.as_ref().and_then(|solved| solved.answer.right());
+    let right = solved.as_ref().and_then(|solved| solved.answer.correct_index());
     let wrong = question.choices.iter().enumerate().filter(|(index, _)| Some(*index) != right);
     let own = wrong.clone().find(|(index, _)| Some(*index) == picked).map(|(_, choice)| choice);
     let others = wrong.filter(|(index, _)| Some(*index) != picked).map(|(_, choice)| choice);

@@ -61,7 +61,7 @@ pub(super) struct History {
 
 impl History {
     pub(super) fn new(typed: TextbookHistory) -> Self {
-        let (initial, remark) = typed.beginning();
+        let (initial, remark) = typed.initial_value();
         let record = typed.record;
         let verdicts = MODELS.map(|model| check(&record.history, &initial, model, LIMITS));
         Self { record, remark, verdicts, stage: 1 }

@@ -5,7 +5,7 @@ use ringside_lab::format::capitalised;
 use ringside_lab::ring::Caption;
 use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation, RequestId};
 use ringside_language::text;
-use ringside_teaching::example::{Example, Step};
+use ringside_teaching::example::{Example, ExampleStep};
 
 use super::{ExampleFrame, LineAnswer};
 use crate::session::{Arrival, Goal};
@@ -22,7 +22,7 @@ const LONGEST_FRAME_MS: f64 = 100.0;
 
 /// The lines of an example with their answers.
 pub(super) struct Lines {
-    steps: Vec<Step>,
+    steps: Vec<ExampleStep>,
     /// The time at which the setup is over.
     setup_end: Instant,
     answers: Vec<Answer>,
@@ -39,7 +39,7 @@ pub(super) struct Lines {
 }
 
 /// Returns the last instant before a step's commands run.
-const fn just_before(step: &Step) -> Instant {
+const fn just_before(step: &ExampleStep) -> Instant {
     Instant::from_us(step.start.as_us().saturating_sub(1))
 }
 
@@ -83,11 +83,11 @@ impl Lines {
         simultaneous_steps.any(|step| step.is_question) && !self.revealed_starts.contains(&start)
     }
 
-    fn current_step(&self) -> Option<&Step> {
+    fn current_step(&self) -> Option<&ExampleStep> {
         self.steps.get(self.current_index?)
     }
 
-    fn answer_of(&self, step: &Step) -> Option<&Answer> {
+    fn answer_of(&self, step: &ExampleStep) -> Option<&Answer> {
         self.answers.iter().find(|answer| answer.line == Some(step.line))
     }
 
@@ -206,7 +206,7 @@ impl Lines {
         self.move_to(session, line);
     }
 
-    fn play_step(&mut self, session: &mut Session, step: &Step) {
+    fn play_step(&mut self, session: &mut Session, step: &ExampleStep) {
         let is_animated = !session.environment.reduced_motion;
         seek(session, if is_animated { step.start } else { step.end });
         self.select(session, step.line);

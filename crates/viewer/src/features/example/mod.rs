@@ -13,7 +13,7 @@ use ringside_lab::checker::ordering::Model;
 use ringside_lab::{Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
-    ExampleError, STARTERS, Script, Suggestion, TextbookHistory, carrier, normalized,
+    ExampleError, STARTERS, Script, Suggestion, TextbookHistory, normalized, text_only_scenario,
 };
 
 use crate::session::Run;
@@ -131,9 +131,9 @@ const SEPARATOR: char = '\0';
 
 /// Parses a text, and returns its content with the scenario that runs it.
 fn parse_text(text: &str, title: &str) -> Result<(Content, Scenario), ExampleError> {
-    if TextbookHistory::is_one(text) {
+    if TextbookHistory::looks_like_history(text) {
         let history = TextbookHistory::parse(text)?;
-        let scenario = carrier(text, history.title.as_deref().unwrap_or(title));
+        let scenario = text_only_scenario(text, history.title.as_deref().unwrap_or(title));
         return Ok((Content::History(Box::new(History::new(history))), scenario));
     }
     let example = Script::parse(text)?.compile(title)?;
@@ -163,7 +163,7 @@ impl Editor {
         session.layout.dialog = None;
         if session.example.is_none() {
             self.last_valid = None;
-            session.open_with_undo(carrier("", title), Origin::Own, false);
+            session.open_with_undo(text_only_scenario("", title), Origin::Own, false);
         }
         session.set_lesson(None);
         session.show_panel(None);

@@ -24,7 +24,7 @@ pub struct Solution {
 impl Solution {
     /// Returns the moment that decided the answer: the run shows it from then on.
     pub fn shown_at(&self) -> Instant {
-        let right = self.answer.right().and_then(|right| self.answer.findings.get(right));
+        let right = self.answer.correct_index().and_then(|right| self.answer.findings.get(right));
         right.map_or(self.until, |finding| finding.at)
     }
 }
