@@ -136,7 +136,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     } else {
         print_wrapped(&text(&advice, &names, arguments))?;
     }
-    Ok(if advice.met() > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if advice.passing_count() > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
@@ -148,7 +148,7 @@ fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
     let source = Source::read(text, &Changes::default())?;
     let scenario = Scenario::from_value(source.scenario()?);
     let scenario = scenario.map_err(|error| format!("--slo {}", source.problem(&error)))?;
-    let (slo, left_out) = AdvisorSlo::of_slo(&scenario.slo);
+    let (slo, left_out) = AdvisorSlo::from_scenario_slo(&scenario.slo);
     for indicator in left_out {
         note(&format!(
             "{text}: {} is ignored, because it cannot be predicted",
@@ -176,7 +176,7 @@ const LEGEND: [&str; 3] = [
 /// Formats the advice as a text table, followed by details on the best choice. `names` names the latencies and the
 /// assumptions made about them.
 fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
-    let met = advice.met();
+    let met = advice.passing_count();
     let down = match advice.down {
         0 => String::new(),
         down => format!(", also with {} down", count(down, "node")),

@@ -121,9 +121,9 @@ pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
     let rules_file = path_from(test, out)?;
     let test = Sink::open("--test", Some(test))?;
     write("--out", Some(out), &exported)?;
-    let mut unit_test = RulesTest::of(&lab, until, store, timescale);
-    while !unit_test.go_on(u64::MAX) {}
-    if unit_test.raised() == 0 {
+    let mut unit_test = RulesTest::new(&lab, until, store, timescale);
+    while !unit_test.advance(u64::MAX) {}
+    if unit_test.alerts_raised() == 0 {
         note("this run raised no alert, so the test expects none");
     }
     test.map_or(Ok(()), |test| test.finish_with(&unit_test.text(&rules_file)))

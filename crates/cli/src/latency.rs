@@ -7,8 +7,8 @@ use ringside_lab::format::shortened_message;
 use ringside_lab::pbs::{self, Preset};
 use ringside_lab::{BuiltIn, Duration};
 use ringside_planning::latencies::{
-    self, Format, Latencies, LatencyData, MeasuredLevel, MeasurementPoint, Models, Note, Options,
-    Setting, Setup, Unit, Unread,
+    self, Format, Latencies, LatencyData, LatencyFileError, MeasuredLevel, MeasurementPoint,
+    Models, Note, Options, Setting, Setup, Unit,
 };
 
 use crate::input;
@@ -187,7 +187,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
     for file in latency {
         let latencies = read_file(file, options, tag)?;
         if BuiltIn::find(file).is_none() {
-            notes.push(format!("{file}: {}", latencies.found));
+            notes.push(format!("{file}: {}", latencies.summary));
         }
         joined = Some(match joined {
             Some(before) => {
@@ -237,7 +237,7 @@ const fn option(setting: Setting) -> &'static str {
 }
 
 /// Explains why a file was refused, and names the option that would fix the problem.
-fn refusal(name: &str, error: &Unread) -> Problem {
+fn refusal(name: &str, error: &LatencyFileError) -> Problem {
     let Some(setting) = error.setting else { return format!("--latency {name}: {error}") };
     let values = match setting {
         Setting::Format => format!(" {}", error.choices.join(" or ")),

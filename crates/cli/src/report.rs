@@ -78,7 +78,7 @@ fn second(arguments: &Report) -> Option<ChosenRun> {
 
 fn of_one(mut run: Lab, end: Instant, base: Option<&str>, format: ReportFormat) -> String {
     run.advance_to(end);
-    report(&Subject { run: &run, other: None, base }, format)
+    report(&Subject { run: &run, other: None, base_url: base }, format)
 }
 
 /// Writes a report about two runs. Their answers are compared up to the end of the shorter one.
@@ -90,7 +90,7 @@ fn of_two(runs: [Lab; 2], ends: [Instant; 2], base: Option<&str>, format: Report
     let [mut run, mut other] = twins.into_sides();
     run.advance_to(ends[0]);
     other.advance_to(ends[1]);
-    report(&Subject { run: &run, other: Some((&other, &answers)), base }, format)
+    report(&Subject { run: &run, other: Some((&other, &answers)), base_url: base }, format)
 }
 
 /// Returns the format of a file by the ending of its name.

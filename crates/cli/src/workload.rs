@@ -5,7 +5,7 @@ use std::path::Path;
 use ringside_lab::format::shortened_message;
 use ringside_lab::scenario::Workload;
 use ringside_planning::workload;
-use ringside_planning::workload::{PRESETS, Workload};
+use ringside_planning::workload::{ImportedWorkload, PRESETS};
 use serde_json::Value;
 
 use crate::input;
@@ -21,7 +21,7 @@ pub(crate) fn replace_workload(scenario: &mut Value, name: &str) -> Result<(), P
     let present = fields.get("load").cloned().map(serde_json::from_value).transpose();
     let present: Workload = present.map_err(|error| format!("load: {error}"))?.unwrap_or_default();
     let workload_json =
-        serde_json::to_value(workload.over(&present)).map_err(|error| error.to_string())?;
+        serde_json::to_value(workload.apply_to(&present)).map_err(|error| error.to_string())?;
     fields.insert("load".to_owned(), workload_json);
     for text in &workload.notes {
         note(&format!("{}: {}", workload.name, shortened_message(text)));
@@ -30,7 +30,7 @@ pub(crate) fn replace_workload(scenario: &mut Value, name: &str) -> Result<(), P
 }
 
 /// Finds a built-in workload, or reads a file or a command of cassandra-stress.
-fn find(name: &str) -> Result<Workload, Problem> {
+fn find(name: &str) -> Result<ImportedWorkload, Problem> {
     let path = Path::new(name);
     if let Some(preset) = workload::preset(name) {
         return preset.map_err(|error| format!("--workload {name}: {error}"));
@@ -49,7 +49,7 @@ fn find(name: &str) -> Result<Workload, Problem> {
 }
 
 /// Reads a workload, with the profile that its command names if that is in a folder.
-fn read(name: &str, text: &str, folder: &Path) -> Result<Workload, Problem> {
+fn read(name: &str, text: &str, folder: &Path) -> Result<ImportedWorkload, Problem> {
     let profile =
         workload::profile_of(text).map(|path| folder.join(path)).filter(|path| path.is_file());
     let profile = profile.map(|path| input::read(&path)).transpose()?;

@@ -54,7 +54,7 @@ fn the_published_rows_come_out_where_they_belong() {
     for (preset, rows, at_once, visible_ms) in presets {
         let advice = advice(preset.legs(), "99.9% fresh after 10ms", 3, 0, TRIALS);
         for ((r, w), read_ms, write_ms) in rows {
-            let figures = &row(&advice, (3, r, w)).whole;
+            let figures = &row(&advice, (3, r, w)).all_up;
             assert!(is_near(figures.read_ms.p99_9, read_ms, 0.05), "{preset} {r} {w}: {figures:?}");
             assert!(
                 is_near(figures.write_ms.p99_9, write_ms, 0.05),
@@ -62,7 +62,7 @@ fn the_published_rows_come_out_where_they_belong() {
             );
             assert_eq!(figures.p_fresh[0].share.low >= 1.0, r + w > 3, "{preset} {r} {w}");
         }
-        let figures = &row(&advice, (3, 1, 1)).whole;
+        let figures = &row(&advice, (3, 1, 1)).all_up;
         assert!((figures.p_fresh[0].share.low - at_once).abs() < 0.01, "{preset}: {figures:?}");
         assert!(is_near(figures.t_visibility_ms.p99_9, visible_ms, 0.08), "{preset}: {figures:?}");
     }
@@ -78,7 +78,7 @@ fn choices_that_meet_the_slo_come_first_and_the_cheapest_of_them_at_the_top() {
         .iter()
         .map(|row| (!row.meets(), row.messages.read + row.messages.write))
         .collect();
-    let met = advice.met();
+    let met = advice.passing_count();
     assert!(met > 0 && costs[..met].is_sorted() && costs[met..].iter().all(|(fails, _)| *fails));
     // A single replica is always fresh, but does not survive the failure of a node.
     let alone = row(&advice, (1, 1, 1));
@@ -86,7 +86,7 @@ fn choices_that_meet_the_slo_come_first_and_the_cheapest_of_them_at_the_top() {
     // With one of three replicas down, R = 1 and W = 2 overlap on the two that are left.
     let degraded = row(&advice, (3, 1, 2)).degraded.as_ref().expect("two are enough");
     assert!(degraded.p_fresh[0].share.low >= 1.0);
-    assert!(row(&advice, (3, 1, 2)).whole.p_fresh[0].share.low < 0.95);
+    assert!(row(&advice, (3, 1, 2)).all_up.p_fresh[0].share.low < 0.95);
     assert_eq!(row(&advice, (3, 1, 3)).degraded, None);
     // R = 2 and W = 3 of four are never stale, and faster than a single replica, so N = 1 is not on the front.
     let front = |sizes| row(&advice, sizes).is_on_front;
@@ -104,8 +104,8 @@ fn the_range_of_two_measurements_holds_both_and_the_worse_one_decides() {
         .map(|preset| advice(preset.legs(), "write p99 <= 2ms", 2, 0, 4_000));
     for sizes in [(2, 1, 1), (2, 2, 1)] {
         let [one, other] =
-            [&ssd, &disk].map(|advice| row(advice, sizes).whole.write_ms.p99.expect("known").low);
-        let range = row(&both, sizes).whole.write_ms.p99.expect("known");
+            [&ssd, &disk].map(|advice| row(advice, sizes).all_up.write_ms.p99.expect("known").low);
+        let range = row(&both, sizes).all_up.write_ms.p99.expect("known");
         assert_eq!((range.low.to_bits(), range.high.to_bits()), (one.to_bits(), other.to_bits()));
         assert!(row(&ssd, sizes).meets() && !row(&both, sizes).meets());
     }
@@ -148,7 +148,7 @@ fn a_choice_that_fails_only_with_a_node_down_has_the_figure() {
     let all = Setup { reads_to: Some(ReadsTo::All), ..Setup::default() };
     let advice = measured(NODETOOL, all, "read p99 <= 3ms", 1);
     let quorum = row(&advice, (3, 2, 2));
-    assert!(is_within(quorum.whole.read_ms.p99, [1.358 / 1.2, 2.347]), "{quorum:?}");
+    assert!(is_within(quorum.all_up.read_ms.p99, [1.358 / 1.2, 2.347]), "{quorum:?}");
     assert!(
         quorum.reasons()[0].starts_with("read p99 <= 3ms: at least 4.0"),
         "{:?}",
@@ -161,7 +161,7 @@ fn a_choice_that_fails_only_with_a_node_down_has_the_figure() {
 fn reads_of_cassandra_ask_only_their_quorum() {
     let advice = measured(NODETOOL, Setup::default(), "stale <= 1%", 0);
     let one = row(&advice, (3, 1, 1));
-    assert!(is_within(one.whole.read_ms.p99, [4.866 / 1.2, 4.866]), "{one:?}");
+    assert!(is_within(one.all_up.read_ms.p99, [4.866 / 1.2, 4.866]), "{one:?}");
     assert_eq!((one.messages.read, one.messages.write), (2, 6));
 }
 
@@ -170,11 +170,11 @@ fn the_level_that_was_measured_is_predicted_as_it_was_measured() {
     for reads_to in [ReadsTo::All, ReadsTo::Quorum].map(Some) {
         let setup = Setup { level: "QUORUM".parse().ok(), reads_to, ..Setup::default() };
         let advice = measured(NODETOOL, setup, "stale <= 1%", 0);
-        let figures = &row(&advice, (3, 2, 2)).whole;
+        let figures = &row(&advice, (3, 2, 2)).all_up;
         assert!(is_within(figures.read_ms.p99, [4.866 / 1.2, 4.866]), "{figures:?}");
         assert!(is_within(figures.write_ms.p99, [2.816 / 1.2, 2.816]), "{figures:?}");
         assert_eq!(
-            row(&advice, (3, 3, 3)).whole.write_ms.p99,
+            row(&advice, (3, 3, 3)).all_up.write_ms.p99,
             None,
             "no write waited for the slowest"
         );
@@ -187,7 +187,7 @@ fn the_range_of_a_percentile_is_that_of_its_own_bucket() {
     let text =
         buckets.map(|(le, count)| format!("read_ms_bucket{{le=\"{le}\"}} {count}\n")).concat();
     let advice = measured(&text, Setup::default(), "stale <= 1%", 0);
-    let reads = row(&advice, (1, 1, 1)).whole.read_ms;
+    let reads = row(&advice, (1, 1, 1)).all_up.read_ms;
     assert!(
         is_within(reads.p99, [4.0, 5.0]) && reads.p50.is_some_and(|band| band.high < 1.02),
         "{reads:?}"
@@ -198,7 +198,7 @@ fn the_range_of_a_percentile_is_that_of_its_own_bucket() {
 fn the_default_slo_requires_two_replicas() {
     let advice = advice(Preset::LnkdSsd.legs(), &AdvisorSlo::default().to_string(), 4, 1, 4_000);
     assert!(
-        advice.met() > 0
+        advice.passing_count() > 0
             && advice
                 .rows
                 .iter()
@@ -252,10 +252,10 @@ fn a_run_of_a_row_measures_what_the_row_predicts() {
         lab.advance_to(end);
         let (report, staleness) = (lab.summary().report(), lab.measured().staleness);
         let measured = staleness.stale_rate.expect("reads");
-        println!("{sizes:?}: {measured} stale, {:?}", row.whole.p_stale);
-        assert!((measured / row.whole.p_stale.low - 1.0).abs() < 0.15, "{sizes:?}");
+        println!("{sizes:?}: {measured} stale, {:?}", row.all_up.p_stale);
+        assert!((measured / row.all_up.p_stale.low - 1.0).abs() < 0.15, "{sizes:?}");
         for (operations, predicted) in
-            [(&report.reads, row.whole.read_ms), (&report.writes, row.whole.write_ms)]
+            [(&report.reads, row.all_up.read_ms), (&report.writes, row.all_up.write_ms)]
         {
             let latency = operations.latency_ms;
             println!("{sizes:?}: {latency:?}, {predicted:?}");

@@ -121,7 +121,7 @@ fn a_report_is_english_in_every_language() {
         let answers = twins.compared_in_english();
         assert!(answers.first.is_some());
         let [run, other] = twins.sides();
-        let subject = Subject { run, other: Some((other, &answers)), base: None };
+        let subject = Subject { run, other: Some((other, &answers)), base_url: None };
         report(&subject, ReportFormat::Markdown)
     };
     let (german, english) = (write(), in_english(write));

@@ -51,7 +51,7 @@ fn of_two(texts: &[&str], base: Option<&str>, format: ReportFormat) -> String {
     twins.advance_to(second(5));
     let answers = twins.compared_in_english();
     let [run, other] = twins.sides();
-    report(&Subject { run, other: Some((other, &answers)), base }, format)
+    report(&Subject { run, other: Some((other, &answers)), base_url: base }, format)
 }
 
 /// Checks that a text is well-formed: every element ends, in the reverse order of the beginnings, and every ampersand
@@ -165,7 +165,7 @@ fn a_run_without_requests_can_be_reported() {
     let mut quiet = scenario("healthy");
     quiet.workload.on = false;
     let run = Lab::open(quiet).expect("possible");
-    let text = report(&Subject { run: &run, other: None, base: None }, ReportFormat::Markdown);
+    let text = report(&Subject { run: &run, other: None, base_url: None }, ReportFormat::Markdown);
     assert!(text.contains("| reads | 0, and 0 failed |"), "{text}");
     assert!(text.contains("There was no alert."));
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use proptest::prelude::*;
 use ringside_lab::{BuiltIn, Duration, Instant, Lab};
 use ringside_planning::sweep::{
-    Axis, Field, FinishedCells, PlanError, Rows, Shard, Sweep, SweepPlan,
+    Axis, Field, FinishedCells, PlanError, RowMode, Shard, Sweep, SweepPlan,
 };
 
 fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
@@ -49,7 +49,7 @@ fn lines() -> Vec<String> {
 #[test]
 fn a_row_combines_the_counts_of_its_runs() {
     let (sweep, cells) = &*WHOLE;
-    let table = sweep.table(cells, Rows::Finished);
+    let table = sweep.table(cells, RowMode::Finished);
     assert_eq!(table.rows.len(), 4);
     for (row, (r, rate)) in [(1, 50), (1, 200), (2, 50), (2, 200)].into_iter().enumerate() {
         let (mut reads, mut waited_us) = (0, Vec::new());
@@ -135,7 +135,7 @@ fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
 }
 
 #[test]
-fn a_part_file_says_which_program_made_which_runs() {
+fn a_shard_file_says_which_program_made_which_runs() {
     let program = |name: &str| {
         let plan = SweepPlan { program: name.to_owned(), ..plan(&["cluster.r=1..2"], 2) };
         Sweep::new(plan).expect("possible")
@@ -174,32 +174,32 @@ proptest! {
     /// Each line goes into one or more shard files. Lines are shuffled, the last line of a file may be cut off, and the
     /// files are joined in any order.
     #[test]
-    fn parts_joined_in_any_order_equal_the_whole(
+    fn shards_joined_in_any_order_equal_the_whole(
         shards_by_line in prop::collection::vec(prop::collection::vec(0..4_usize, 1..3), 12),
         lines in Just(lines()).prop_shuffle(),
         order in Just([0, 1, 2, 3]).prop_shuffle(),
         torn in prop::option::of(1..80_usize),
     ) {
         let (sweep, whole) = &*WHOLE;
-        let mut parts = [(); 4].map(|()| sweep.header().to_owned() + "\n");
-        for (line, parts_of_it) in lines.iter().zip(&shards_by_line) {
-            parts_of_it.iter().for_each(|&part| parts[part].extend([line, "\n"]));
+        let mut files = [(); 4].map(|()| sweep.header().to_owned() + "\n");
+        for (line, shards) in lines.iter().zip(&shards_by_line) {
+            shards.iter().for_each(|&shard| files[shard].extend([line, "\n"]));
         }
         let mut joined = FinishedCells::default();
-        for part in order {
-            parts[part].push_str(torn.map_or("", |length| &lines[0][..length]));
-            let read = joined.read(sweep, &parts[part]);
+        for shard in order {
+            files[shard].push_str(torn.map_or("", |length| &lines[0][..length]));
+            let read = joined.read(sweep, &files[shard]);
             prop_assert_eq!(read, Ok(()));
         }
         prop_assert_eq!(joined.text(sweep), whole.text(sweep));
         let other = Sweep::from_header(sweep.header()).expect("it is a header");
-        prop_assert_eq!(other.table(&joined, Rows::Finished), sweep.table(whole, Rows::Finished));
+        prop_assert_eq!(other.table(&joined, RowMode::Finished), sweep.table(whole, RowMode::Finished));
     }
 
     #[test]
     fn each_cell_belongs_to_one_shard(of in 1..20_u32, cell: u64) {
         let shard = |part: u32| format!("{part}/{of}").parse::<Shard>().expect("a part");
-        let holding: Vec<Shard> = (1..=of).map(shard).filter(|shard| shard.holds(cell)).collect();
-        prop_assert_eq!(holding, [shard(1).holding(cell)]);
+        let holding: Vec<Shard> = (1..=of).map(shard).filter(|shard| shard.contains(cell)).collect();
+        prop_assert_eq!(holding, [shard(1).shard_of(cell)]);
     }
 }

@@ -5,12 +5,12 @@ use ringside_lab::export::Transcript;
 use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::{BuiltIn, Instant, Lab, Scenario, Settings};
 use ringside_planning::workload;
-use ringside_planning::workload::{PRESETS, Workload};
+use ringside_planning::workload::{ImportedWorkload, PRESETS};
 
 const ZIPF: Distribution = Distribution::Zipf { exponent: 0.99 };
 
 /// The figures of a workload: the shares of reads, read-modify-writes and inserts, and the distribution.
-fn figures(workload: &Workload) -> (f64, f64, f64, Distribution) {
+fn figures(workload: &ImportedWorkload) -> (f64, f64, f64, Distribution) {
     let Workload { read_share, modify_share, insert_share, distribution, .. } = workload.settings;
     (read_share, modify_share, insert_share, distribution)
 }
@@ -55,7 +55,7 @@ fn the_presets_have_ycsbs_figures_and_are_what_its_files_are_read_as() {
 #[test]
 fn a_workload_leaves_the_rate_and_the_clients_of_the_scenario_unless_it_has_its_own() {
     let present = Workload { rate: 70.0, clients: 9, keys: 3, ..Workload::default() };
-    let over = |text: &str| workload::read("a file", text).expect(text).over(&present);
+    let over = |text: &str| workload::read("a file", text).expect(text).apply_to(&present);
     let settings =
         over("requestdistribution=hotspot\nhotspotdatafraction: 0.1\nhotspotopnfraction 0.9");
     assert_eq!((settings.rate, settings.clients, settings.keys), (70.0, 9, 3));
@@ -133,7 +133,7 @@ queries:
 #[test]
 fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
     let workload = workload::read("likes.yaml", PROFILE).expect("a profile");
-    let settings = workload.over(&Workload::default());
+    let settings = workload.apply_to(&Workload::default());
     assert_eq!((settings.read_share, settings.delete_share), (0.7, 2.0 / 3.0));
     assert_eq!((settings.rate, settings.clients, settings.keys), (300.0, 20, 10_000));
     assert_eq!(
@@ -145,7 +145,7 @@ fn the_mix_of_a_cassandra_stress_profile_is_that_of_its_last_command() {
         ]
     );
     let mixed = "cassandra-stress mixed ratio(write=1,read=3) -rate threads=4";
-    let settings = workload::read("a command", mixed).expect(mixed).over(&Workload::default());
+    let settings = workload::read("a command", mixed).expect(mixed).apply_to(&Workload::default());
     assert_eq!((settings.read_share, settings.clients), (0.75, 4));
 }
 
@@ -251,7 +251,8 @@ fn the_checker_finds_the_lost_updates_that_the_metrics_count() {
     // YCSB F as it is, with R = W = 1.
     let mut scenario = lost_update();
     let preset = workload::preset("ycsb-f").expect("known").expect("read");
-    scenario.workload = Workload { rate: 400.0, clients: 20, ..preset.over(&scenario.workload) };
+    scenario.workload =
+        Workload { rate: 400.0, clients: 20, ..preset.apply_to(&scenario.workload) };
     let [counted, found] = count_updates(scenario);
     assert_eq!(counted, found);
     assert!(found.1 > 10, "{found:?}");

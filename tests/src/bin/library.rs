@@ -27,7 +27,7 @@ mod work {
     use ringside_lab::{BuiltIn, Duration, Instant, Lab, Scenario};
     use ringside_planning::latencies;
     use ringside_planning::latencies::{Options, Unit};
-    use ringside_planning::sweep::{FinishedCells, Rows, Sweep, SweepPlan};
+    use ringside_planning::sweep::{FinishedCells, RowMode, Sweep, SweepPlan};
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 
@@ -196,6 +196,6 @@ mod work {
             let cell = sweep.run(number, &|| false).expect("it is possible");
             cells.add(&sweep, number, cell.expect("nothing stops it")).expect("it is a new one");
         }
-        black_box(sweep.table(&cells, Rows::Finished));
+        black_box(sweep.table(&cells, RowMode::Finished));
     }
 }

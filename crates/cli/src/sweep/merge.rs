@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::ExitCode;
 
-use ringside_planning::sweep::{FinishedCells, Rows, Sweep};
+use ringside_planning::sweep::{FinishedCells, RowMode, Sweep};
 
 use super::arguments::{Merge, Out};
 use super::output::{self, SweepSummary};
@@ -59,7 +59,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
         }
         warn(missing);
     }
-    let of = if arguments.each_seed { Rows::EachSeed } else { Rows::Begun };
+    let of = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Begun };
     let table = sweep.table(&cells, of);
     if let Some(out) = &arguments.out {
         replace(out.path(), &output::csv(&table)?)?;

@@ -12,7 +12,7 @@ use std::process::ExitCode;
 use std::thread;
 
 use ringside_lab::{Instant, Scenario};
-use ringside_planning::sweep::{FinishedCells, PlanError, Rows, Sweep as Planned, SweepPlan};
+use ringside_planning::sweep::{FinishedCells, PlanError, RowMode, Sweep as Planned, SweepPlan};
 
 use crate::identity::check_apart;
 use crate::problem::Problem;
@@ -49,7 +49,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
         note(&format!("{before} of {} runs are already finished", sweep.cells()));
     }
     let mut due = cells.missing(&sweep);
-    due.retain(|cell| arguments.shard.is_none_or(|shard| shard.holds(*cell)));
+    due.retain(|cell| arguments.shard.is_none_or(|shard| shard.contains(*cell)));
     let mut programs = cells.programs();
     if !due.is_empty() {
         programs.insert(sweep.program().to_owned());
@@ -71,7 +71,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
             due.len()
         ));
     }
-    let is_finished = due.iter().all(|cell| cells.has(*cell));
+    let is_finished = due.iter().all(|cell| cells.contains(*cell));
     finish(arguments, &sweep, &cells, part, before, is_finished)?;
     Ok(if is_finished { ExitCode::SUCCESS } else { ExitCode::from(STOPPED) })
 }
@@ -136,7 +136,7 @@ fn finish(
             format!("{counts} are in {out}")
         });
     }
-    let of = if arguments.each_seed { Rows::EachSeed } else { Rows::Finished };
+    let of = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Finished };
     let table = sweep.table(cells, of);
     let is_whole = cells.count() == sweep.cells();
     if let (Some(out), Some(part)) = (&arguments.out, part) {

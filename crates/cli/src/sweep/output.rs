@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_planning::sweep::{Field, FinishedCells, Impossible, Sweep, SweepTable};
+use ringside_planning::sweep::{Field, FinishedCells, ImpossibleCombination, Sweep, SweepTable};
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
@@ -21,7 +21,7 @@ pub(super) struct SweepSummary<'a> {
     /// The versions of the program that made the runs.
     pub(super) programs: BTreeSet<String>,
     /// Combinations that were left out.
-    pub(super) skipped: &'a [Impossible],
+    pub(super) skipped: &'a [ImpossibleCombination],
     /// The table, or `None` if a shard file is written instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) rows: Option<&'a SweepTable>,
@@ -106,8 +106,8 @@ const COLUMNS: [(&str, &str, Form); 12] = [
 
 /// Returns a table for people: the settings and the most important columns.
 pub(super) fn people(table: &SweepTable) -> String {
-    let has_seeds = table.columns.get(table.varied).is_some_and(|name| name == "seed");
-    let settings = table.varied + usize::from(has_seeds);
+    let has_seeds = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
+    let settings = table.varied_count + usize::from(has_seeds);
     // Each heading has two lines. That of a field is split at its last dot.
     let fields =
         table.columns[..settings].iter().map(|field| field.rsplit_once('.').unwrap_or(("", field)));

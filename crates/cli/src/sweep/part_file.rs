@@ -53,7 +53,7 @@ impl PartFile {
         if header != Some(sweep.header()) {
             part.append(sweep.header())?;
         }
-        if let Some(line) = shard.and_then(|shard| cells.note(shard)) {
+        if let Some(line) = shard.and_then(|shard| cells.record_shard(shard)) {
             part.append(&line)?;
         }
         Ok(part)

@@ -16,17 +16,17 @@ use ringside_lab::scenario::{LatencyModel, MAX_DURATION, PlacedTokens, Tokens};
 use ringside_lab::{BuiltIn, Scenario};
 
 /// The shortest mean time between two writes of a key.
-const SHORTEST_BETWEEN_WRITES: Duration = Duration::from_ms(1);
+const MIN_WRITE_INTERVAL: Duration = Duration::from_ms(1);
 /// The write rate that a scenario aims for. It is lower if [`MAX_KEYS`] limits the number of keys.
-const WRITES: f64 = 40.0;
+const WRITES_PER_SECOND: f64 = 40.0;
 /// The minimum number of operations per second in a scenario.
-const OPERATIONS: f64 = 400.0;
+const MIN_OPERATIONS_PER_SECOND: f64 = 400.0;
 /// The maximum number of keys in a scenario.
 const MAX_KEYS: f64 = 10_000.0;
 /// The number of nodes that a scenario has in addition to N, if the cluster size is unknown. They act as coordinators.
-const OTHERS: u16 = 3;
+const EXTRA_NODES: u16 = 3;
 /// The minimum request timeout of a scenario, in seconds.
-const SHORTEST_TIMEOUT_S: f64 = 10.0;
+const MIN_TIMEOUT_S: f64 = 10.0;
 
 /// The properties of an existing or planned cluster that predictions depend on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -60,7 +60,7 @@ impl Deployment {
         if self.models.is_empty() {
             return Err(ScenarioError::new("legs", "there are no latencies"));
         }
-        check_range("write_every", self.write_every, SHORTEST_BETWEEN_WRITES..=MAX_DURATION)?;
+        check_range("write_every", self.write_every, MIN_WRITE_INTERVAL..=MAX_DURATION)?;
         self.nodes.map_or(Ok(()), |nodes| check_range("nodes", nodes, 1..=u16::MAX))
     }
 
@@ -108,7 +108,7 @@ impl Deployment {
         .english()
         .clone_into(&mut scenario.description);
         scenario.duration = Duration::from_secs(60);
-        let nodes = self.nodes.unwrap_or(n + OTHERS).max(n).min(MAX_NODES);
+        let nodes = self.nodes.unwrap_or(n + EXTRA_NODES).max(n).min(MAX_NODES);
         let (nodes, regions) = regions(legs, n, nodes);
         if self.reads_to == pbs::ReadsTo::Quorum {
             scenario.store.quorum.ask = Ask::Quorum;
@@ -122,21 +122,22 @@ impl Deployment {
         // Evenly spaced tokens put the nodes on the ring in alphabetical order, so neighbours are in different regions.
         let placed = PlacedTokens { ring: nodes.into(), at: (0..u32::from(nodes)).collect() };
         cluster.tokens = Tokens::Placed(placed);
-        let figures = &row.whole;
-        let slowest_ms = figures.write_ms.greatest().max(figures.read_ms.greatest());
-        let timeout_s = (slowest_ms / 100.0).max(SHORTEST_TIMEOUT_S).ceil();
+        let figures = &row.all_up;
+        let slowest_ms =
+            figures.write_ms.highest_known_ms().max(figures.read_ms.highest_known_ms());
+        let timeout_s = (slowest_ms / 100.0).max(MIN_TIMEOUT_S).ceil();
         cluster.request_timeout = Duration::from_secs(timeout_s as u64);
         let network = &mut scenario.network;
         network.latency = LatencyModel::Constant(Duration::from_ms(1));
         (network.legs, network.regions) = (Some(latency_model::legs(legs)), regions);
         network.client_latency = LatencyModel::Constant(Duration::ZERO);
         network.client_timeout = Duration::from_secs(2 * timeout_s as u64);
-        let between_s = self.write_every.as_ms() / 1e3;
-        let keys = (WRITES * between_s).round().clamp(1.0, MAX_KEYS);
-        let writes = keys / between_s;
+        let write_interval_s = self.write_every.as_ms() / 1e3;
+        let keys = (WRITES_PER_SECOND * write_interval_s).round().clamp(1.0, MAX_KEYS);
+        let writes = keys / write_interval_s;
         let workload = &mut scenario.workload;
         workload.keys = keys as u32;
-        workload.rate = OPERATIONS.max(2.0 * writes);
+        workload.rate = MIN_OPERATIONS_PER_SECOND.max(2.0 * writes);
         workload.read_share = 1.0 - writes / workload.rate;
         scenario.check()?;
         Ok(scenario)
@@ -149,11 +150,11 @@ fn regions(legs: &pbs::Legs, n: u16, nodes: u16) -> (u16, Option<Regions>) {
         return (nodes, None);
     }
     let apart = duration(legs.remote_ms);
-    let of_nodes = legs.layouts.iter().flat_map(|layout| &layout.regions);
-    if let Some(last) = of_nodes.max() {
+    let node_regions = legs.layouts.iter().flat_map(|layout| &layout.regions);
+    if let Some(last_region) = node_regions.max() {
         // The delays come from a scenario, which assigns its nodes to regions in turn.
         let nodes = legs.layouts.iter().map(|layout| layout.regions.len() as u16).max();
-        return (nodes.unwrap_or(n), Some(Regions { count: last + 1, apart }));
+        return (nodes.unwrap_or(n), Some(Regions { count: last_region + 1, apart }));
     }
     // Each region needs a node that is not a replica, to act as a coordinator.
     ((nodes / n).max(2) * n, Some(Regions { count: n, apart }))

@@ -17,7 +17,7 @@ struct JsonRow<'a> {
     meets: bool,
     verdict: &'static str,
     #[serde(flatten)]
-    whole: &'a Figures,
+    all_up: &'a Figures,
     with_nodes_down: Option<&'a Figures>,
     messages: PerOperation,
     bytes: PerOperation,
@@ -34,14 +34,14 @@ impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
             facts: row.facts,
             meets: row.meets(),
             verdict: in_english(|| row.verdict()),
-            whole: &row.whole,
+            all_up: &row.all_up,
             with_nodes_down: row.degraded.as_ref(),
             messages: row.messages,
             bytes: row.bytes,
             guaranteed_replicas: row.guaranteed_replicas(),
             monotonic_reads: row.has_monotonic_reads(),
             is_on_front: row.is_on_front,
-            failures: reasons(row),
+            failures: english_reasons(row),
         }
     }
 }
@@ -67,7 +67,7 @@ impl Advice {
     pub fn csv(&self) -> String {
         let mut lines: Vec<String> = Vec::new();
         for row in &self.rows {
-            let fields = self.fields(row);
+            let fields = self.csv_fields(row);
             if lines.is_empty() {
                 let names: Vec<&str> = fields.iter().map(|(name, _)| name.as_str()).collect();
                 lines.push(names.join(","));
@@ -79,7 +79,7 @@ impl Advice {
     }
 
     /// Returns the name and the value of each column of a row.
-    fn fields(&self, row: &AdviceRow) -> Vec<(String, String)> {
+    fn csv_fields(&self, row: &AdviceRow) -> Vec<(String, String)> {
         let facts = row.facts;
         let mut fields: Vec<(String, String)> = [
             ("n", facts.n.to_string()),
@@ -99,9 +99,9 @@ impl Advice {
         ]
         .map(|(name, value)| (name.to_owned(), value))
         .into();
-        let whole = figures(&row.whole);
-        let degraded = row.degraded.as_ref().map(figures);
-        let mut add = |name: &str, band: Option<Band>| {
+        let all_up = named_figures(&row.all_up);
+        let degraded = row.degraded.as_ref().map(named_figures);
+        let mut add_band = |name: &str, band: Option<Band>| {
             for (end, value) in
                 [("low", band.map(|band| band.low)), ("high", band.map(|band| band.high))]
             {
@@ -109,35 +109,35 @@ impl Advice {
                 fields.push((format!("{name}_{end}"), value));
             }
         };
-        whole.iter().for_each(|(name, band)| add(name, *band));
+        all_up.iter().for_each(|(name, band)| add_band(name, *band));
         if self.down > 0 {
-            for (index, (name, _)) in whole.iter().enumerate() {
+            for (index, (name, _)) in all_up.iter().enumerate() {
                 let band = degraded
                     .as_ref()
                     .and_then(|figures| figures.get(index))
                     .and_then(|(_, band)| *band);
-                add(&format!("{name}_with_{}_down", self.down), band);
+                add_band(&format!("{name}_with_{}_down", self.down), band);
             }
         }
         // Reasons contain no quotation marks, so they need no escaping.
-        fields.push(("failures".to_owned(), format!("\"{}\"", reasons(row).join("; "))));
+        fields.push(("failures".to_owned(), format!("\"{}\"", english_reasons(row).join("; "))));
         fields.push(("verdict".to_owned(), in_english(|| row.verdict()).to_owned()));
         fields
     }
 
     /// Returns [`Self::table`] in Markdown, with an extra column that says why a choice misses the SLO.
     pub fn markdown(&self) -> String {
-        let why = ["why not".to_owned()]
+        let reasons_column = ["why not".to_owned()]
             .into_iter()
-            .chain(self.rows.iter().map(|row| reasons(row).join("; ")));
+            .chain(self.rows.iter().map(|row| english_reasons(row).join("; ")));
         let mut lines = self
             .table()
             .into_iter()
-            .zip(why)
-            .map(|(cells, why)| format!("| {} | {why} |\n", cells.join(" | ")));
-        let names = lines.next().unwrap_or_default();
-        let rule = format!("|{}---|\n", "---:|".repeat(names.matches(" | ").count()));
-        [names, rule].into_iter().chain(lines).collect()
+            .zip(reasons_column)
+            .map(|(cells, reasons)| format!("| {} | {reasons} |\n", cells.join(" | ")));
+        let header = lines.next().unwrap_or_default();
+        let separator = format!("|{}---|\n", "---:|".repeat(header.matches(" | ").count()));
+        [header, separator].into_iter().chain(lines).collect()
     }
 
     /// Returns the cells of a table of the main figures, with a header row. The columns are: N, R and W; the share of
@@ -146,59 +146,63 @@ impl Advice {
     /// for reads and for writes; and the verdict. Times are in milliseconds, and `?` means not measured.
     pub fn table(&self) -> Vec<Vec<String>> {
         let mut names: Vec<String> = ["N", "R", "W"].map(str::to_owned).into();
-        let times = self.rows.first().map_or(&[][..], |row| &row.whole.p_fresh);
-        let name = |fresh: &FreshAfter| {
+        let times = self.rows.first().map_or(&[][..], |row| &row.all_up.p_fresh);
+        let column_name = |fresh: &FreshAfter| {
             let after = duration(fresh.t_ms);
             if after == Duration::ZERO { "at once".to_owned() } else { after.to_string() }
         };
-        names.extend(times.iter().map(name));
-        let others = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
-        names.extend(others.map(str::to_owned));
-        let row = |row: &AdviceRow| {
-            let (facts, figures) = (row.facts, &row.whole);
+        names.extend(times.iter().map(column_name));
+        let other_names = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
+        names.extend(other_names.map(str::to_owned));
+        let cells_of = |row: &AdviceRow| {
+            let (facts, figures) = (row.facts, &row.all_up);
             let mut cells: Vec<String> =
                 [facts.n, facts.r, facts.w].map(|size| size.to_string()).into();
-            cells.extend(figures.p_fresh.iter().map(|fresh| percent(fresh.share)));
+            cells.extend(figures.p_fresh.iter().map(|fresh| format_percent(fresh.share)));
             cells.extend([
-                percent(figures.p_stale),
-                ms(figures.t_visibility_ms.p99_9),
-                ms(figures.read_ms.p99),
-                ms(figures.write_ms.p99),
+                format_percent(figures.p_stale),
+                format_ms(figures.t_visibility_ms.p99_9),
+                format_ms(figures.read_ms.p99),
+                format_ms(figures.write_ms.p99),
                 (row.messages.read + row.messages.write).to_string(),
                 format!("{}/{}", facts.reads_survive, facts.writes_survive),
                 if row.is_undecided() { "?" } else { in_english(|| row.verdict()) }.to_owned(),
             ]);
             cells
         };
-        [names].into_iter().chain(self.rows.iter().map(row)).collect()
+        [names].into_iter().chain(self.rows.iter().map(cells_of)).collect()
     }
 }
 
 /// Returns the reasons why a choice does not meet the SLO, in English.
-fn reasons(row: &AdviceRow) -> Vec<String> {
+fn english_reasons(row: &AdviceRow) -> Vec<String> {
     in_english(|| row.reasons())
 }
 
 /// Lists the figures with their CSV column names.
-fn figures(of: &Figures) -> Vec<(String, Option<Band>)> {
-    let fresh =
+fn named_figures(figures: &Figures) -> Vec<(String, Option<Band>)> {
+    let fresh_column =
         |fresh: &FreshAfter| (format!("p_fresh_after_{}_ms", fresh.t_ms), Some(fresh.share));
-    let mut named: Vec<(String, Option<Band>)> = of.p_fresh.iter().map(fresh).collect();
-    named.push(("p_stale".to_owned(), Some(of.p_stale)));
-    let groups =
-        [("t_visibility", of.t_visibility_ms), ("read", of.read_ms), ("write", of.write_ms)];
+    let mut columns: Vec<(String, Option<Band>)> =
+        figures.p_fresh.iter().map(fresh_column).collect();
+    columns.push(("p_stale".to_owned(), Some(figures.p_stale)));
+    let groups = [
+        ("t_visibility", figures.t_visibility_ms),
+        ("read", figures.read_ms),
+        ("write", figures.write_ms),
+    ];
     for (name, percentiles) in groups {
         let PercentileBands { p50, p99, p99_9 } = percentiles;
         for (percentile, band) in [("p50", p50), ("p99", p99), ("p99.9", p99_9)] {
-            named.push((format!("{name}_{percentile}_ms"), band));
+            columns.push((format!("{name}_{percentile}_ms"), band));
         }
     }
-    named
+    columns
 }
 
 /// Formats a range of shares as percentages: `43.9%`, `38.1-52%`.
-fn percent(band: Band) -> String {
-    let digits = |share: f64| {
+fn format_percent(band: Band) -> String {
+    let format_number = |share: f64| {
         let percent = share * 100.0;
         // Percentages close to 0 or 100 need more decimals.
         let decimals = match percent.min(100.0 - percent) {
@@ -206,35 +210,35 @@ fn percent(band: Band) -> String {
             0.01.. => 2,
             _ => 3,
         };
-        short(format!("{percent:.decimals$}"))
+        trim_trailing_zeros(format!("{percent:.decimals$}"))
     };
-    format!("{}%", range(&digits(band.low), &digits(band.high)))
+    format!("{}%", format_range(&format_number(band.low), &format_number(band.high)))
 }
 
 /// Formats a range of times in milliseconds with up to three significant digits: `0.66`, `11-20.9`, or `?` if it is
 /// unknown.
-fn ms(band: Option<Band>) -> String {
+fn format_ms(band: Option<Band>) -> String {
     let Some(band) = band else { return "?".to_owned() };
-    let digits = |ms: f64| {
+    let format_number = |ms: f64| {
         let decimals = match ms {
             100.0.. => 0,
             10.0.. => 1,
             _ => 2,
         };
-        short(format!("{ms:.decimals$}"))
+        trim_trailing_zeros(format!("{ms:.decimals$}"))
     };
-    range(&digits(band.low), &digits(band.high))
+    format_range(&format_number(band.low), &format_number(band.high))
 }
 
-fn range(low: &str, high: &str) -> String {
+fn format_range(low: &str, high: &str) -> String {
     if low == high { low.to_owned() } else { format!("{low}-{high}") }
 }
 
 /// Removes trailing zeros after the decimal point.
-fn short(digits: String) -> String {
-    if digits.contains('.') {
-        digits.trim_end_matches('0').trim_end_matches('.').to_owned()
+fn trim_trailing_zeros(number: String) -> String {
+    if number.contains('.') {
+        number.trim_end_matches('0').trim_end_matches('.').to_owned()
     } else {
-        digits
+        number
     }
 }

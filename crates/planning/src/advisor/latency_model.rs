@@ -9,20 +9,20 @@ use ringside_lab::scenario::{LatencyModel, LegModels, Legs, MAX_DURATION, Part, 
 
 /// The quantiles between which a distribution is interpolated linearly. They give 16 intervals, the maximum for a
 /// mixture, and are denser in the tail. The last quantile is below 1, because some tails are unbounded.
-const CUTS: [f64; 17] = [
+const KNOTS: [f64; 17] = [
     0.0, 0.01, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 0.99, 0.995, 0.999,
     0.999_99,
 ];
 
 /// Converts the delays of the four legs into a scenario's form: the name of a preset, or a model for each leg.
 pub(super) fn legs(legs: &pbs::Legs) -> Legs {
-    let is_it = |preset: &Preset| {
-        let of_preset = preset.legs();
-        [&of_preset.w, &of_preset.a, &of_preset.r, &of_preset.s]
+    let matches_legs = |preset: &Preset| {
+        let preset_legs = preset.legs();
+        [&preset_legs.w, &preset_legs.a, &preset_legs.r, &preset_legs.s]
             == [&legs.w, &legs.a, &legs.r, &legs.s]
     };
     // WAN has the same delays as LNKD-DISK. The scenario's regions add its distances.
-    Preset::ALL.into_iter().find(is_it).map_or_else(
+    Preset::ALL.into_iter().find(matches_legs).map_or_else(
         || {
             let [w, a, r, s] = [&legs.w, &legs.a, &legs.r, &legs.s].map(|leg| Some(model(leg)));
             Legs::Own(LegModels { w, a, r, s })
@@ -33,10 +33,10 @@ pub(super) fn legs(legs: &pbs::Legs) -> Legs {
 
 /// Converts a distribution of delays into a latency model. A scenario cannot hold a table, a nested mixture, or a
 /// mixture of more than 16 parts. These become a mixture of uniform distributions that matches the original at each of
-/// the [`CUTS`].
+/// the [`KNOTS`].
 fn model(delay: &Delay) -> LatencyModel {
     if let Delay::Mixture(parts) = delay
-        && parts.len() < CUTS.len()
+        && parts.len() < KNOTS.len()
     {
         let part = |(weight, part): &(f64, Delay)| {
             Some(Part { weight: *weight, latency: part_model(part)? })
@@ -46,7 +46,7 @@ fn model(delay: &Delay) -> LatencyModel {
         }
     }
     let simple = part_model(delay).as_ref().map(LatencyModel::from);
-    simple.unwrap_or_else(|| LatencyModel::Mixture(cut(delay)))
+    simple.unwrap_or_else(|| LatencyModel::Mixture(piecewise_uniform(delay)))
 }
 
 /// Returns the model of a distribution, or `None` if it is a table or a mixture.
@@ -64,10 +64,10 @@ fn part_model(delay: &Delay) -> Option<PartModel> {
     })
 }
 
-/// Approximates a delay by one uniform distribution between each pair of neighbouring [`CUTS`].
-fn cut(delay: &Delay) -> Vec<Part> {
-    let ends = CUTS.map(|share| quantile(delay, share));
-    let shares = CUTS.windows(2).map(|cuts| cuts[1] - cuts[0]);
+/// Approximates a delay by one uniform distribution between each pair of neighbouring [`KNOTS`].
+fn piecewise_uniform(delay: &Delay) -> Vec<Part> {
+    let ends = KNOTS.map(|share| quantile(delay, share));
+    let shares = KNOTS.windows(2).map(|knots| knots[1] - knots[0]);
     let part = |(weight, ends): (f64, &[Duration])| {
         let (min, max) = (ends[0], ends[1]);
         let latency =

@@ -26,13 +26,13 @@
 mod deployment;
 mod export;
 mod latency_model;
+mod parse;
 mod predictions;
 mod ranking;
 mod row;
 mod sentences;
 mod slo;
 mod traffic;
-mod typed;
 
 use std::ops::{Range, RangeInclusive};
 
@@ -65,19 +65,19 @@ const MAX_REPLICAS: u16 = 12;
 pub struct Advisor {
     deployment: Deployment,
     slo: AdvisorSlo,
-    down: u16,
+    replicas_down: u16,
     ranges: Ranges,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
-    sizes: Vec<Size>,
+    grids_by_n: Vec<GridsForN>,
 }
 
 /// The predictions for one N. Each grid covers all R and W, and there is one grid for each entry of [`Ranges::legs`].
 #[derive(Clone, Debug)]
-struct Size {
+struct GridsForN {
     n: u16,
     /// The predictions with all replicas up.
-    whole: Vec<QuorumGrid>,
+    all_up: Vec<QuorumGrid>,
     /// The predictions with some replicas down. Empty if no replica is down, or if all would be.
     degraded: Vec<QuorumGrid>,
 }
@@ -133,12 +133,12 @@ impl Advisor {
             };
             legs.map(grid).collect::<Result<Vec<_>, _>>()
         };
-        let size = |n| {
+        let grids_for_n = |n| {
             let degraded = if (1..n).contains(&down) { grids(n, down)? } else { Vec::new() };
-            Ok(Size { n, whole: grids(n, 0)?, degraded })
+            Ok(GridsForN { n, all_up: grids(n, 0)?, degraded })
         };
-        let sizes = n.map(size).collect::<Result<_, ScenarioError>>()?;
-        Ok(Self { deployment, slo, down, ranges, times_ms, sizes })
+        let grids_by_n = n.map(grids_for_n).collect::<Result<_, ScenarioError>>()?;
+        Ok(Self { deployment, slo, replicas_down: down, ranges, times_ms, grids_by_n })
     }
 
     /// Runs the trials with these numbers, skipping any that have already run. After 200,000 trials, a share is
@@ -156,22 +156,25 @@ impl Advisor {
     /// Fails if `other` was created with different arguments, or has run some of the same trials. `self` is then
     /// unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
-        let sizes = |advisor: &Self| -> Vec<(u16, usize)> {
-            advisor.sizes.iter().map(|size| (size.n, size.degraded.len())).collect()
+        let shapes = |advisor: &Self| -> Vec<(u16, usize)> {
+            advisor.grids_by_n.iter().map(|grids| (grids.n, grids.degraded.len())).collect()
         };
         let is_same = self.deployment == other.deployment
-            && (&self.slo, self.down) == (&other.slo, other.down)
-            && sizes(self) == sizes(other);
+            && (&self.slo, self.replicas_down) == (&other.slo, other.replicas_down)
+            && shapes(self) == shapes(other);
         if !is_same {
             return Err(MergeError::Different);
         }
         // All grids have run the same trials, so either every merge succeeds or the first merge fails.
-        let others = other.sizes.iter().flat_map(|size| size.whole.iter().chain(&size.degraded));
-        self.grids_mut().zip(others).try_for_each(|(grid, other)| grid.merge(other))
+        let other_grids =
+            other.grids_by_n.iter().flat_map(|grids| grids.all_up.iter().chain(&grids.degraded));
+        self.grids_mut().zip(other_grids).try_for_each(|(grid, other)| grid.merge(other))
     }
 
     fn grids_mut(&mut self) -> impl Iterator<Item = &mut QuorumGrid> {
-        self.sizes.iter_mut().flat_map(|size| size.whole.iter_mut().chain(&mut size.degraded))
+        self.grids_by_n
+            .iter_mut()
+            .flat_map(|grids| grids.all_up.iter_mut().chain(&mut grids.degraded))
     }
 
     /// Returns the deployment that the predictions are for.
@@ -181,46 +184,51 @@ impl Advisor {
 
     /// Ranks the choices by the trials that have run so far.
     pub fn advice(&self) -> Advice {
-        let trials = self.sizes.first().and_then(|size| size.whole.first());
-        let mut rows: Vec<AdviceRow> = self.sizes.iter().flat_map(|size| self.rows(size)).collect();
+        let first_grid = self.grids_by_n.first().and_then(|grids| grids.all_up.first());
+        let mut rows: Vec<AdviceRow> =
+            self.grids_by_n.iter().flat_map(|grids| self.rows(grids)).collect();
         rank(&mut rows);
         Advice {
             slo: self.slo.clone(),
             write_every: self.deployment.write_every,
-            down: self.down,
+            down: self.replicas_down,
             reads_to: self.deployment.reads_to,
-            trials: trials.map_or(0, QuorumGrid::trials),
+            trials: first_grid.map_or(0, QuorumGrid::trials),
             rows,
         }
     }
 
     /// Returns a row for each R and W of one N.
-    fn rows<'a>(&'a self, size: &'a Size) -> impl Iterator<Item = AdviceRow> + 'a {
-        let pairs = (1..=size.n).flat_map(|r| (1..=size.n).map(move |w| (r, w)));
+    fn rows<'a>(&'a self, n_grids: &'a GridsForN) -> impl Iterator<Item = AdviceRow> + 'a {
+        let pairs = (1..=n_grids.n).flat_map(|r| (1..=n_grids.n).map(move |w| (r, w)));
         pairs.filter_map(move |(r, w)| {
-            let of = |grids: &'a [QuorumGrid], down: u16| Predictions {
+            let predictions_from = |grids: &'a [QuorumGrid], down: u16| Predictions {
                 ranges: &self.ranges,
                 choices: grids
                     .iter()
                     .map(|grid| Choice { grid, r, w, times_ms: &self.times_ms })
                     .collect(),
                 write_every_ms: self.deployment.write_every.as_ms(),
-                overlaps: r + w > size.n.saturating_sub(down),
+                overlaps: r + w > n_grids.n.saturating_sub(down),
             };
-            let (whole, degraded) = (of(&size.whole, 0), of(&size.degraded, self.down));
-            let asked = if self.deployment.reads_to == ReadsTo::Quorum { r } else { size.n };
-            let facts = QuorumFacts::new(size.n, r, w).ok()?;
-            let mut failures = whole.failures(&self.slo, 0);
-            if self.down > 0 {
+            let (all_up, degraded) = (
+                predictions_from(&n_grids.all_up, 0),
+                predictions_from(&n_grids.degraded, self.replicas_down),
+            );
+            let replicas_asked =
+                if self.deployment.reads_to == ReadsTo::Quorum { r } else { n_grids.n };
+            let facts = QuorumFacts::new(n_grids.n, r, w).ok()?;
+            let mut failures = all_up.failures(&self.slo, 0);
+            if self.replicas_down > 0 {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
             sort_by_key(&mut failures, Failure::is_unknown);
             Some(AdviceRow {
                 facts,
-                whole: whole.figures(&self.slo)?,
+                all_up: all_up.figures(&self.slo)?,
                 degraded: degraded.figures(&self.slo),
-                messages: traffic::messages(size.n, asked),
-                bytes: traffic::bytes(size.n, asked, self.deployment.value_bytes),
+                messages: traffic::messages(n_grids.n, replicas_asked),
+                bytes: traffic::bytes(n_grids.n, replicas_asked, self.deployment.value_bytes),
                 failures,
                 is_on_front: false,
             })
@@ -232,21 +240,21 @@ impl Advisor {
         &self,
         facts: QuorumFacts,
         degraded: &Predictions<'_>,
-        known: &[Failure],
+        all_up_failures: &[Failure],
     ) -> Vec<Failure> {
-        let down = self.down;
-        let (no_reads, no_writes) = (facts.reads_survive < down, facts.writes_survive < down);
-        if no_reads || no_writes {
-            let reads = no_reads.then_some(Failure::NoReads { down });
+        let down = self.replicas_down;
+        let (reads_fail, writes_fail) = (facts.reads_survive < down, facts.writes_survive < down);
+        if reads_fail || writes_fail {
+            let reads = reads_fail.then_some(Failure::NoReads { down });
             return reads
                 .into_iter()
-                .chain(no_writes.then_some(Failure::NoWrites { down }))
+                .chain(writes_fail.then_some(Failure::NoWrites { down }))
                 .collect();
         }
         // Report each part of the SLO once, unless it was only unknown with all replicas up and is now missed.
         let is_new = |failure: &Failure| {
-            !known.iter().any(|existing| {
-                existing.part() == failure.part()
+            !all_up_failures.iter().any(|existing| {
+                existing.requirement() == failure.requirement()
                     && (!existing.is_unknown() || failure.is_unknown())
             })
         };
@@ -268,15 +276,16 @@ impl Advice {
 
     /// Lists the choices whose latencies were measured, each with its read latency plus its write latency in
     /// milliseconds. [`Self::has_p99`] says which percentile is used.
-    pub fn slowness(&self) -> impl Iterator<Item = (&AdviceRow, f64)> {
+    pub fn total_latencies(&self) -> impl Iterator<Item = (&AdviceRow, f64)> {
         let has_p99 = self.has_p99();
-        let both = self.rows.iter().map(move |row| (row, ranking::losses(row, has_p99)));
-        both.map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
+        let criteria = self.rows.iter().map(move |row| (row, ranking::criteria(row, has_p99)));
+        criteria
+            .map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
             .filter(|entry| entry.1.is_finite())
     }
 
     /// Returns the number of choices that meet the SLO. They come first in `rows`.
-    pub fn met(&self) -> usize {
+    pub fn passing_count(&self) -> usize {
         self.rows.iter().take_while(|row| row.meets()).count()
     }
 }

@@ -3,7 +3,7 @@
 use ringside_staleness::pbs::{Quantile, QuorumGrid};
 
 use super::{AdvisorSlo, Band, Failure, Figures, FreshAfter, PercentileBands, Requirement};
-use crate::latencies::{Outcomes, Ranges, Shares, Span, Time};
+use crate::latencies::{Ranges, ShareRange, TimeKind, TimeRange, TrialResults};
 
 /// The results of one choice in a grid.
 #[derive(Clone, Copy, Debug)]
@@ -15,7 +15,7 @@ pub(super) struct Choice<'a> {
     pub(super) times_ms: &'a [f64],
 }
 
-impl Outcomes for Choice<'_> {
+impl TrialResults for Choice<'_> {
     fn trials(&self) -> u32 {
         self.grid.trials()
     }
@@ -25,11 +25,11 @@ impl Outcomes for Choice<'_> {
         Some([*self.grid.p_fresh(self.r, self.w)?.get(index)?; 2])
     }
 
-    fn time(&self, time: Time, quantile: f64) -> Option<Quantile> {
+    fn time(&self, time: TimeKind, quantile: f64) -> Option<Quantile> {
         let value_ms = match time {
-            Time::Visibility => self.grid.t_visibility_ms(self.r, self.w, quantile),
-            Time::Read => self.grid.read_ms(self.r, quantile),
-            Time::Write => self.grid.write_ms(self.w, quantile),
+            TimeKind::Visibility => self.grid.t_visibility_ms(self.r, self.w, quantile),
+            TimeKind::Read => self.grid.read_ms(self.r, quantile),
+            TimeKind::Write => self.grid.write_ms(self.w, quantile),
         }?;
         Some(Quantile { quantile, value_ms, low_ms: value_ms, high_ms: Some(value_ms) })
     }
@@ -50,32 +50,36 @@ impl Predictions<'_> {
     /// Returns the figures, or `None` if fewer than R or W replicas are up, and before the first trial.
     pub(super) fn figures(&self, slo: &AdvisorSlo) -> Option<Figures> {
         self.choices.first()?;
-        let percentiles = |time: Time| {
-            let at = |quantile| {
-                let Span { low, high } = self.time(time, quantile)?;
+        let percentiles = |time: TimeKind| {
+            let band_at = |quantile| {
+                let TimeRange { low, high } = self.time(time, quantile)?;
                 Some(Band { low, high: high? })
             };
-            PercentileBands { p50: at(0.5), p99: at(0.99), p99_9: at(0.999) }
+            PercentileBands { p50: band_at(0.5), p99: band_at(0.99), p99_9: band_at(0.999) }
         };
-        let fresh = |t_ms: f64| Some(FreshAfter { t_ms, share: self.p_fresh(t_ms)?.all.into() });
+        let fresh =
+            |t_ms: f64| Some(FreshAfter { t_ms, share: self.p_fresh(t_ms)?.overall.into() });
         Some(Figures {
             p_fresh: slo.times_ms().into_iter().map(fresh).collect::<Option<_>>()?,
-            p_stale: self.p_stale()?.all.into(),
-            t_visibility_ms: percentiles(Time::Visibility),
-            read_ms: percentiles(Time::Read),
-            write_ms: percentiles(Time::Write),
+            p_stale: self.p_stale()?.overall.into(),
+            t_visibility_ms: percentiles(TimeKind::Visibility),
+            read_ms: percentiles(TimeKind::Read),
+            write_ms: percentiles(TimeKind::Write),
         })
     }
 
     /// Returns the requirements of an SLO that are not met while `down` replicas are down.
     pub(super) fn failures(&self, slo: &AdvisorSlo, down: u16) -> Vec<Failure> {
-        slo.parts().iter().filter_map(|part| self.failure(part, down)).collect()
+        slo.requirements()
+            .iter()
+            .filter_map(|requirement| self.failure(requirement, down))
+            .collect()
     }
 
-    fn failure(&self, part: &Requirement, down: u16) -> Option<Failure> {
-        let of_shares = |shares: Shares| (shares.measured.into(), shares.all.into());
-        let of_time = |time: Time| {
-            let Span { low, high } = self.time(time, part.share())?;
+    fn failure(&self, requirement: &Requirement, down: u16) -> Option<Failure> {
+        let share_bands = |shares: ShareRange| (shares.measured.into(), shares.overall.into());
+        let time_bands = |time: TimeKind| {
+            let TimeRange { low, high } = self.time(time, requirement.share())?;
             Some((
                 Band { low, high: high.unwrap_or(low) },
                 Band { low, high: high.unwrap_or(f64::INFINITY) },
@@ -83,41 +87,42 @@ impl Predictions<'_> {
         };
         let replicas = Band::from([self.choices.first()?.w.into(); 2]);
         // The range from measured times alone, and the full range, which includes the unmeasured tail.
-        let (measured, value) = match part {
-            Requirement::Fresh { after, .. } => of_shares(self.p_fresh(after.as_ms())?),
-            Requirement::Stale { .. } => of_shares(self.p_stale()?),
-            Requirement::Read { .. } => of_time(Time::Read)?,
-            Requirement::Write { .. } => of_time(Time::Write)?,
+        let (measured, value) = match requirement {
+            Requirement::Fresh { after, .. } => share_bands(self.p_fresh(after.as_ms())?),
+            Requirement::Stale { .. } => share_bands(self.p_stale()?),
+            Requirement::Read { .. } => time_bands(TimeKind::Read)?,
+            Requirement::Write { .. } => time_bands(TimeKind::Write)?,
             Requirement::Replicas { .. } => (replicas, replicas),
         };
-        let part = part.clone();
-        match (part.is_met(measured), part.is_met(value)) {
+        let requirement = requirement.clone();
+        match (requirement.is_met(measured), requirement.is_met(value)) {
             (_, true) => None,
-            (true, false) => Some(Failure::Unknown { part, value, down }),
-            (false, false) => Some(Failure::Missed { part, value, down }),
+            (true, false) => Some(Failure::Unknown { requirement, value, down }),
+            (false, false) => Some(Failure::Missed { requirement, value, down }),
         }
     }
 
-    fn time(&self, time: Time, quantile: f64) -> Option<Span> {
-        if time == Time::Visibility && self.overlaps {
-            return Some(Span { low: 0.0, high: Some(0.0) });
+    fn time(&self, time: TimeKind, quantile: f64) -> Option<TimeRange> {
+        if time == TimeKind::Visibility && self.overlaps {
+            return Some(TimeRange { low: 0.0, high: Some(0.0) });
         }
-        let all = self.ranges.models.iter().map(|model| model.time(&self.choices, time, quantile));
-        all.reduce(|one, other| Some(one?.and(other?)))?
+        let per_model =
+            self.ranges.models.iter().map(|model| model.time(&self.choices, time, quantile));
+        per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 
-    fn p_fresh(&self, t_ms: f64) -> Option<Shares> {
-        let all = self.ranges.models.iter().map(|model| model.fresh(&self.choices, t_ms));
-        all.reduce(|one, other| Some(one?.and(other?)))?
+    fn p_fresh(&self, t_ms: f64) -> Option<ShareRange> {
+        let per_model = self.ranges.models.iter().map(|model| model.fresh(&self.choices, t_ms));
+        per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 
-    fn p_stale(&self) -> Option<Shares> {
+    fn p_stale(&self) -> Option<ShareRange> {
         // Scaling all delays by a ratio has the same effect as scaling the write rate by that ratio.
         let share = |index: usize, ratio: f64| {
             let Choice { grid, r, w, .. } = self.choices[index];
             grid.p_stale(r, w, self.write_every_ms / ratio)
         };
-        let all = self.ranges.models.iter().map(|model| model.growing(share));
-        all.reduce(|one, other| Some(one?.and(other?)))?
+        let per_model = self.ranges.models.iter().map(|model| model.increasing_share(share));
+        per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 }

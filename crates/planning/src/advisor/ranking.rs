@@ -8,12 +8,12 @@ use super::{AdviceRow, PercentileBands};
 /// Also marks the choices on the Pareto front.
 pub(super) fn rank(rows: &mut [AdviceRow]) {
     let has_p99 = has_p99(rows);
-    let all: Vec<[f64; 3]> = rows.iter().map(|row| losses(row, has_p99)).collect();
-    for (row, own) in rows.iter_mut().zip(&all) {
-        row.is_on_front = !all.iter().any(|other| is_better(other, own));
+    let all_criteria: Vec<[f64; 3]> = rows.iter().map(|row| criteria(row, has_p99)).collect();
+    for (row, row_criteria) in rows.iter_mut().zip(&all_criteria) {
+        row.is_on_front = !all_criteria.iter().any(|other| dominates(other, row_criteria));
     }
     sort_by_key(rows, |row| {
-        let [read_ms, write_ms, _] = losses(row, has_p99);
+        let [read_ms, write_ms, _] = criteria(row, has_p99);
         // Non-negative floats sort in the same order as their bits.
         let latency = (read_ms + write_ms).to_bits();
         let messages = row.messages.read + row.messages.write;
@@ -25,21 +25,22 @@ pub(super) fn rank(rows: &mut [AdviceRow]) {
 
 /// Whether the 99th percentiles of any choice were measured. If not, choices are compared by their medians.
 pub(super) fn has_p99(rows: &[AdviceRow]) -> bool {
-    rows.iter().any(|row| row.whole.read_ms.p99.and(row.whole.write_ms.p99).is_some())
+    rows.iter().any(|row| row.all_up.read_ms.p99.and(row.all_up.write_ms.p99).is_some())
 }
 
 /// Returns the criteria by which choices are compared: read latency, write latency and the share of stale reads. Lower
 /// is better. A latency that was not measured is infinite.
-pub(super) fn losses(row: &AdviceRow, has_p99: bool) -> [f64; 3] {
-    let figures = &row.whole;
-    let ms = |of: PercentileBands| {
-        if has_p99 { of.p99 } else { of.p50 }.map_or(f64::INFINITY, |band| band.high)
+pub(super) fn criteria(row: &AdviceRow, has_p99: bool) -> [f64; 3] {
+    let figures = &row.all_up;
+    let latency_ms = |percentiles: PercentileBands| {
+        if has_p99 { percentiles.p99 } else { percentiles.p50 }
+            .map_or(f64::INFINITY, |band| band.high)
     };
-    [ms(figures.read_ms), ms(figures.write_ms), figures.p_stale.high]
+    [latency_ms(figures.read_ms), latency_ms(figures.write_ms), figures.p_stale.high]
 }
 
 /// Whether `one` is at least as good as `other` in every criterion, and better in at least one.
-fn is_better(one: &[f64; 3], other: &[f64; 3]) -> bool {
+fn dominates(one: &[f64; 3], other: &[f64; 3]) -> bool {
     let pairs = || one.iter().zip(other);
     pairs().all(|(one, other)| one <= other) && pairs().any(|(one, other)| one < other)
 }

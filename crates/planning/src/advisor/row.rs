@@ -11,7 +11,7 @@ pub struct AdviceRow {
     /// N, R and W, and the facts that do not depend on delays: the overlap, and the failures that the choice survives.
     pub facts: QuorumFacts,
     /// The predicted figures with all replicas up.
-    pub whole: Figures,
+    pub all_up: Figures,
     /// The predicted figures with some replicas down. `None` if that was not requested, or if reads or writes would
     /// fail.
     pub degraded: Option<Figures>,
@@ -86,7 +86,7 @@ pub enum Failure {
     /// A requirement is missed under at least one latency model.
     Missed {
         /// The requirement that is missed.
-        part: Requirement,
+        requirement: Requirement,
         /// The predicted value: a share from 0 to 1, a number of replicas, or milliseconds. A time's upper end is
         /// infinite if it lies beyond the measured percentiles.
         value: Band,
@@ -96,7 +96,7 @@ pub enum Failure {
     /// A requirement cannot be decided, because it depends on times above the highest measured percentile.
     Unknown {
         /// The requirement that cannot be decided.
-        part: Requirement,
+        requirement: Requirement,
         /// The range of the value.
         value: Band,
         /// The number of replicas that are down then.
@@ -122,7 +122,7 @@ impl From<[f64; 2]> for Band {
 
 impl PercentileBands {
     /// Returns the upper end of the highest known percentile, or zero if none is known.
-    pub(super) fn greatest(self) -> f64 {
+    pub(super) fn highest_known_ms(self) -> f64 {
         self.p99_9.or(self.p99).or(self.p50).map_or(0.0, |band| band.high)
     }
 }
@@ -157,9 +157,11 @@ impl Failure {
     }
 
     /// Returns the requirement that is not met, or `None` if the failure is that operations fail.
-    pub const fn part(&self) -> Option<&Requirement> {
+    pub const fn requirement(&self) -> Option<&Requirement> {
         match self {
-            Self::Missed { part, .. } | Self::Unknown { part, .. } => Some(part),
+            Self::Missed { requirement, .. } | Self::Unknown { requirement, .. } => {
+                Some(requirement)
+            }
             Self::NoReads { .. } | Self::NoWrites { .. } => None,
         }
     }

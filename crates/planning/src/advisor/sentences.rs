@@ -31,22 +31,27 @@ impl AdviceRow {
     /// many nodes can fail unnoticed, how many without a loss of data, and what share of the data each node holds.
     /// `nodes` is the number of nodes, if it is known.
     pub fn answers(&self, advice: &Advice, nodes: Option<u16>) -> [String; 4] {
-        [self.consistency(advice), self.unnoticed(), self.durability(), self.share_of_data(nodes)]
+        [
+            self.consistency(advice),
+            self.availability(),
+            self.durability(),
+            self.share_of_data(nodes),
+        ]
     }
 
     fn consistency(&self, advice: &Advice) -> String {
         if self.facts.overlap > 0 {
             return text!("Reads always see the last acknowledged write.").to_owned();
         }
-        let PercentileBands { p50, p99, p99_9 } = self.whole.t_visibility_ms;
-        let known = [(p99_9, 0.999), (p99, 0.99), (p50, 0.5)];
-        let known = known.into_iter().find_map(|(band, share)| Some((band?, share)));
+        let PercentileBands { p50, p99, p99_9 } = self.all_up.t_visibility_ms;
+        let percentiles = [(p99_9, 0.999), (p99, 0.99), (p50, 0.5)];
+        let highest_known = percentiles.into_iter().find_map(|(band, share)| Some((band?, share)));
         let stale = text!(
             "Reads can be stale: {stale} miss the last write if a key is written every {every}.",
-            stale = share(self.whole.p_stale),
+            stale = share(self.all_up.p_stale),
             every = configured_duration(advice.write_every)
         );
-        let Some((visible_ms, fresh)) = known else { return stale };
+        let Some((visible_ms, fresh)) = highest_known else { return stale };
         let fresh = text!(
             "{fresh} of reads see a write {time} after it succeeds.",
             time = time(visible_ms),
@@ -55,7 +60,7 @@ impl AdviceRow {
         format!("{stale} {fresh}")
     }
 
-    fn unnoticed(&self) -> String {
+    fn availability(&self) -> String {
         match self.facts.reads_survive.min(self.facts.writes_survive) {
             0 => text!("No replica may fail, because reads or writes need all of them.").to_owned(),
             nodes => count!(
@@ -100,7 +105,8 @@ impl Failure {
     /// Describes the reason, as a clause: `read p99 <= 2ms: 4.12 ms`.
     pub fn describe(&self) -> String {
         match self {
-            Self::Missed { part, value, down } | Self::Unknown { part, value, down } => {
+            Self::Missed { requirement: part, value, down }
+            | Self::Unknown { requirement: part, value, down } => {
                 let value = match part {
                     Requirement::Fresh { .. } | Requirement::Stale { .. } => share(*value),
                     Requirement::Read { .. } | Requirement::Write { .. } => time(*value),

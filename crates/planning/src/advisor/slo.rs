@@ -10,7 +10,7 @@ use super::Band;
 use ringside_lab::format;
 
 /// Two replicas are the minimum for a write to survive the loss of a disk.
-const TWO_REPLICAS: Requirement = Requirement::Replicas { least: 2 };
+const TWO_REPLICAS: Requirement = Requirement::Replicas { min: 2 };
 
 /// An SLO for the advisor: one or more requirements, all of which a choice of N, R and W must meet.
 ///
@@ -57,16 +57,16 @@ pub enum Requirement {
     /// A write must be on several replicas when it is acknowledged.
     Replicas {
         /// The minimum number of replicas.
-        least: u16,
+        min: u16,
     },
 }
 
 /// An error in the text of an SLO.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{part}\": {reason}")]
+#[error("\"{requirement}\": {reason}")]
 pub struct AdvisorSloError {
     /// The requirement that could not be parsed, as it was written.
-    pub part: String,
+    pub requirement: String,
     /// The reason, as a clause.
     pub reason: String,
 }
@@ -77,38 +77,38 @@ impl AdvisorSlo {
     ///
     /// A target for a percentile of staleness age becomes a required share of fresh reads at that time after a write.
     /// This is stricter, because most reads begin later than that. A target for lost writes becomes two replicas.
-    pub fn of_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
-        let (mut parts, mut left_out) = (Vec::new(), Vec::new());
+    pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
+        let (mut requirements, mut left_out) = (Vec::new(), Vec::new());
         for slo_target in &slo.objectives {
             let target = slo_target.target;
             match slo_target.indicator {
-                Indicator::StalenessAge { quantile } => parts.push(Requirement::Fresh {
+                Indicator::StalenessAge { quantile } => requirements.push(Requirement::Fresh {
                     percent: percent_of(quantile),
                     after: format::duration(target),
                 }),
                 Indicator::StaleReadRate => {
-                    parts.push(Requirement::Stale { percent: percent_of(target) })
+                    requirements.push(Requirement::Stale { percent: percent_of(target) })
                 }
-                Indicator::LostWrites => parts.push(TWO_REPLICAS),
+                Indicator::LostWrites => requirements.push(TWO_REPLICAS),
                 Indicator::Convergence { .. } => left_out.push(slo_target.indicator),
             }
         }
-        ((!parts.is_empty()).then_some(Self(parts)), left_out)
+        ((!requirements.is_empty()).then_some(Self(requirements)), left_out)
     }
 
     /// Returns the requirements, in the order in which they were written.
-    pub fn parts(&self) -> &[Requirement] {
+    pub fn requirements(&self) -> &[Requirement] {
         &self.0
     }
 
     /// Returns the times after a write at which freshness must be predicted, in milliseconds and ascending: zero, and
     /// the time of each freshness requirement.
     pub(super) fn times_ms(&self) -> Vec<f64> {
-        let of_part = |part: &Requirement| match part {
+        let time_of = |requirement: &Requirement| match requirement {
             Requirement::Fresh { after, .. } => Some(after.as_ms()),
             _ => None,
         };
-        let mut times_ms: Vec<f64> = self.0.iter().filter_map(of_part).chain([0.0]).collect();
+        let mut times_ms: Vec<f64> = self.0.iter().filter_map(time_of).chain([0.0]).collect();
         times_ms.sort_by(f64::total_cmp);
         times_ms.dedup();
         times_ms
@@ -136,7 +136,7 @@ impl Requirement {
             Self::Fresh { .. } => value.low >= self.share(),
             Self::Stale { .. } => value.high <= self.share(),
             Self::Read { within, .. } | Self::Write { within, .. } => value.high <= within.as_ms(),
-            Self::Replicas { least } => value.low >= f64::from(*least),
+            Self::Replicas { min } => value.low >= f64::from(*min),
         }
     }
 }
@@ -149,17 +149,17 @@ pub(super) fn percent_of(share: f64) -> f64 {
 impl Default for AdvisorSlo {
     /// Converts the default SLO of scenarios, which requires two replicas for each acknowledged write.
     fn default() -> Self {
-        Self::of_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_REPLICAS]))
+        Self::from_scenario_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_REPLICAS]))
     }
 }
 
 impl fmt::Display for AdvisorSlo {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, part) in self.0.iter().enumerate() {
+        for (index, requirement) in self.0.iter().enumerate() {
             if index > 0 {
                 f.write_str(", ")?;
             }
-            part.fmt(f)?;
+            requirement.fmt(f)?;
         }
         Ok(())
     }
@@ -172,8 +172,8 @@ impl fmt::Display for Requirement {
             Self::Stale { percent } => write!(f, "stale <= {percent}%"),
             Self::Read { percentile, within } => write!(f, "read p{percentile} <= {within}"),
             Self::Write { percentile, within } => write!(f, "write p{percentile} <= {within}"),
-            Self::Replicas { least } if f.alternate() => write!(f, "copies >= {least}"),
-            Self::Replicas { least } => write!(f, "replicas >= {least}"),
+            Self::Replicas { min } if f.alternate() => write!(f, "copies >= {min}"),
+            Self::Replicas { min } => write!(f, "replicas >= {min}"),
         }
     }
 }
@@ -186,12 +186,15 @@ mod tests {
 
     #[test]
     fn the_slo_of_a_scenario_becomes_an_advisor_slo() {
-        let (slo, left_out) = AdvisorSlo::of_slo(&Slo::default());
+        let (slo, left_out) = AdvisorSlo::from_scenario_slo(&Slo::default());
         let text = slo.expect("three parts").to_string();
         assert_eq!(text, "95% fresh after 500ms, stale <= 0.1%, replicas >= 2");
         assert!(format!("{:#}", AdvisorSlo::default()).ends_with("copies >= 2"));
         assert_eq!(left_out, [Indicator::Convergence { quantile: 0.999 }]);
-        assert_eq!(AdvisorSlo::of_slo(&Slo { objectives: vec![], ..Slo::default() }).0, None);
+        assert_eq!(
+            AdvisorSlo::from_scenario_slo(&Slo { objectives: vec![], ..Slo::default() }).0,
+            None
+        );
     }
 
     fn part() -> impl Strategy<Value = Requirement> {
@@ -200,7 +203,7 @@ mod tests {
         let time = || any::<u32>().prop_map(|us| Duration::from_us(us.into()));
         prop_oneof![
             (percent(), time()).prop_map(|(percent, after)| Requirement::Fresh { percent, after }),
-            (1..9_u16).prop_map(|least| Requirement::Replicas { least }),
+            (1..9_u16).prop_map(|least| Requirement::Replicas { min: least }),
             percent().prop_map(|percent| Requirement::Stale { percent }),
             (percentile(), time())
                 .prop_map(|(percentile, within)| Requirement::Read { percentile, within }),

@@ -3,13 +3,13 @@
 use ringside_lab::scenario::{is_json_object, read_json};
 
 /// Substrings that identify a workload of YCSB or cassandra-stress.
-const IN_WORKLOADS: [&str; 6] =
+const WORKLOAD_MARKERS: [&str; 6] =
     ["proportion", "recordcount", "CoreWorkload", "cassandra-stress", "queries:", "columnspec:"];
 /// Substrings that identify the output of those tools, which may begin with the workload's settings.
-const IN_MEASUREMENTS: [&str; 6] =
+const MEASUREMENT_MARKERS: [&str; 6] =
     [",HIST", "_bucket{", "latency raw data", "[OVERALL]", "Percentile", "th percentile"];
 /// JSON fields that identify latencies: the legs of a model, a Prometheus response, or Riak's statistics.
-const OF_LATENCIES: [&str; 6] = ["w", "legs", "status", "data", "result", "node_gets"];
+const LATENCY_FIELDS: [&str; 6] = ["w", "legs", "status", "data", "result", "node_gets"];
 
 /// The kind of a file's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,21 +26,21 @@ pub enum FileKind {
 
 impl FileKind {
     /// Recognises the content of a decoded text.
-    pub fn of(text: &str) -> Self {
+    pub fn detect(text: &str) -> Self {
         let text = text.trim_start();
         if text.is_empty() {
             return Self::Scenario;
         }
         if !is_json_object(text) {
-            let has = |parts: &[&str]| parts.iter().any(|part| text.contains(part));
-            let is_workload = has(&IN_WORKLOADS) && !has(&IN_MEASUREMENTS);
+            let has = |markers: &[&str]| markers.iter().any(|marker| text.contains(marker));
+            let is_workload = has(&WORKLOAD_MARKERS) && !has(&MEASUREMENT_MARKERS);
             return if is_workload { Self::Workload } else { Self::Latencies };
         }
         let Ok(value) = read_json(text) else { return Self::Scenario };
         let has = |names: &[&str]| names.iter().any(|name| value.get(name).is_some());
         match () {
             () if has(&["runs"]) => Self::Lesson,
-            () if has(&OF_LATENCIES) => Self::Latencies,
+            () if has(&LATENCY_FIELDS) => Self::Latencies,
             () => Self::Scenario,
         }
     }
@@ -76,7 +76,7 @@ mod tests {
                 FileKind::Workload,
             ),
         ] {
-            assert_eq!(FileKind::of(text), content, "{text}");
+            assert_eq!(FileKind::detect(text), content, "{text}");
         }
     }
 }

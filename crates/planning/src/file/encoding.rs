@@ -6,7 +6,7 @@ use ringside_language::{Label, label, text};
 use thiserror::Error;
 
 /// The magic bytes of binary files that users often mistake for text, each with advice on what to do.
-const BINARY: [(&[u8], Label); 8] = [
+const BINARY_SIGNATURES: [(&[u8], Label); 8] = [
     (b"\x1f\x8b", label!("it is compressed (gzip): unpack it first")),
     (b"\x28\xb5\x2f\xfd", label!("it is compressed (zstd): unpack it first")),
     (b"\xfd7zXZ\0", label!("it is compressed (xz): unpack it first")),
@@ -39,25 +39,27 @@ pub enum NotText {
     },
 }
 
-const ZEROES: NotText = NotText::Binary(label!("it contains NUL bytes"));
+const CONTAINS_NUL: NotText = NotText::Binary(label!("it contains NUL bytes"));
 
 /// Decodes UTF-8 or UTF-16, and removes the byte order mark. UTF-8 is borrowed, not copied.
 ///
 /// UTF-16 is recognised by its byte order mark, or else by its first character, which is ASCII in every file that
 /// Ringside reads.
 pub(super) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
-    if let Some((_, kind)) = BINARY.iter().find(|(beginning, _)| bytes.starts_with(beginning)) {
-        return Err(NotText::Binary(*kind));
+    if let Some((_, reason)) =
+        BINARY_SIGNATURES.iter().find(|(signature, _)| bytes.starts_with(signature))
+    {
+        return Err(NotText::Binary(*reason));
     }
     let text: Cow<'_, str> = match bytes {
         [0xff, 0xfe, rest @ ..] => utf_16(rest, u16::from_le_bytes)?.into(),
         [0xfe, 0xff, rest @ ..] => utf_16(rest, u16::from_be_bytes)?.into(),
-        [1..=u8::MAX, 0, ..] => utf_16(bytes, u16::from_le_bytes).map_err(|_| ZEROES)?.into(),
-        [0, 1..=u8::MAX, ..] => utf_16(bytes, u16::from_be_bytes).map_err(|_| ZEROES)?.into(),
+        [1..=u8::MAX, 0, ..] => utf_16(bytes, u16::from_le_bytes).map_err(|_| CONTAINS_NUL)?.into(),
+        [0, 1..=u8::MAX, ..] => utf_16(bytes, u16::from_be_bytes).map_err(|_| CONTAINS_NUL)?.into(),
         _ => utf_8(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes))?.into(),
     };
     if text.contains('\0') {
-        return Err(ZEROES);
+        return Err(CONTAINS_NUL);
     }
     Ok(text)
 }
@@ -68,7 +70,7 @@ fn utf_8(bytes: &[u8]) -> Result<&str, NotText> {
         Err(error) => error,
     };
     if bytes.contains(&0) {
-        return Err(ZEROES);
+        return Err(CONTAINS_NUL);
     }
     let (before, rest) = bytes.split_at(error.valid_up_to());
     // The bytes before the error are valid UTF-8.
@@ -76,9 +78,10 @@ fn utf_8(bytes: &[u8]) -> Result<&str, NotText> {
     Err(NotText::Encoding { line, byte: rest.first().copied().unwrap_or_default() })
 }
 
-fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
+fn utf_16(bytes: &[u8], to_code_unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
     let (pairs, rest) = bytes.as_chunks::<2>();
-    let text = char::decode_utf16(pairs.iter().map(|pair| unit(*pair))).collect::<Result<_, _>>();
+    let text =
+        char::decode_utf16(pairs.iter().map(|pair| to_code_unit(*pair))).collect::<Result<_, _>>();
     text.ok()
         .filter(|_| rest.is_empty())
         .ok_or(NotText::Binary(label!("it begins like UTF-16, but the rest is not UTF-16")))

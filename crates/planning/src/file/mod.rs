@@ -5,7 +5,7 @@
 //!
 //! let text = decode(b"ops@db-1:~$ cat workload\r\n> readproportion=0.5\r\n").unwrap();
 //! assert_eq!(text, "\nreadproportion=0.5\n");
-//! assert_eq!(Content::of(&text), Content::Workload);
+//! assert_eq!(Content::detect(&text), Content::Workload);
 //! ```
 
 mod content;
@@ -41,5 +41,5 @@ pub fn decode_whole(bytes: &[u8]) -> Result<String, NotText> {
 /// Windows line endings.
 pub(crate) fn text_of(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     let text = encoding::text_of(bytes)?;
-    Ok(surroundings::take_off(&text).map_or(text, Cow::Owned))
+    Ok(surroundings::strip(&text).map_or(text, Cow::Owned))
 }

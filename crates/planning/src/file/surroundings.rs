@@ -3,43 +3,44 @@
 /// The prefixes of the lines that fence a code block in Markdown and in Jira.
 const FENCES: [&str; 4] = ["```", "~~~", "{code", "{noformat}"];
 /// The maximum length of a shell prompt.
-const LONGEST_PROMPT: usize = 120;
+const MAX_PROMPT_BYTES: usize = 120;
 const ESCAPE: char = '\u{1b}';
 
 /// Returns a text without its surroundings, or `None` if it has none. Removed lines become empty lines.
-pub(super) fn take_off(text: &str) -> Option<String> {
-    let has_old_ends = || text.split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
-    let is_around = |line: &str| is_fence(line) || is_quoted(line) || is_prompt(line);
-    if !text.contains(ESCAPE) && !has_old_ends() && !text.lines().any(is_around) {
+pub(super) fn strip(text: &str) -> Option<String> {
+    let has_bare_carriage_return = || text.split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
+    let is_surrounding = |line: &str| is_fence(line) || is_quoted(line) || is_prompt(line);
+    if !text.contains(ESCAPE) && !has_bare_carriage_return() && !text.lines().any(is_surrounding) {
         return None;
     }
     // A terminal recording may end a line with two carriage returns.
     let text = without_colours(text).replace("\r\r\n", "\n").replace("\r\n", "\n");
     let text = text.replace('\r', "\n");
-    let filled = || text.lines().filter(|line| !line.trim().is_empty());
+    let non_empty_lines = || text.lines().filter(|line| !line.trim().is_empty());
     // In an email, the content is the quoted lines. In a document, the content is inside the fences.
-    let is_quotation = 2 * filled().filter(|line| is_quoted(line)).count() > filled().count();
+    let is_quotation =
+        2 * non_empty_lines().filter(|line| is_quoted(line)).count() > non_empty_lines().count();
     let mut is_outside = text.lines().map(unquoted).filter(|line| is_fence(line)).count() > 1;
     let has_fences = is_outside;
-    let mut plain = String::with_capacity(text.len());
+    let mut stripped = String::with_capacity(text.len());
     for line in text.lines() {
         let content = unquoted(line);
         if is_fence(content) {
             is_outside = has_fences && !is_outside;
         } else if !is_outside && !is_prompt(content) && (is_quoted(line) || !is_quotation) {
-            plain += content;
+            stripped += content;
         }
-        plain.push('\n');
+        stripped.push('\n');
     }
-    Some(plain)
+    Some(stripped)
 }
 
 /// Removes the escape sequences that set a terminal's colours and title.
 fn without_colours(text: &str) -> String {
     let mut parts = text.split(ESCAPE);
-    let mut plain = parts.next().unwrap_or_default().to_owned();
+    let mut stripped = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let last = match part.as_bytes() {
+        let sequence_end = match part.as_bytes() {
             [b'[', rest @ ..] => {
                 rest.iter().position(|byte| !(b' '..b'@').contains(byte)).map(|at| at + 1)
             }
@@ -47,10 +48,10 @@ fn without_colours(text: &str) -> String {
             [b'(' | b')', ..] => Some(1),
             _ => Some(0),
         };
-        let rest = last.and_then(|last| part.get(last..)).unwrap_or_default();
-        plain += rest.strip_prefix(|character| character != '\n').unwrap_or(rest);
+        let rest = sequence_end.and_then(|end| part.get(end..)).unwrap_or_default();
+        stripped += rest.strip_prefix(|character| character != '\n').unwrap_or(rest);
     }
-    plain
+    stripped
 }
 
 fn is_fence(line: &str) -> bool {
@@ -74,16 +75,16 @@ fn unquoted(mut line: &str) -> &str {
 /// describes a workload.
 fn is_prompt(line: &str) -> bool {
     let line = line.trim_start();
-    let mut head = line.bytes().take(LONGEST_PROMPT);
+    let mut head = line.bytes().take(MAX_PROMPT_BYTES);
     let Some(end) = head.position(|byte| b"$#%>,;\"={".contains(&byte)) else { return false };
     let (prefix, rest) = (&line[..end], &line[end + 1..]);
-    let is_apart = rest.is_empty() || rest.starts_with(' ');
+    let ends_word = rest.is_empty() || rest.starts_with(' ');
     let is_shell =
         || prefix.trim_start_matches('-').starts_with("bash-") || prefix.starts_with("sh-");
-    let is_of_user = || prefix.contains('@') || prefix.starts_with(['~', '/']) || is_shell();
+    let is_prompt_prefix = || prefix.contains('@') || prefix.starts_with(['~', '/']) || is_shell();
     let is_prompt = match line.as_bytes()[end] {
-        b'$' => is_apart && (prefix.is_empty() || is_of_user()),
-        b'#' | b'%' => is_apart && is_of_user(),
+        b'$' => ends_word && (prefix.is_empty() || is_prompt_prefix()),
+        b'#' | b'%' => ends_word && is_prompt_prefix(),
         b'>' => prefix.trim_start_matches("PS ").get(1..3) == Some(":\\"),
         _ => false,
     };
@@ -107,12 +108,12 @@ mod tests {
             "```csv\nw,ars\n  1,2\n``` \n",
             "{noformat}\nw,ars\n  1,2\n{noformat}",
         ] {
-            assert_eq!(take_off(text).as_deref(), Some("\nw,ars\n  1,2\n\n"), "{text:?}");
+            assert_eq!(strip(text).as_deref(), Some("\nw,ars\n  1,2\n\n"), "{text:?}");
         }
         let document = "Our delays:\n~~~\n1\n~~~\nAre they good?\n";
-        assert_eq!(take_off(document).as_deref(), Some("\n\n1\n\n\n"));
+        assert_eq!(strip(document).as_deref(), Some("\n\n1\n\n\n"));
         let answer = "> How fast is it?\nms\n1\n";
-        assert_eq!(take_off(answer).as_deref(), Some("How fast is it?\nms\n1\n"));
+        assert_eq!(strip(answer).as_deref(), Some("How fast is it?\nms\n1\n"));
     }
 
     #[test]
@@ -123,14 +124,14 @@ mod tests {
             "url=ops@db-4# x\n",
             "$ cassandra-stress write n=5\n",
         ] {
-            assert_eq!(take_off(text), None, "{text:?}");
+            assert_eq!(strip(text), None, "{text:?}");
         }
     }
 
     proptest! {
         #[test]
         fn no_line_is_lost(text in "([a@$#> `~\n\u{e9}\\[\\]\u{1b}]|```){0,40}z") {
-            let lines = take_off(&text).map_or(text.lines().count(), |stripped| stripped.lines().count());
+            let lines = strip(&text).map_or(text.lines().count(), |stripped| stripped.lines().count());
             prop_assert!(text.lines().count() - lines <= 1, "a last line may be all colours");
         }
     }

@@ -5,19 +5,20 @@ use ringside_language::text;
 
 use super::series::{self, has_word};
 use super::sheet::{self, SheetRow};
-use super::{Setting, Unread};
+use super::{LatencyFileError, Setting};
 
 /// Words in the header of the column that names the operations.
-const OPERATIONS: [&str; 9] =
+const OPERATION_HEADERS: [&str; 9] =
     ["op", "operation", "type", "kind", "method", "label", "command", "verb", "test"];
 /// Headers of a column that tells whether an operation has succeeded.
-const OUTCOMES: [&str; 6] = ["status", "outcome", "result", "code", "statuscode", "responsecode"];
+const OUTCOME_HEADERS: [&str; 6] =
+    ["status", "outcome", "result", "code", "statuscode", "responsecode"];
 /// Headers of a column that is true after a success.
-const SUCCESSES: [&str; 4] = ["ok", "success", "successful", "succeeded"];
+const SUCCESS_HEADERS: [&str; 4] = ["ok", "success", "successful", "succeeded"];
 /// Headers of a column that is empty or false after a success.
-const FAILURES: [&str; 6] = ["error", "errors", "err", "exception", "failed", "failure"];
+const FAILURE_HEADERS: [&str; 6] = ["error", "errors", "err", "exception", "failed", "failure"];
 /// Words that mark an outcome as a failure.
-const FAILED: [&str; 12] = [
+const FAILURE_WORDS: [&str; 12] = [
     "error",
     "err",
     "fail",
@@ -32,7 +33,7 @@ const FAILED: [&str; 12] = [
     "ko",
 ];
 /// Cell values that mean false or empty.
-const NO: [&str; 7] = ["0", "false", "no", "n", "none", "null", "-"];
+const FALSE_VALUES: [&str; 7] = ["0", "false", "no", "n", "none", "null", "-"];
 
 /// Returns the header of a column, or its number if it has none.
 pub(super) fn name(names: &[String], column: usize) -> String {
@@ -41,34 +42,42 @@ pub(super) fn name(names: &[String], column: usize) -> String {
 }
 
 /// Returns the columns that the user has named, by their headers or their numbers.
-pub(super) fn chosen(names: &[String], width: usize, wanted: &str) -> Result<Vec<usize>, Unread> {
+pub(super) fn chosen(
+    names: &[String],
+    width: usize,
+    wanted: &str,
+) -> Result<Vec<usize>, LatencyFileError> {
     let find = |wanted: &str| {
         let by_header = (0..width).find(|column| name(names, *column).eq_ignore_ascii_case(wanted));
         by_header.or_else(|| {
             wanted.parse::<usize>().ok()?.checked_sub(1).filter(|column| *column < width)
         })
     };
-    let several = || wanted.split(',').map(|part| find(part.trim())).collect();
-    find(wanted).map(|column| vec![column]).or_else(several).ok_or_else(|| {
+    let find_each = || wanted.split(',').map(|part| find(part.trim())).collect();
+    find(wanted).map(|column| vec![column]).or_else(find_each).ok_or_else(|| {
         let reason = text!(
             "there is no column {wanted}; the file has {names}",
             names = headers(names, 0..width)
         );
-        Unread::new(reason)
+        LatencyFileError::new(reason)
     })
 }
 
 /// Returns an error that asks the user which of `columns` has the latencies.
-pub(super) fn ask(names: &[String], columns: &[usize]) -> Unread {
+pub(super) fn ambiguity_error(names: &[String], columns: &[usize]) -> LatencyFileError {
     let reason =
         text!("the latencies could be in {names}", names = headers(names, columns.iter().copied()));
-    confirm(names, columns, reason)
+    choice_error(names, columns, reason)
 }
 
 /// Returns an error that gives `reason`, and offers `columns` as choices for the latency column.
-pub(super) fn confirm(names: &[String], columns: &[usize], reason: String) -> Unread {
+pub(super) fn choice_error(
+    names: &[String],
+    columns: &[usize],
+    reason: String,
+) -> LatencyFileError {
     let choices = columns.iter().map(|column| name(names, *column)).collect();
-    Unread { choices, ..Unread::asking(Setting::Column, reason) }
+    LatencyFileError { choices, ..LatencyFileError::needs_setting(Setting::Column, reason) }
 }
 
 fn headers(names: &[String], columns: impl Iterator<Item = usize>) -> String {
@@ -79,7 +88,7 @@ fn headers(names: &[String], columns: impl Iterator<Item = usize>) -> String {
 /// rows.
 ///
 /// A column that contains names of reads and writes is preferred, whatever its header. Otherwise, the header decides.
-pub(super) fn of_operations(
+pub(super) fn find_operation_column(
     names: &[String],
     rows: &[SheetRow],
     is_free: impl Fn(usize) -> bool,
@@ -87,32 +96,32 @@ pub(super) fn of_operations(
     let width = rows.iter().map(SheetRow::width).max().unwrap_or(0);
     let free = || (0..width).filter(|column| is_free(*column));
     let has_header =
-        |column: &usize| names.get(*column).is_some_and(|name| has_word(name, &OPERATIONS));
-    let plain =
-        |column: usize| rows.iter().filter(|row| series::is_plain(row.cell(column))).count();
-    let headed = free().filter(has_header).find(|column| plain(*column) > 0);
-    let mostly_plain = || free().find(|column| 2 * plain(*column) > rows.len());
+        |column: &usize| names.get(*column).is_some_and(|name| has_word(name, &OPERATION_HEADERS));
+    let plain_name_count =
+        |column: usize| rows.iter().filter(|row| series::is_plain_name(row.cell(column))).count();
+    let by_header = free().filter(has_header).find(|column| plain_name_count(*column) > 0);
+    let mostly_plain = || free().find(|column| 2 * plain_name_count(*column) > rows.len());
     let has_letters =
         |column: &usize| rows.iter().any(|row| row.cell(*column).contains(char::is_alphabetic));
-    headed.or_else(mostly_plain).or_else(|| free().filter(has_header).find(has_letters))
+    by_header.or_else(mostly_plain).or_else(|| free().filter(has_header).find(has_letters))
 }
 
 /// Whether a header and a cell below it, or a label and its value, say that an operation has failed.
 pub(super) fn is_failure(header: &str, cell: &str) -> bool {
-    let header: String = series::words(header).collect::<String>().to_lowercase();
-    let says_no = NO.iter().any(|no| no.eq_ignore_ascii_case(cell));
-    if OUTCOMES.contains(&&*header) {
+    let header: String = series::split_words(header).collect::<String>().to_lowercase();
+    let says_no = FALSE_VALUES.iter().any(|no| no.eq_ignore_ascii_case(cell));
+    if OUTCOME_HEADERS.contains(&&*header) {
         // A read that finds nothing has succeeded.
         let is_http_error =
             cell.parse().is_ok_and(|code: u16| (400..600).contains(&code) && code != 404);
         is_http_error
-            || has_word(cell, &FAILED)
+            || has_word(cell, &FAILURE_WORDS)
             || cell.ends_with("Exception")
             || cell.eq_ignore_ascii_case("false")
-    } else if SUCCESSES.contains(&&*header) {
+    } else if SUCCESS_HEADERS.contains(&&*header) {
         says_no
     } else {
-        FAILURES.contains(&&*header) && !cell.is_empty() && !says_no
+        FAILURE_HEADERS.contains(&&*header) && !cell.is_empty() && !says_no
     }
 }
 

@@ -10,7 +10,7 @@ use ringside_lab::{Lab, Scenario, ScenarioError};
 /// The legs of an operation, each of which needs a delay.
 const LEGS: [&str; 4] = ["w", "a", "r", "s"];
 /// The other fields of a serialised [`pbs::Legs`].
-const OTHERS: [&str; 2] = ["remote_ms", "layouts"];
+const OTHER_FIELDS: [&str; 2] = ["remote_ms", "layouts"];
 
 /// Reads the delays of the four legs. The JSON may be legs as a scenario writes them
 /// (`{"w": {"exponential": {"mean": "5ms"}}, ...}`), legs with numbers of milliseconds
@@ -35,13 +35,13 @@ pub(super) fn read_delays(value: Value) -> Result<pbs::Legs, ScenarioError> {
             let legs = fields.remove("legs").unwrap_or_default();
             read_delays(legs).map_err(|error| error.within("legs"))
         }
-        Value::Object(fields) => of_legs(fields),
+        Value::Object(fields) => parse_legs(fields),
         _ => Err(ScenarioError::new("", "expected an object with the legs w, a, r and s")),
     }
 }
 
-fn of_legs(mut fields: Map<String, Value>) -> Result<pbs::Legs, ScenarioError> {
-    let is_known = |name: &str| LEGS.contains(&name) || OTHERS.contains(&name);
+fn parse_legs(mut fields: Map<String, Value>) -> Result<pbs::Legs, ScenarioError> {
+    let is_known = |name: &str| LEGS.contains(&name) || OTHER_FIELDS.contains(&name);
     if let Some(name) = fields.keys().find(|name| !is_known(name)) {
         let reason = format!("unknown field `{name}`: the legs are w, a, r and s");
         return Err(ScenarioError::new(name, reason));

@@ -8,12 +8,12 @@ use ringside_language::text;
 use super::delays::read_delays;
 use super::sheet::{Sheet, SheetHeader};
 use super::{
-    Latencies, Options, Setting, Unread, delay_table, hdr_log, nodetool, operation_table,
+    Latencies, LatencyFileError, Options, Setting, delay_table, hdr_log, nodetool, operation_table,
     percentile_table, prometheus, summaries, ycsb,
 };
 
 /// The number of lines at the start of a file that are used to detect its format.
-const BEGINNING: usize = 1_000;
+const DETECTION_LINES: usize = 1_000;
 
 /// A format of files with latencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,60 +88,66 @@ impl Format {
     ///
     /// Fails if several formats match, and lists them. Also fails for a tool's summary that has too little detail, and
     /// says which file to use instead.
-    pub(super) fn of(text: &str, options: &Options) -> Result<Self, Unread> {
-        let lines: Vec<&str> = text.lines().take(BEGINNING).map(str::trim).collect();
-        let has = |is_line: fn(&str) -> bool| lines.iter().any(|line| is_line(line));
+    pub(super) fn detect(text: &str, options: &Options) -> Result<Self, LatencyFileError> {
+        let lines: Vec<&str> = text.lines().take(DETECTION_LINES).map(str::trim).collect();
+        let any_line = |matches: fn(&str) -> bool| lines.iter().any(|line| matches(line));
         if is_json(text) {
             // A scenario's description may contain the same words as a tool's summary.
-            let is_readable = || read_value("", text, &Options::default()).is_ok();
-            return summaries::refusal(&lines)
+            let is_readable = || read_json_latencies("", text, &Options::default()).is_ok();
+            return summaries::detect(&lines)
                 .filter(|_| !is_readable())
                 .map_or(Ok(Self::Json), Err);
         }
-        let printed = [
-            (Self::Hdr, has(hdr_log::is_line)),
-            (Self::Nodetool, has(nodetool::is_header)),
-            (Self::Prometheus, has(prometheus::is_line)),
+        let tool_formats = [
+            (Self::Hdr, any_line(hdr_log::is_log_line)),
+            (Self::Nodetool, any_line(nodetool::is_header)),
+            (Self::Prometheus, any_line(prometheus::is_exposition_line)),
             (Self::Ycsb, ycsb::fits(&lines)),
         ];
-        let mut fitting: Vec<Self> =
-            printed.iter().filter(|candidate| candidate.1).map(|candidate| candidate.0).collect();
-        if fitting.is_empty() {
-            if let Some(refusal) = summaries::refusal(&lines) {
-                return Err(refusal);
+        let mut matching: Vec<Self> = tool_formats
+            .iter()
+            .filter(|candidate| candidate.1)
+            .map(|candidate| candidate.0)
+            .collect();
+        if matching.is_empty() {
+            if let Some(error) = summaries::detect(&lines) {
+                return Err(error);
             }
-            fitting = Self::of_table(&Sheet::new(text, BEGINNING));
+            matching = Self::detect_table(&Sheet::new(text, DETECTION_LINES));
             // A column that the user names, and that is not a percentile, can only belong to a table of operations.
-            if options.column.is_some() && !fitting.contains(&Self::Percentiles) {
-                fitting = vec![Self::Operations];
+            if options.column.is_some() && !matching.contains(&Self::Percentiles) {
+                matching = vec![Self::Operations];
             }
         }
-        if let [only] = fitting[..] {
+        if let [only] = matching[..] {
             return Ok(only);
         }
-        let names: Vec<&str> = fitting.iter().map(|format| format.name()).collect();
+        let names: Vec<&str> = matching.iter().map(|format| format.name()).collect();
         let reason = text!("it matches several formats: {names}", names = list(&names));
-        let choices = fitting.iter().map(|format| format.id().to_owned()).collect();
-        Err(Unread { choices, ..Unread::asking(Setting::Format, reason) })
+        let choices = matching.iter().map(|format| format.id().to_owned()).collect();
+        Err(LatencyFileError {
+            choices,
+            ..LatencyFileError::needs_setting(Setting::Format, reason)
+        })
     }
 
     /// Returns the formats that match a table. If none matches, returns [`Self::Delays`], whose reader then reports the
     /// invalid line.
-    fn of_table(sheet: &Sheet) -> Vec<Self> {
-        let delays = sheet.header(delay_table::is_header);
-        let operations = sheet.header(operation_table::is_header);
+    fn detect_table(sheet: &Sheet) -> Vec<Self> {
+        let delay_header = sheet.header(delay_table::is_header);
+        let operation_header = sheet.header(operation_table::is_header);
         // A row with `ms` below a column's name gives its unit, and is not a header by itself.
-        let is_unit = |header: &SheetHeader| {
-            operations
-                .as_ref()
-                .is_some_and(|above| above.line < header.line && above.rows == header.rows)
+        let is_unit_row = |header: &SheetHeader| {
+            operation_header.as_ref().is_some_and(|above| {
+                above.line < header.line && above.rows_before_data == header.rows_before_data
+            })
         };
-        let names_operations = operation_table::names_operations(sheet);
-        if delays.is_some_and(|header| !is_unit(&header)) && !names_operations {
+        let names_operations = operation_table::rows_name_operations(sheet);
+        if delay_header.is_some_and(|header| !is_unit_row(&header)) && !names_operations {
             vec![Self::Delays]
         } else if percentile_table::fits(sheet) {
             vec![Self::Percentiles]
-        } else if operations.is_some() || names_operations {
+        } else if operation_header.is_some() || names_operations {
             vec![Self::Operations]
         } else if percentile_table::may_fit(sheet) {
             vec![Self::Percentiles, Self::Delays]
@@ -155,14 +161,14 @@ impl Format {
         name: &str,
         text: &str,
         options: &Options,
-    ) -> Result<Latencies, Unread> {
+    ) -> Result<Latencies, LatencyFileError> {
         let sheet = || Sheet::new(text, usize::MAX);
         match self {
             Self::Hdr => hdr_log::read(name, text, options),
             Self::Nodetool => nodetool::read(name, text, options),
             Self::Prometheus => prometheus::read_exposition(name, text, options),
             Self::Ycsb => ycsb::read(name, text, options),
-            Self::Json => read_value(name, text, options),
+            Self::Json => read_json_latencies(name, text, options),
             Self::Delays => delay_table::read(&sheet(), options),
             Self::Percentiles => percentile_table::read(name, &sheet(), options),
             Self::Operations => operation_table::read(name, &sheet(), options),
@@ -178,28 +184,32 @@ impl Format {
 /// Whether a text begins like JSON, and not with a bracketed word such as `[OVERALL]` or `[INFO]`.
 fn is_json(text: &str) -> bool {
     let text = text.trim_start();
-    let item = text.strip_prefix('[').map(str::trim_start);
+    let first_item = text.strip_prefix('[').map(str::trim_start);
     text.starts_with('{')
         || text.starts_with("//")
         || text.starts_with("/*")
-        || item.is_some_and(|item| item.starts_with(['{', '[', ']', '"']))
+        || first_item.is_some_and(|item| item.starts_with(['{', '[', ']', '"']))
 }
 
 /// Reads JSON: a Prometheus API response, the four legs, or a scenario, whose network settings give the delays.
-fn read_value(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
-    let with_line = |error: ScenarioError| Unread::new(error.with_line(text));
+fn read_json_latencies(
+    name: &str,
+    text: &str,
+    options: &Options,
+) -> Result<Latencies, LatencyFileError> {
+    let with_line = |error: ScenarioError| LatencyFileError::new(error.with_line(text));
     let json = read_json(text).map_err(with_line)?;
-    if prometheus::is_answer(&json) {
+    if prometheus::is_response(&json) {
         return prometheus::read_api(name, &json, options);
     }
-    let found = if json.get("network").is_some() {
+    let summary = if json.get("network").is_some() {
         text!("a scenario\u{2019}s network")
     } else {
         text!("one-way delays as JSON")
     };
     let legs = read_delays(json).map_err(with_line)?;
-    let unit =
+    let unit_note =
         options.unit.map(|_| text!("its times are read in the units that they give").to_owned());
-    let notes = unit.into_iter().chain(duplicate_field_warnings(text)).map(Into::into);
-    Ok(Latencies::of_legs(found.to_owned(), legs, notes.collect()))
+    let notes = unit_note.into_iter().chain(duplicate_field_warnings(text)).map(Into::into);
+    Ok(Latencies::from_legs(summary.to_owned(), legs, notes.collect()))
 }

@@ -23,63 +23,64 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 /// The bits of a cookie that identify the version. The other bits give the size of a count.
-const VERSION: u32 = !0xf0;
+const VERSION_MASK: u32 = !0xf0;
 const V0: u32 = 0x1c84_9308;
 const V1: u32 = 0x1c84_9301;
 const V2: u32 = 0x1c84_9303;
 /// The cookies of a `DoubleHistogram`, which records floating-point values.
-const DOUBLE: [u32; 2] = [0x0c72_124e, 0x0c72_124f];
+const DOUBLE_COOKIES: [u32; 2] = [0x0c72_124e, 0x0c72_124f];
 /// The maximum number of buckets that one decoder allocates, over all of its histograms.
 const MAX_BUCKETS: usize = 1 << 25;
 
 /// A decoder, which reuses its memory.
 pub(super) struct Decoder {
     inflater: Inflater,
-    packed: Vec<u8>,
+    compressed: Vec<u8>,
     /// The number of buckets that may still be allocated.
-    room: usize,
+    bucket_budget: usize,
 }
 
 impl Decoder {
     pub(super) fn new() -> Self {
-        Self { inflater: Inflater::new(), packed: Vec::new(), room: MAX_BUCKETS }
+        Self { inflater: Inflater::new(), compressed: Vec::new(), bucket_budget: MAX_BUCKETS }
     }
 
     /// Decodes a histogram, and adds it to the entry of `sums` that has the same bucket layout.
     pub(super) fn add(&mut self, base64: &str, sums: &mut Vec<Counts>) -> Result<(), String> {
         let damaged = || text!("its histogram is damaged or incomplete").to_owned();
-        let plain =
-            stream(base64, &mut self.packed)?.and_then(|stream| self.inflater.unpack(stream));
-        let (layout, size, counts) = plain.and_then(header).ok_or_else(damaged)?;
-        let found = sums.iter().position(|sum| sum.layout == layout);
-        let index = found.unwrap_or(sums.len());
-        if found.is_none() {
+        let decompressed = zlib_stream(base64, &mut self.compressed)?
+            .and_then(|stream| self.inflater.unpack(stream));
+        let (layout, count_size, counts) =
+            decompressed.and_then(parse_header).ok_or_else(damaged)?;
+        let existing_index = sums.iter().position(|sum| sum.layout == layout);
+        let index = existing_index.unwrap_or(sums.len());
+        if existing_index.is_none() {
             sums.push(Counts { layout, counts: Vec::new() });
         }
-        let added = match size {
-            Some(size) => sums[index].add_fixed(counts, size, &mut self.room),
-            None => sums[index].add(counts, &mut self.room),
+        let result = match count_size {
+            Some(count_size) => sums[index].add_fixed(counts, count_size, &mut self.bucket_budget),
+            None => sums[index].add_varints(counts, &mut self.bucket_budget),
         };
-        added.ok_or_else(damaged)
+        result.ok_or_else(damaged)
     }
 }
 
 /// Decodes Base64 into `buffer`, and returns the histogram's zlib stream, or `None` if it is damaged.
-fn stream<'buffer>(
+fn zlib_stream<'buffer>(
     base64: &str,
     buffer: &'buffer mut Vec<u8>,
 ) -> Result<Option<&'buffer [u8]>, String> {
     buffer.resize(base64.len(), 0);
     let Ok(length) = BASE64.decode_slice(base64, buffer) else { return Ok(None) };
-    let mut packed = &buffer[..length];
-    let cookie = take(&mut packed).map(u32::from_be_bytes);
-    let version = cookie.unwrap_or_default() & VERSION;
-    if DOUBLE.iter().any(|double| cookie == Some(*double)) {
+    let mut compressed = &buffer[..length];
+    let cookie = take(&mut compressed).map(u32::from_be_bytes);
+    let version = cookie.unwrap_or_default() & VERSION_MASK;
+    if DOUBLE_COOKIES.iter().any(|double| cookie == Some(*double)) {
         let reason = text!("it has a DoubleHistogram, which is not supported");
         return Err(reason.to_owned());
     }
-    let stream =
-        take(&mut packed).and_then(|length| packed.get(..u32::from_be_bytes(length) as usize));
+    let stream = take(&mut compressed)
+        .and_then(|length| compressed.get(..u32::from_be_bytes(length) as usize));
     // The cookie of a compressed histogram is its version's cookie plus one.
     let is_compressed = [V0, V1, V2].contains(&version.wrapping_sub(1));
     Ok(stream.filter(|_| is_compressed))
@@ -87,30 +88,33 @@ fn stream<'buffer>(
 
 /// Parses a histogram's header. Returns the bucket layout, the size of a count if it is fixed, and the encoded counts.
 /// Returns `None` if the header is damaged, or if the buckets are shifted or scaled, which does not happen in logs.
-fn header(mut plain: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
-    let cookie = u32::from_be_bytes(take(&mut plain)?);
-    let version = cookie & VERSION;
-    let (mut length, mut is_plain) = (plain.len().checked_sub(28)?, version == V0);
+fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
+    let cookie = u32::from_be_bytes(take(&mut bytes)?);
+    let version = cookie & VERSION_MASK;
+    let (mut length, mut is_supported) = (bytes.len().checked_sub(28)?, version == V0);
     if version != V0 {
-        length = u32::from_be_bytes(take(&mut plain)?) as usize;
-        let shift = u32::from_be_bytes(take(&mut plain)?);
-        is_plain = [V1, V2].contains(&version) && shift == 0;
+        length = u32::from_be_bytes(take(&mut bytes)?) as usize;
+        let shift = u32::from_be_bytes(take(&mut bytes)?);
+        is_supported = [V1, V2].contains(&version) && shift == 0;
     }
-    let digits = u32::from_be_bytes(take(&mut plain)?);
-    let lowest = u64::from_be_bytes(take(&mut plain)?);
-    let _highest: [u8; 8] = take(&mut plain)?;
+    let significant_digits = u32::from_be_bytes(take(&mut bytes)?);
+    let lowest = u64::from_be_bytes(take(&mut bytes)?);
+    let _highest: [u8; 8] = take(&mut bytes)?;
     // Version 0 stores the total count here instead.
-    let scale = f64::from_be_bytes(take(&mut plain)?);
-    is_plain &= version == V0 || scale.total_cmp(&1.0).is_eq();
-    let size = (version != V2).then_some((cookie & !VERSION) as usize >> 4);
-    if !is_plain || digits > 5 || lowest == 0 || size.is_some_and(|size| ![2, 4, 8].contains(&size))
+    let scale = f64::from_be_bytes(take(&mut bytes)?);
+    is_supported &= version == V0 || scale.total_cmp(&1.0).is_eq();
+    let count_size = (version != V2).then_some((cookie & !VERSION_MASK) as usize >> 4);
+    if !is_supported
+        || significant_digits > 5
+        || lowest == 0
+        || count_size.is_some_and(|size| ![2, 4, 8].contains(&size))
     {
         return None;
     }
     // `HdrHistogram` has enough sub-buckets to resolve values up to 2 * 10^digits exactly.
-    let half_bits = (2 * 10_u64.pow(digits)).next_power_of_two().ilog2() - 1;
+    let half_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
     let layout = Layout { unit_bits: lowest.ilog2(), half_bits };
-    (layout.unit_bits + half_bits < 62).then_some((layout, size, plain.get(..length)?))
+    (layout.unit_bits + half_bits < 62).then_some((layout, count_size, bytes.get(..length)?))
 }
 
 /// Removes and returns the first `SIZE` bytes of a slice.
@@ -130,22 +134,22 @@ struct Layout {
 
 impl Layout {
     /// Returns the number of buckets that cover all 63-bit values.
-    const fn buckets(self) -> usize {
+    const fn bucket_count(self) -> usize {
         ((64 - self.unit_bits - self.half_bits) as usize) << self.half_bits
     }
 
     /// Returns a bucket's inclusive lower bound and exclusive upper bound.
     const fn bounds(self, index: usize) -> (u64, u64) {
-        let doubled = ((index >> self.half_bits) as u32).saturating_sub(1);
-        let sub_bucket = index as u64 - ((doubled as u64) << self.half_bits);
-        let width_bits = self.unit_bits + doubled;
+        let doublings = ((index >> self.half_bits) as u32).saturating_sub(1);
+        let sub_bucket = index as u64 - ((doublings as u64) << self.half_bits);
+        let width_bits = self.unit_bits + doublings;
         (sub_bucket << width_bits, (sub_bucket + 1) << width_bits)
     }
 }
 
-/// Adds each entry of `more` to the entry of `sums` that has the same bucket layout.
-pub(super) fn join(sums: &mut Vec<Counts>, more: Vec<Counts>) {
-    for mut other in more {
+/// Adds each entry of `other_sums` to the entry of `sums` that has the same bucket layout.
+pub(super) fn merge_sums(sums: &mut Vec<Counts>, other_sums: Vec<Counts>) {
+    for mut other in other_sums {
         let Some(sum) = sums.iter_mut().find(|sum| sum.layout == other.layout) else {
             sums.push(other);
             continue;
@@ -153,8 +157,8 @@ pub(super) fn join(sums: &mut Vec<Counts>, more: Vec<Counts>) {
         if sum.counts.len() < other.counts.len() {
             std::mem::swap(sum, &mut other);
         }
-        for (count, more) in sum.counts.iter_mut().zip(other.counts) {
-            *count = count.saturating_add(more);
+        for (count, other_count) in sum.counts.iter_mut().zip(other.counts) {
+            *count = count.saturating_add(other_count);
         }
     }
 }
@@ -168,7 +172,7 @@ pub(super) struct Counts {
 
 impl Counts {
     /// Adds the varint counts of a version 2 histogram. Returns `None` if they are damaged.
-    fn add(&mut self, mut bytes: &[u8], room: &mut usize) -> Option<()> {
+    fn add_varints(&mut self, mut bytes: &[u8], bucket_budget: &mut usize) -> Option<()> {
         let mut index = 0_usize;
         while !bytes.is_empty() {
             // Fast path for one-byte numbers, which are nearly all. The processor cannot predict whether a number is a
@@ -176,56 +180,70 @@ impl Counts {
             while let ([byte @ 0..0x80, rest @ ..], Some(count)) =
                 (bytes, self.counts.get_mut(index))
             {
-                let (half, skips) = (u64::from(byte >> 1), u64::from(byte & 1));
-                *count = count.saturating_add(half * (1 - skips));
-                index += 1 + (half * skips) as usize;
+                let (magnitude, is_skip) = (u64::from(byte >> 1), u64::from(byte & 1));
+                *count = count.saturating_add(magnitude * (1 - is_skip));
+                index += 1 + (magnitude * is_skip) as usize;
                 bytes = rest;
             }
             if bytes.is_empty() {
                 break;
             }
-            let number = number(&mut bytes)?;
-            let half = number >> 1;
+            let number = read_varint(&mut bytes)?;
+            let magnitude = number >> 1;
             if number & 1 == 1 {
-                index = index.checked_add(usize::try_from(half).ok()?.checked_add(1)?)?;
+                index = index.checked_add(usize::try_from(magnitude).ok()?.checked_add(1)?)?;
                 continue;
             }
-            self.count(index, half, room)?;
+            self.add_to_bucket(index, magnitude, bucket_budget)?;
             index += 1;
         }
         Some(())
     }
 
     /// Adds counts of a fixed size, one for each bucket. Returns `None` if they are damaged.
-    fn add_fixed(&mut self, bytes: &[u8], size: usize, room: &mut usize) -> Option<()> {
-        let number = |bytes: &[u8]| bytes.iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
-        let mut filled =
-            bytes.chunks_exact(size).map(number).enumerate().filter(|bucket| bucket.1 > 0);
-        filled.try_for_each(|(index, times)| self.count(index, times, room))
+    fn add_fixed(
+        &mut self,
+        bytes: &[u8],
+        count_size: usize,
+        bucket_budget: &mut usize,
+    ) -> Option<()> {
+        let big_endian =
+            |bytes: &[u8]| bytes.iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
+        let mut non_empty = bytes
+            .chunks_exact(count_size)
+            .map(big_endian)
+            .enumerate()
+            .filter(|bucket| bucket.1 > 0);
+        non_empty.try_for_each(|(index, amount)| self.add_to_bucket(index, amount, bucket_budget))
     }
 
-    /// Adds `times` to a bucket's count. Returns `None` if there is no such bucket, or if `room` is exhausted.
+    /// Adds `amount` to a bucket's count. Returns `None` if there is no such bucket, or if `bucket_budget` is exhausted.
     #[inline]
-    fn count(&mut self, index: usize, times: u64, room: &mut usize) -> Option<()> {
-        let bucket_count = self.layout.buckets();
+    fn add_to_bucket(
+        &mut self,
+        index: usize,
+        amount: u64,
+        bucket_budget: &mut usize,
+    ) -> Option<()> {
+        let bucket_count = self.layout.bucket_count();
         if index >= bucket_count {
             return None;
         }
-        if times > 0 && index >= self.counts.len() {
+        if amount > 0 && index >= self.counts.len() {
             let length = (index + 1).next_power_of_two().min(bucket_count);
-            *room = room.checked_sub(length - self.counts.len())?;
+            *bucket_budget = bucket_budget.checked_sub(length - self.counts.len())?;
             self.counts.resize(length, 0);
         }
         if let Some(count) = self.counts.get_mut(index) {
-            *count = count.saturating_add(times);
+            *count = count.saturating_add(amount);
         }
         Some(())
     }
 
     /// Returns the non-empty buckets with their bounds in milliseconds. `unit_ms` is the unit of the recorded values.
     pub(super) fn buckets(&self, unit_ms: f64) -> impl Iterator<Item = Bucket> {
-        let filled = self.counts.iter().enumerate().filter(|(_, count)| **count > 0);
-        filled.map(move |(index, &count)| {
+        let non_empty = self.counts.iter().enumerate().filter(|(_, count)| **count > 0);
+        non_empty.map(move |(index, &count)| {
             let (from, to) = self.layout.bounds(index);
             let [from_ms, to_ms] = [from, to].map(|value| value as f64 * unit_ms);
             Bucket { from_ms, to_ms, weight: count as f64 }
@@ -234,7 +252,7 @@ impl Counts {
 }
 
 /// Reads a little-endian varint with seven bits per byte. The ninth byte, if there is one, has eight bits.
-fn number(bytes: &mut &[u8]) -> Option<u64> {
+fn read_varint(bytes: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
     for byte_index in 0..9 {
         let (&byte, rest) = bytes.split_first()?;

@@ -4,7 +4,7 @@
 //! `miniz_oxide` anyway, because it needs that library for links and would otherwise download both.
 
 /// The maximum length of a stream after decompression, in bytes.
-const LONGEST: usize = 1 << 26;
+const MAX_UNPACKED_BYTES: usize = 1 << 26;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub(super) use fast::Inflater;
@@ -15,7 +15,7 @@ pub(super) use small::Inflater;
 mod fast {
     use zlib_rs::{Inflate, InflateFlush, Status};
 
-    use super::LONGEST;
+    use super::MAX_UNPACKED_BYTES;
 
     /// The binary logarithm of the largest window of a stream.
     const WINDOW_BITS: u8 = 15;
@@ -39,8 +39,8 @@ mod fast {
                 let length = self.state.total_out() as usize;
                 match result {
                     Ok(Status::StreamEnd) => return Some(&self.plain[..length]),
-                    Ok(_) if length == self.plain.len() && length < LONGEST => {
-                        self.plain.resize((length * 8).min(LONGEST), 0);
+                    Ok(_) if length == self.plain.len() && length < MAX_UNPACKED_BYTES => {
+                        self.plain.resize((length * 8).min(MAX_UNPACKED_BYTES), 0);
                     }
                     _ => return None,
                 }
@@ -63,7 +63,7 @@ mod small {
 
         /// Unpacks a stream. Returns `None` if it is damaged or too long.
         pub(crate) fn unpack(&mut self, stream: &[u8]) -> Option<&[u8]> {
-            self.0 = decompress_to_vec_zlib_with_limit(stream, super::LONGEST).ok()?;
+            self.0 = decompress_to_vec_zlib_with_limit(stream, super::MAX_UNPACKED_BYTES).ok()?;
             Some(&self.0)
         }
     }

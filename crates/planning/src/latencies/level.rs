@@ -7,50 +7,50 @@ use ringside_language::text;
 use serde::{Deserialize, Serialize};
 
 /// The number of replicas that is assumed if a level does not give one.
-const USUAL_REPLICAS: u16 = 3;
+const DEFAULT_REPLICAS: u16 = 3;
 const MAX_REPLICAS: u16 = 64;
 
 /// The consistency level of the measured reads and writes: `QUORUM`, `2/5`, `read=ONE,write=QUORUM`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MeasuredLevel {
-    pub(super) reads: Waiting,
-    pub(super) writes: Waiting,
+    pub(super) reads: QuorumWait,
+    pub(super) writes: QuorumWait,
 }
 
 /// The number of replicas that an operation asks, and the number of answers that it waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Waiting {
+pub(super) struct QuorumWait {
     pub(super) needed: u16,
     pub(super) asked: u16,
 }
 
-impl Waiting {
+impl QuorumWait {
     /// Converts a quantile of the operations' times into the quantile of a single replica's times that has the same
     /// value. Assuming independent replicas, this is the `p` with `P(Binomial(asked, p) >= needed) = quantile`.
-    pub(super) fn of_one(self, quantile: f64) -> f64 {
+    pub(super) fn replica_quantile(self, quantile: f64) -> f64 {
         let (mut low, mut high) = (0.0, 1.0);
         for _ in 0..50 {
             let middle = f64::midpoint(low, high);
-            if self.chance(middle) < quantile { low = middle } else { high = middle }
+            if self.quorum_chance(middle) < quantile { low = middle } else { high = middle }
         }
         low
     }
 
     /// Returns the chance that enough replicas have answered, if each has answered with probability `p`, which is below
     /// 1.
-    fn chance(self, p: f64) -> f64 {
-        let (mut exactly, mut fewer) = (libm::pow(1.0 - p, self.asked.into()), 0.0);
+    fn quorum_chance(self, p: f64) -> f64 {
+        let (mut p_exactly, mut p_too_few) = (libm::pow(1.0 - p, self.asked.into()), 0.0);
         for answers in 0..self.needed {
-            fewer += exactly;
-            exactly *= f64::from(self.asked - answers) / f64::from(answers + 1) * p / (1.0 - p);
+            p_too_few += p_exactly;
+            p_exactly *= f64::from(self.asked - answers) / f64::from(answers + 1) * p / (1.0 - p);
         }
-        1.0 - fewer
+        1.0 - p_too_few
     }
 
     fn read(text: &str) -> Option<Self> {
         let (level, asked) =
             text.split_once('/').or_else(|| text.split_once("of")).unwrap_or((text, ""));
-        let asked = if asked.is_empty() { USUAL_REPLICAS } else { asked.trim().parse().ok()? };
+        let asked = if asked.is_empty() { DEFAULT_REPLICAS } else { asked.trim().parse().ok()? };
         let needed = match level.trim().trim_start_matches("local_") {
             "one" => 1,
             "two" => 2,
@@ -63,7 +63,7 @@ impl Waiting {
     }
 }
 
-impl fmt::Display for Waiting {
+impl fmt::Display for QuorumWait {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&text!("{part} of {all}", part = self.needed, all = self.asked))
     }
@@ -74,17 +74,17 @@ impl FromStr for MeasuredLevel {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.to_lowercase();
-        let named = |name: &str| {
+        let level_of = |name: &str| {
             let mut parts = text.split(',').filter_map(|part| part.split_once('='));
             parts
                 .find(|setting| setting.0.trim().trim_end_matches('s') == name)
-                .and_then(|setting| Waiting::read(setting.1))
+                .and_then(|setting| QuorumWait::read(setting.1))
         };
-        let both = match text.split(',').count() {
-            2 => named("read").zip(named("write")),
-            _ => Waiting::read(&text).map(|quorum| (quorum, quorum)),
+        let levels = match text.split(',').count() {
+            2 => level_of("read").zip(level_of("write")),
+            _ => QuorumWait::read(&text).map(|quorum| (quorum, quorum)),
         };
-        let (reads, writes) = both.ok_or_else(|| {
+        let (reads, writes) = levels.ok_or_else(|| {
             text!("write ONE, QUORUM or ALL for three replicas, 3/5 for three of five, or read=ONE,write=QUORUM").to_owned()
         })?;
         Ok(Self { reads, writes })
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn the_99th_percentile_of_a_quorum_is_the_94th_of_a_replica() {
-        let of_one = |needed, asked| Waiting { needed, asked }.of_one(0.99);
+        let of_one = |needed, asked| QuorumWait { needed, asked }.replica_quantile(0.99);
         assert!((of_one(2, 3) - 0.941_097).abs() < 1e-6);
         assert!((of_one(2, 2) - 0.99_f64.sqrt()).abs() < 1e-9 && (of_one(1, 2) - 0.9).abs() < 1e-9);
     }

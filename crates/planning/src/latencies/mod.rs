@@ -15,6 +15,7 @@
 //! ```
 
 mod columns;
+mod deconvolution;
 mod delay_table;
 mod delays;
 mod distribution;
@@ -26,13 +27,12 @@ mod level;
 mod model;
 mod nodetool;
 mod operation_table;
-mod parts;
+mod parse_log;
 mod percentile_table;
 mod percentiles;
 mod prediction;
 mod prometheus;
 mod ranges;
-mod reading;
 mod remarks;
 mod selection;
 mod series;
@@ -48,9 +48,9 @@ pub use level::MeasuredLevel;
 pub use model::{MeasurementPoint, Model, Models, Setup};
 pub(crate) use percentiles::share as percentile_share;
 pub use prediction::{ModelPrediction, Unmeasured, predict};
-pub(crate) use ranges::{Outcomes, Ranges, Shares, Span, Time};
-pub use remarks::{Note, Setting, Unread};
-pub use series::{Series, What};
+pub(crate) use ranges::{Ranges, ShareRange, TimeKind, TimeRange, TrialResults};
+pub use remarks::{LatencyFileError, Note, Setting};
+pub use series::{Series, SeriesKind};
 pub use unit::Unit;
 
 use ringside_language::text;
@@ -63,7 +63,7 @@ use crate::file::text_of;
 pub struct Latencies {
     /// A one-line summary of the file: the format, the unit and its source, the columns and series that were used, and
     /// anything that was left out.
-    pub found: String,
+    pub summary: String,
     /// The latencies.
     pub content: LatencyData,
     /// Notes on assumptions, and warnings that the file may have been misread.
@@ -103,10 +103,10 @@ pub struct Options {
 /// # Errors
 ///
 /// Names the invalid line or field with the reason, or the setting that the user must provide.
-pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, Unread> {
-    let text = text_of(bytes).map_err(|error| Unread::new(error.to_string()))?;
+pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, LatencyFileError> {
+    let text = text_of(bytes).map_err(|error| LatencyFileError::new(error.to_string()))?;
     let name = name.rsplit(['/', '\\']).next().unwrap_or(name);
-    let format = options.format.map_or_else(|| Format::of(&text, options), Ok)?;
+    let format = options.format.map_or_else(|| Format::detect(&text, options), Ok)?;
     let mut latencies = format.read(name, &text, options)?;
     if (options.from_s.is_some() || options.to_s.is_some()) && !format.has_intervals() {
         latencies
@@ -125,14 +125,14 @@ pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, Un
                 .into(),
         );
     }
-    let doubt = unit::doubt(&latencies.content);
-    latencies.notes.extend(doubt);
+    let warning = unit::implausible_unit_warning(&latencies.content);
+    latencies.notes.extend(warning);
     Ok(latencies)
 }
 
 impl Latencies {
-    const fn of_legs(found: String, legs: pbs::Legs, notes: Vec<Note>) -> Self {
-        Self { found, content: LatencyData::Legs(legs), notes, is_cassandra: false }
+    const fn from_legs(summary: String, legs: pbs::Legs, notes: Vec<Note>) -> Self {
+        Self { summary, content: LatencyData::Legs(legs), notes, is_cassandra: false }
     }
 
     /// Adds the latencies of another file, such as the writes to the reads: YCSB has one file for each operation.
@@ -141,22 +141,22 @@ impl Latencies {
     ///
     /// Fails if either file has one-way delays, which are complete and cannot be combined.
     pub fn join(mut self, other: Self) -> Result<Self, String> {
-        let (LatencyData::Measured(series), LatencyData::Measured(more)) =
+        let (LatencyData::Measured(series), LatencyData::Measured(other_series)) =
             (&mut self.content, other.content)
         else {
             return Err(text!("one-way delays cannot be combined with another file").to_owned());
         };
-        let mut apart = reading::uses(series);
-        apart.extend(reading::uses(&more));
-        series.extend(more);
+        let mut separate_uses = parse_log::describe_uses(series);
+        separate_uses.extend(parse_log::describe_uses(&other_series));
+        series.extend(other_series);
         series::prefer_plain_names(series);
         self.notes.extend(other.notes);
-        let together = reading::uses(series);
-        if together.len() != apart.len() {
-            let uses = together.join("; ");
+        let combined_uses = parse_log::describe_uses(series);
+        if combined_uses.len() != separate_uses.len() {
+            let uses = combined_uses.join("; ");
             self.notes.push(text!("from these files together, only this is used: {uses}").into());
         }
-        self.found = format!("{}; {}", self.found, other.found);
+        self.summary = format!("{}; {}", self.summary, other.summary);
         self.is_cassandra |= other.is_cassandra;
         Ok(self)
     }
@@ -174,7 +174,7 @@ impl Latencies {
 
 impl Options {
     /// Whether a time, in seconds after the beginning of the file, is in the part that is read.
-    fn has(&self, time_s: f64) -> bool {
+    fn includes_time(&self, time_s: f64) -> bool {
         self.from_s.is_none_or(|from_s| time_s >= from_s)
             && self.to_s.is_none_or(|to_s| time_s < to_s)
     }

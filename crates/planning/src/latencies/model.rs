@@ -6,13 +6,14 @@ use ringside_staleness::pbs::{Legs, ReadsTo};
 use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
-use super::level::{MeasuredLevel, Waiting};
+use super::level::{MeasuredLevel, QuorumWait};
 use super::{
-    Distribution, Latencies, LatencyData, Note, Series, Setting, Unread, What, selection, splitting,
+    Distribution, Latencies, LatencyData, LatencyFileError, Note, Series, SeriesKind, Setting,
+    selection, splitting,
 };
 
 /// The highest quantile that predictions are made for.
-const GREATEST: f64 = 0.999;
+const MAX_PREDICTED_QUANTILE: f64 = 0.999;
 
 /// The point in the system at which times were measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,12 +29,12 @@ pub enum MeasurementPoint {
 impl MeasurementPoint {
     /// Finds a measurement point by its name: `client`, `coordinator` or `replica`.
     pub fn find(name: &str) -> Option<Self> {
-        let all = [
+        let points = [
             ("client", Self::Client),
             ("coordinator", Self::Coordinator),
             ("replica", Self::Replica),
         ];
-        all.into_iter().find(|entry| entry.0.eq_ignore_ascii_case(name)).map(|entry| entry.1)
+        points.into_iter().find(|entry| entry.0.eq_ignore_ascii_case(name)).map(|entry| entry.1)
     }
 }
 
@@ -79,7 +80,7 @@ pub(super) struct RoundTrips {
     pub(super) reads: Distribution,
     pub(super) writes: Distribution,
     /// The highest quantile that the file determines, from 0 to 1.
-    pub(super) known_to: f64,
+    pub(super) max_known_quantile: f64,
 }
 
 impl From<Legs> for Models {
@@ -100,25 +101,26 @@ impl Latencies {
     /// # Errors
     ///
     /// Names the missing setting: the network's round-trip time, or a choice between several series.
-    pub fn models(&self, setup: &Setup) -> Result<Models, Unread> {
-        let usual = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
-        let reads_to = setup.reads_to.unwrap_or(usual);
+    pub fn models(&self, setup: &Setup) -> Result<Models, LatencyFileError> {
+        let default_reads_to = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
+        let reads_to = setup.reads_to.unwrap_or(default_reads_to);
         let series = match &self.content {
             LatencyData::Legs(legs) => return Ok(Models { reads_to, ..legs.clone().into() }),
             LatencyData::Measured(series) => series,
         };
-        let mut whole = RoundTrips::of(series, What::Read, What::Write)?;
-        let mut local = RoundTrips::of(series, What::LocalRead, What::LocalWrite)?;
+        let mut operations = RoundTrips::from_series(series, SeriesKind::Read, SeriesKind::Write)?;
+        let mut local =
+            RoundTrips::from_series(series, SeriesKind::LocalRead, SeriesKind::LocalWrite)?;
         match setup.measured_at {
-            Some(MeasurementPoint::Replica) => (whole, local) = (None, local.or(whole)),
+            Some(MeasurementPoint::Replica) => (operations, local) = (None, local.or(operations)),
             Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
-                (whole, local) = (whole.or(local), None)
+                (operations, local) = (operations.or(local), None)
             }
             None => {}
         }
-        let mut notes: Vec<Note> = alike(series).into_iter().map(Note::from).collect();
-        if let Some(whole) = &mut whole {
-            notes.extend(whole.reduce_to_one_replica(setup, reads_to)?);
+        let mut notes: Vec<Note> = missing_kind_note(series).into_iter().map(Note::from).collect();
+        if let Some(operations) = &mut operations {
+            notes.extend(operations.reduce_to_one_replica(setup, reads_to)?);
         } else if setup.level.is_some() {
             notes.push(
                 text!(
@@ -129,37 +131,45 @@ impl Latencies {
             );
         }
         if setup.reads_to.is_none() {
-            notes.push(Note::on(Setting::ReadsTo, match reads_to {
+            notes.push(Note::about(Setting::ReadsTo, match reads_to {
                 ReadsTo::All => text!("reads are assumed to ask all replicas and take the first answers, as in Riak"),
                 ReadsTo::Quorum => text!("reads are assumed to ask only as many replicas as they need, as in Cassandra"),
             }));
         }
-        let all = splitting::models(whole.as_ref(), local.as_ref(), setup.rtt)?;
-        let known_to = all
+        let models = splitting::models(operations.as_ref(), local.as_ref(), setup.rtt)?;
+        let max_known_quantile = models
             .iter()
             .flat_map(|model| &model.measured)
-            .map(|round_trips| round_trips.known_to)
+            .map(|round_trips| round_trips.max_known_quantile)
             .fold(1.0, f64::min);
-        if known_to < GREATEST - 1e-9 {
+        if max_known_quantile < MAX_PREDICTED_QUANTILE - 1e-9 {
             notes.push(
-                text!("it has no percentile above {quantile}", quantile = percent(known_to)).into(),
+                text!(
+                    "it has no percentile above {quantile}",
+                    quantile = percent(max_known_quantile)
+                )
+                .into(),
             );
         }
-        Ok(Models { all, reads_to, notes })
+        Ok(Models { all: models, reads_to, notes })
     }
 }
 
 impl RoundTrips {
     /// Combines the series of the kinds `read` and `write`, or returns `None` if there are none. If only one kind was
     /// measured, or only an unnamed series, it is used for both reads and writes.
-    fn of(series: &[Series], read: What, write: What) -> Result<Option<Self>, Unread> {
-        let is_unnamed =
-            read == What::Read && series.iter().all(|series| series.what == What::Unknown);
-        let reads = sum(series, if is_unnamed { What::Unknown } else { read })?;
-        let writes = sum(series, write)?;
-        let both = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
-        Ok(both.map(|(reads, writes)| Self {
-            known_to: reads.known_to().min(writes.known_to()),
+    fn from_series(
+        series: &[Series],
+        read: SeriesKind,
+        write: SeriesKind,
+    ) -> Result<Option<Self>, LatencyFileError> {
+        let is_unnamed = read == SeriesKind::Read
+            && series.iter().all(|series| series.kind == SeriesKind::Unknown);
+        let reads = sum_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read })?;
+        let writes = sum_of_kind(series, write)?;
+        let reads_and_writes = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
+        Ok(reads_and_writes.map(|(reads, writes)| Self {
+            max_known_quantile: reads.max_known_quantile().min(writes.max_known_quantile()),
             reads,
             writes,
         }))
@@ -170,7 +180,7 @@ impl RoundTrips {
         Self {
             reads: self.reads.shifted(ms),
             writes: self.writes.shifted(ms),
-            known_to: self.known_to,
+            max_known_quantile: self.max_known_quantile,
         }
     }
 
@@ -180,13 +190,15 @@ impl RoundTrips {
         &mut self,
         setup: &Setup,
         reads_to: ReadsTo,
-    ) -> Result<Vec<Note>, Unread> {
+    ) -> Result<Vec<Note>, LatencyFileError> {
         let mut notes = Vec::new();
         if setup.measured_at == Some(MeasurementPoint::Client) {
             let reason = text!(
                 "client-side latencies include the trip to the coordinator, so the network round trip is needed too"
             );
-            let rtt = setup.rtt.ok_or_else(|| Unread::asking(Setting::RoundTrip, reason))?;
+            let rtt = setup
+                .rtt
+                .ok_or_else(|| LatencyFileError::needs_setting(Setting::RoundTrip, reason))?;
             *self = self.shifted(-rtt.as_ms());
             notes.push(
                 text!(
@@ -199,14 +211,14 @@ impl RoundTrips {
             let message = text!(
                 "its latencies are assumed to be measured at the coordinator, not at the client"
             );
-            notes.push(Note::on(Setting::MeasuredAt, message));
+            notes.push(Note::about(Setting::MeasuredAt, message));
         }
         let Some(MeasuredLevel { mut reads, writes }) = setup.level else {
             let message = text!(
                 "these are latencies of whole operations, which differ from one replica's latency \
                  if they wait for several replicas"
             );
-            notes.push(Note::on(Setting::Level, message));
+            notes.push(Note::about(Setting::Level, message));
             return Ok(notes);
         };
         notes.push(
@@ -214,32 +226,40 @@ impl RoundTrips {
                 .into(),
         );
         if reads_to == ReadsTo::Quorum {
-            reads = Waiting { asked: reads.needed, ..reads };
+            reads = QuorumWait { asked: reads.needed, ..reads };
         }
         (self.reads, self.writes) =
-            (self.reads.of_one_replica(reads), self.writes.of_one_replica(writes));
+            (self.reads.for_one_replica(reads), self.writes.for_one_replica(writes));
         Ok(notes)
     }
 }
 
 /// Adds up the series of one kind, such as inserts and updates.
-fn sum(series: &[Series], what: What) -> Result<Option<Distribution>, Unread> {
-    let all: Vec<&Series> = series.iter().filter(|series| series.what == what).collect();
-    match all[..] {
+fn sum_of_kind(
+    series: &[Series],
+    kind: SeriesKind,
+) -> Result<Option<Distribution>, LatencyFileError> {
+    let matching: Vec<&Series> = series.iter().filter(|series| series.kind == kind).collect();
+    match matching[..] {
         [] => Ok(None),
         [only] => Ok(Some(only.distribution.clone())),
         _ => {
-            let sum = Distribution::sum(all.iter().map(|series| &series.distribution))
-                .filter(|_| what != What::Unknown);
-            sum.map(Some).ok_or_else(|| selection::choose(all.iter().map(|series| &*series.name)))
+            let sum = Distribution::sum(matching.iter().map(|series| &series.distribution))
+                .filter(|_| kind != SeriesKind::Unknown);
+            sum.map(Some).ok_or_else(|| {
+                selection::ambiguity_error(matching.iter().map(|series| &*series.name))
+            })
         }
     }
 }
 
 /// Returns a note if reads or writes are missing, so that the same times are used for both.
-fn alike(series: &[Series]) -> Option<String> {
-    let has = |whats: [What; 2]| series.iter().any(|series| whats.contains(&series.what));
-    let message = match (has([What::Read, What::LocalRead]), has([What::Write, What::LocalWrite])) {
+fn missing_kind_note(series: &[Series]) -> Option<String> {
+    let has = |kinds: [SeriesKind; 2]| series.iter().any(|series| kinds.contains(&series.kind));
+    let message = match (
+        has([SeriesKind::Read, SeriesKind::LocalRead]),
+        has([SeriesKind::Write, SeriesKind::LocalWrite]),
+    ) {
         (true, true) => return None,
         (true, false) => text!("it has no writes, so they are assumed to take as long as reads"),
         (false, true) => text!("it has no reads, so they are assumed to take as long as writes"),

@@ -16,11 +16,11 @@
 use ringside_language::{count, text};
 use ringside_sorted::sort_by;
 
-use super::percentiles::{self, CASSANDRA_WIDTH, Percentiles};
-use super::reading::{Reading, UnitSource};
+use super::parse_log::{ParseLog, UnitSource};
+use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
 use super::selection::Selection;
-use super::series::{self, Series, What};
-use super::{Format, Latencies, Options, Unit, Unread};
+use super::series::{self, Series, SeriesKind};
+use super::{Format, Latencies, LatencyFileError, Options, Unit};
 
 /// The words that end a column's name.
 const COLUMN_NAME_ENDINGS: [&str; 4] = ["Latency", "SSTables", "Size", "Count"];
@@ -30,14 +30,14 @@ const COLUMN_NAME_PREFIXES: [&str; 9] =
 
 /// Whether a line is the header of a nodetool table.
 pub(super) fn is_header(line: &str) -> bool {
-    let mut words = series::words(with_host(line).1);
+    let mut words = series::split_words(split_host(line).1);
     let is_known =
         |word| COLUMN_NAME_ENDINGS.contains(&word) || COLUMN_NAME_PREFIXES.contains(&word);
     words.next() == Some("Percentile") && line.contains("Latency") && words.all(is_known)
 }
 
 /// Splits a line into its host prefix, which a parallel shell such as pdsh adds, and the rest.
-fn with_host(line: &str) -> (&str, &str) {
+fn split_host(line: &str) -> (&str, &str) {
     let split = line.split_once(": ").filter(|(host, _)| !host.trim_start().contains(' '));
     split.map_or(("", line), |(host, rest)| (host.trim_start(), rest))
 }
@@ -51,80 +51,93 @@ struct NodetoolTable {
     has_commas: bool,
     columns: Vec<(String, Percentiles)>,
     /// The words read so far of the next column's name.
-    name: String,
+    partial_name: String,
     unit: Option<Unit>,
     /// The percentile of the current row as a share, and the number of its cells read so far.
-    row: Option<(f64, usize)>,
-    is_whole: bool,
+    current_row: Option<(f64, usize)>,
+    is_complete: bool,
 }
 
 /// Reads the latency columns of all tables.
-pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
-    let tables = tables(text)?;
+pub(super) fn read(
+    name: &str,
+    text: &str,
+    options: &Options,
+) -> Result<Latencies, LatencyFileError> {
+    let tables = parse_tables(text)?;
     let selection =
         Selection::new(options.tag.as_deref(), tables.iter().map(|table| &*table.title))?;
     let tables: Vec<&NodetoolTable> =
-        tables.iter().filter(|table| selection.has(&table.title)).collect();
+        tables.iter().filter(|table| selection.contains(&table.title)).collect();
     let mut series = Vec::new();
-    let mut reading = Reading::default();
+    let mut parse_log = ParseLog::default();
     for table in &tables {
         let is_local = table.columns.iter().any(|(name, _)| name == "SSTables");
         for (name, percentiles) in
             table.columns.iter().filter(|column| column.0.ends_with("Latency"))
         {
-            let of = |unit_ms| {
-                percentiles.distribution(name, unit_ms, CASSANDRA_WIDTH).map_err(Unread::new)
+            let distribution_in = |unit_ms| {
+                percentiles
+                    .distribution(name, unit_ms, CASSANDRA_BUCKET_RATIO)
+                    .map_err(LatencyFileError::new)
             };
-            let Some(raw) = of(1.0)? else { continue };
-            let what = What::of(&format!("{}{name}", if is_local { "local " } else { "" }));
-            if what == What::Unknown {
-                reading.leave_column(name);
+            let Some(unscaled) = distribution_in(1.0)? else { continue };
+            let kind =
+                SeriesKind::from_name(&format!("{}{name}", if is_local { "local " } else { "" }));
+            if kind == SeriesKind::Unknown {
+                parse_log.leave_out_column(name);
                 continue;
             }
-            if !reading.columns.contains(name) {
-                reading.columns.push(name.clone());
+            if !parse_log.columns.contains(name) {
+                parse_log.columns.push(name.clone());
             }
-            let unit =
-                reading.unit(options.unit(table.unit, Some(&raw))?, UnitSource::Header, options);
-            series.extend(of(unit.ms())?.map(|distribution| Series {
+            let unit = parse_log.record_unit(
+                options.resolve_unit(table.unit, Some(&unscaled))?,
+                UnitSource::Header,
+                options,
+            );
+            series.extend(distribution_in(unit.ms())?.map(|distribution| Series {
                 name: table.title.clone(),
-                what,
+                kind,
                 distribution,
             }));
         }
     }
     if series.is_empty() {
-        return Err(Unread::new(text!(
+        return Err(LatencyFileError::new(text!(
             "all of its latencies are zero: the node has served no requests recently, so run nodetool under load"
         )));
     }
     let count = count!(tables.len() as u64, "# table", "# tables");
     let format = format!("{}, {count}", Format::Nodetool.name());
-    Ok(Latencies { is_cassandra: true, ..reading.measured(&format, name, series, options)? })
+    Ok(Latencies {
+        is_cassandra: true,
+        ..parse_log.into_latencies(&format, name, series, options)?
+    })
 }
 
 /// Parses all tables in a text, and skips any text between them.
-fn tables(text: &str) -> Result<Vec<NodetoolTable>, Unread> {
+fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
     let (mut tables, mut title) = (Vec::<NodetoolTable>::new(), None);
-    let mut last = 1;
-    let has_hosts = text.lines().any(|line| is_header(line) && !with_host(line).0.is_empty());
-    let split = |line| if has_hosts { with_host(line) } else { ("", line) };
+    let mut last_line = 1;
+    let has_hosts = text.lines().any(|line| is_header(line) && !split_host(line).0.is_empty());
+    let split = |line| if has_hosts { split_host(line) } else { ("", line) };
     let mut lines: Vec<(u32, (&str, &str))> = (1..).zip(text.lines().map(split)).collect();
     // The lines of several hosts may be interleaved, so group them by host.
     lines.retain(|(_, (host, _))| !has_hosts || !host.is_empty());
     sort_by(&mut lines, |(_, (one, _)), (_, (other, _))| one.cmp(other));
-    for (number, (host, line)) in lines {
+    for (line_number, (host, line)) in lines {
         let mut words = line
             .split(|character: char| character.is_whitespace() || ",;\"".contains(character))
             .filter(|word| !word.is_empty());
-        let titled = words.next().filter(|_| words.eq(["histograms"]));
-        if titled.is_some() || is_header(line) {
+        let new_title = words.next().filter(|_| words.eq(["histograms"]));
+        if new_title.is_some() || is_header(line) {
             tables
                 .last_mut()
-                .map_or(Ok(()), NodetoolTable::end)
-                .map_err(|error| Unread::at(last, &error))?;
-            if titled.is_some() {
-                title = titled;
+                .map_or(Ok(()), NodetoolTable::finish)
+                .map_err(|error| LatencyFileError::at_line(last_line, &error))?;
+            if new_title.is_some() {
+                title = new_title;
                 continue;
             }
             let title =
@@ -135,27 +148,31 @@ fn tables(text: &str) -> Result<Vec<NodetoolTable>, Unread> {
                 ..NodetoolTable::default()
             });
         }
-        if let Some(table) = tables.last_mut().filter(|table| !table.is_whole) {
-            last = if line.trim().is_empty() { last } else { number };
-            table.read_line(line).map_err(|error| Unread::at(number, &error))?;
+        if let Some(table) = tables.last_mut().filter(|table| !table.is_complete) {
+            last_line = if line.trim().is_empty() { last_line } else { line_number };
+            table
+                .read_line(line)
+                .map_err(|error| LatencyFileError::at_line(line_number, &error))?;
         }
     }
     let Some(table) = tables.last_mut() else {
-        return Err(Unread::new(text!("it has no table whose header begins with Percentile")));
+        return Err(LatencyFileError::new(text!(
+            "it has no table whose header begins with Percentile"
+        )));
     };
-    table.end().map_err(|error| Unread::at(last, &error))?;
-    number_repeated(&mut tables);
+    table.finish().map_err(|error| LatencyFileError::at_line(last_line, &error))?;
+    number_duplicate_titles(&mut tables);
     Ok(tables)
 }
 
 /// Appends a number to titles that occur more than once, as in the output of several nodes.
-fn number_repeated(tables: &mut [NodetoolTable]) {
-    let mut order: Vec<&mut NodetoolTable> = tables.iter_mut().collect();
-    sort_by(&mut order, |one, other| one.title.cmp(&other.title));
-    for equal in
-        order.chunk_by_mut(|one, other| one.title == other.title).filter(|group| group.len() > 1)
+fn number_duplicate_titles(tables: &mut [NodetoolTable]) {
+    let mut by_title: Vec<&mut NodetoolTable> = tables.iter_mut().collect();
+    sort_by(&mut by_title, |one, other| one.title.cmp(&other.title));
+    for same_title in
+        by_title.chunk_by_mut(|one, other| one.title == other.title).filter(|group| group.len() > 1)
     {
-        for (number, table) in (1_u32..).zip(equal) {
+        for (number, table) in (1_u32..).zip(same_title) {
             table.title = format!("{} {number}", table.title);
         }
     }
@@ -174,44 +191,45 @@ impl NodetoolTable {
         // Skip the horizontal rules that documents put between rows.
         let mut cells =
             cells.filter(|cell| !cell.chars().all(|character| "-=+:*".contains(character)));
-        cells.try_for_each(|cell| if self.is_whole { Ok(()) } else { self.read_cell(cell) })
+        cells.try_for_each(|cell| if self.is_complete { Ok(()) } else { self.read_cell(cell) })
     }
 
     /// Reads a word of the header, a unit, the label of a row, or a value.
     fn read_cell(&mut self, cell: &str) -> Result<(), String> {
         // A spreadsheet may write 50% as 0.5.
         let fraction = || percentiles::number(cell).filter(|number| *number > 0.0 && *number < 1.0);
-        match self.row {
-            Some((share, cells)) if cells < self.columns.len() => {
+        match self.current_row {
+            Some((share, cell_count)) if cell_count < self.columns.len() => {
                 // Some system locales print a decimal comma.
-                let value = cell.replace(',', ".").parse().map_err(|_| self.no_row())?;
-                self.columns[cells].1.0.push((share, value));
-                self.row = Some((share, cells + 1));
-                self.is_whole = share >= 1.0 && cells + 1 == self.columns.len();
+                let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row_error())?;
+                self.columns[cell_count].1.0.push((share, value));
+                self.current_row = Some((share, cell_count + 1));
+                self.is_complete = share >= 1.0 && cell_count + 1 == self.columns.len();
             }
             None if cell == "Percentile" => {}
             None if COLUMN_NAME_PREFIXES.contains(&cell) => {
-                self.name = format!("{}{cell} ", self.name)
+                self.partial_name = format!("{}{cell} ", self.partial_name)
             }
             None if COLUMN_NAME_ENDINGS.contains(&cell) => {
-                self.columns.push((std::mem::take(&mut self.name) + cell, Percentiles::default()));
+                self.columns
+                    .push((std::mem::take(&mut self.partial_name) + cell, Percentiles::default()));
             }
             None if cell.starts_with('(') || Unit::find(cell).is_some() => {
                 self.unit = self.unit.or_else(|| Unit::in_name(cell));
             }
             _ => match percentiles::share(cell).or_else(fraction) {
-                Some(share) => self.row = Some((share, 0)),
+                Some(share) => self.current_row = Some((share, 0)),
                 // Other text follows a table whose last rows were cut off.
-                None if self.row.is_some() && cell.starts_with(char::is_alphabetic) => {
-                    self.is_whole = true;
+                None if self.current_row.is_some() && cell.starts_with(char::is_alphabetic) => {
+                    self.is_complete = true;
                 }
-                None => return Err(self.no_row()),
+                None => return Err(self.invalid_row_error()),
             },
         }
         Ok(())
     }
 
-    fn no_row(&self) -> String {
+    fn invalid_row_error(&self) -> String {
         count!(
             self.columns.len() as u64,
             "this is not a table row: expected a percentile and # number",
@@ -220,9 +238,10 @@ impl NodetoolTable {
     }
 
     /// Marks the table as complete. Fails if it has no rows, or if its last row lacks cells.
-    fn end(&mut self) -> Result<(), String> {
-        self.is_whole = self.row.is_some_and(|(_, cells)| cells == self.columns.len());
-        if self.is_whole { Ok(()) } else { Err(text!("the table is incomplete").to_owned()) }
+    fn finish(&mut self) -> Result<(), String> {
+        self.is_complete =
+            self.current_row.is_some_and(|(_, cell_count)| cell_count == self.columns.len());
+        if self.is_complete { Ok(()) } else { Err(text!("the table is incomplete").to_owned()) }
     }
 }
 
@@ -267,8 +286,8 @@ Max             3.00         464228.84          74975.55               258      
     #[test]
     fn latencies_are_found_by_the_names_of_their_columns() {
         let proxy = series(PROXY).expect("a table");
-        let whats: Vec<What> = proxy.iter().map(|series| series.what).collect();
-        assert_eq!(whats, [What::Read, What::Write]);
+        let whats: Vec<SeriesKind> = proxy.iter().map(|series| series.kind).collect();
+        assert_eq!(whats, [SeriesKind::Read, SeriesKind::Write]);
         assert_eq!(proxy[1].name, "proxy");
         let (low, high) = proxy[1].distribution.quantile(0.99).expect("it ends at 99%");
         assert!((high - 4.05527).abs() < 1e-9 && (low - high / 1.2).abs() < 1e-9);
@@ -292,8 +311,11 @@ Max             3.00         464228.84          74975.55               258      
         let new_table = OLD_TABLE.lines().map(moved).collect::<Vec<_>>().join("\r\n");
         for text in [OLD_TABLE, &new_table, &new_table.replace('.', ",")] {
             let mut table = series(text).expect("a table");
-            ringside_sorted::sort_by_key(&mut table, |series| series.what);
-            assert_eq!([What::LocalRead, What::LocalWrite], [table[0].what, table[1].what]);
+            ringside_sorted::sort_by_key(&mut table, |series| series.kind);
+            assert_eq!(
+                [SeriesKind::LocalRead, SeriesKind::LocalWrite],
+                [table[0].kind, table[1].kind]
+            );
             let median = |at: usize| table[at].distribution.quantile(0.5).expect("known").1;
             assert!((median(0) - 0.06121).abs() < 1e-9 && (median(1) - 0.01186).abs() < 1e-9);
         }

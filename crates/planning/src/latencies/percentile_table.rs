@@ -12,17 +12,18 @@ use std::collections::BTreeMap;
 use ringside_language::text;
 use ringside_sorted::SortedSet;
 
+use super::parse_log::ParseLog;
 use super::percentiles::{self, Percentiles};
-use super::reading::Reading;
 use super::selection::Selection;
-use super::series::{self, FILLERS, Series, What, has_word};
+use super::series::{self, FILLERS, Series, SeriesKind, has_word};
 use super::sheet::{self, Sheet, SheetRow};
-use super::{Format, Latencies, Options, Unit, Unread, columns};
+use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
 
 /// Words in the header of the column that lists the percentiles.
-const LABELS: [&str; 6] = ["percentile", "percentiles", "quantile", "quantiles", "percent", "pct"];
+const PERCENTILE_HEADERS: [&str; 6] =
+    ["percentile", "percentiles", "quantile", "quantiles", "percent", "pct"];
 /// Words in the name of a column or row that does not contain latency percentiles.
-const OTHERS: [&str; 14] = [
+const NON_LATENCY_WORDS: [&str; 14] = [
     "bytes",
     "throughput",
     "count",
@@ -57,30 +58,35 @@ pub(super) fn fits(sheet: &Sheet) -> bool {
 
 /// Whether the first column of a table without a header looks like common percentiles, such as 50, 95 and 99.
 pub(super) fn may_fit(sheet: &Sheet) -> bool {
-    let first =
-        |row: SheetRow| percentiles::number(row.cell(0)).filter(|_| row.filled().count() > 1);
-    let numbers: Vec<f64> = sheet.rows().map(first).collect::<Option<_>>().unwrap_or_default();
-    let has = |wanted: f64| numbers.iter().any(|number| (number - wanted).abs() < 1e-9);
-    let are_of = |all: f64| {
-        numbers.last() <= Some(&all)
-            && [0.5, 0.75, 0.9, 0.95, 0.99].iter().filter(|share| has(*share * all)).count() > 1
+    let first_number = |row: SheetRow| {
+        percentiles::number(row.cell(0)).filter(|_| row.non_empty_cells().count() > 1)
     };
-    numbers.is_sorted_by(|one, other| one < other) && (are_of(1.0) || are_of(100.0))
+    let numbers: Vec<f64> =
+        sheet.rows().map(first_number).collect::<Option<_>>().unwrap_or_default();
+    let contains = |wanted: f64| numbers.iter().any(|number| (number - wanted).abs() < 1e-9);
+    let are_percentiles_up_to = |scale: f64| {
+        numbers.last() <= Some(&scale)
+            && [0.5, 0.75, 0.9, 0.95, 0.99].iter().filter(|share| contains(*share * scale)).count()
+                > 1
+    };
+    numbers.is_sorted_by(|one, other| one < other)
+        && (are_percentiles_up_to(1.0) || are_percentiles_up_to(100.0))
 }
 
 fn is_header(names: &[String]) -> bool {
-    is_wide(names) || label_column(names).is_some()
+    is_wide(names) || find_percentile_column(names).is_some()
 }
 
-fn label_column(names: &[String]) -> Option<usize> {
-    let is_label = |name: &String| has_word(name, &LABELS) && in_name(name).is_none();
+fn find_percentile_column(names: &[String]) -> Option<usize> {
+    let is_label =
+        |name: &String| has_word(name, &PERCENTILE_HEADERS) && percentile_in_name(name).is_none();
     names.iter().position(is_label).filter(|_| names.len() > 1)
 }
 
 fn is_wide(names: &[String]) -> bool {
     names
         .iter()
-        .filter_map(|name| in_name(name))
+        .filter_map(|name| percentile_in_name(name))
         .filter(|percentile| percentile.0 > 0.0 && percentile.0 < 1.0)
         .count()
         > 1
@@ -88,13 +94,13 @@ fn is_wide(names: &[String]) -> bool {
 
 /// Parses a column name such as `read_p99_ms`. Returns its percentile as a share, and the words that remain after
 /// removing the percentile, the unit and fillers such as `latency`.
-fn in_name(name: &str) -> Option<(f64, String)> {
+fn percentile_in_name(name: &str) -> Option<(f64, String)> {
     let mut words: Vec<String> = Vec::new();
     for word in name.split([' ', '_', '-', '(', ')', '[', ']']).filter(|word| !word.is_empty()) {
         // Names that cannot contain a decimal point use forms such as `p99_5` or `99_9th`.
-        let is_whole =
+        let is_integer =
             |last: &&mut String| last.trim_start_matches(['p', 'P']).parse::<u8>().is_ok();
-        match words.last_mut().filter(is_whole) {
+        match words.last_mut().filter(is_integer) {
             Some(last) if word.starts_with(|first: char| first.is_ascii_digit()) => {
                 *last = format!("{last}.{word}");
             }
@@ -103,120 +109,146 @@ fn in_name(name: &str) -> Option<(f64, String)> {
     }
     let share = words.iter().find_map(|word| percentiles::share(word))?;
     words.retain(|word| {
-        let is_filler =
-            Unit::in_name(word).is_some() || has_word(word, &LABELS) || has_word(word, &FILLERS);
+        let is_filler = Unit::in_name(word).is_some()
+            || has_word(word, &PERCENTILE_HEADERS)
+            || has_word(word, &FILLERS);
         percentiles::share(word).is_none() && !is_filler
     });
     Some((share, words.join(" ")))
 }
 
 /// Reads the percentiles of each series.
-pub(super) fn read(file: &str, sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
+pub(super) fn read(
+    file: &str,
+    sheet: &Sheet,
+    options: &Options,
+) -> Result<Latencies, LatencyFileError> {
     let header = sheet.best_header(is_header);
-    let (names, above) = header.map_or((Vec::new(), 0), |header| (header.names, header.rows));
-    let rows: Vec<SheetRow> = sheet.rows().skip(above).collect();
-    let labels = (!is_wide(&names)).then(|| label_column(&names).unwrap_or(0));
-    let mut cells = match labels {
-        Some(labels) => long_cells(&names, &rows, labels)?,
+    let (names, header_rows) =
+        header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
+    let rows: Vec<SheetRow> = sheet.rows().skip(header_rows).collect();
+    let percentile_column = (!is_wide(&names)).then(|| find_percentile_column(&names).unwrap_or(0));
+    let mut cells = match percentile_column {
+        Some(percentile_column) => long_cells(&names, &rows, percentile_column)?,
         None => wide_cells(&names, &rows),
     };
-    let numeric = SortedSet::of_many(cells.iter().map(|cell| cell.column).chain(labels));
-    if let Some(wanted) = &options.column {
-        let width = numeric.last().map_or(0, |last| last + 1).max(names.len());
-        let chosen = columns::chosen(&names, width, wanted)?;
+    let numeric_columns =
+        SortedSet::of_many(cells.iter().map(|cell| cell.column).chain(percentile_column));
+    if let Some(column_option) = &options.column {
+        let width = numeric_columns.last().map_or(0, |last| last + 1).max(names.len());
+        let chosen = columns::chosen(&names, width, column_option)?;
         cells.retain(|cell| chosen.contains(&cell.column));
     }
-    let times = SortedSet::of_many(cells.iter().map(|cell| cell.column));
-    let naming = Naming::new(&names, &rows, &numeric, &cells);
-    if naming.operations.is_some() && labels.is_some() && times.len() > 1 && options.tag.is_none() {
-        return Err(columns::ask(&names, &times.into_iter().collect::<Vec<_>>()));
+    let latency_columns = SortedSet::of_many(cells.iter().map(|cell| cell.column));
+    let name_columns = NameColumns::new(&names, &rows, &numeric_columns, &cells);
+    if name_columns.operation.is_some()
+        && percentile_column.is_some()
+        && latency_columns.len() > 1
+        && options.tag.is_none()
+    {
+        return Err(columns::ambiguity_error(
+            &names,
+            &latency_columns.into_iter().collect::<Vec<_>>(),
+        ));
     }
-    let mark = sheet::decimal_mark(sheet.rows().skip(above), |column| times.contains(&column))?;
-    let mut all: Vec<(String, What, Vec<&LatencyCell<'_>>)> = Vec::new();
+    let decimal_mark = sheet::decimal_mark(sheet.rows().skip(header_rows), |column| {
+        latency_columns.contains(&column)
+    })?;
+    let mut groups: Vec<(String, SeriesKind, Vec<&LatencyCell<'_>>)> = Vec::new();
     let mut group_indices: BTreeMap<String, usize> = BTreeMap::new();
     for cell in &cells {
-        let (name, what) = naming.series(cell, labels.is_none(), times.len() == 1);
-        let index = *group_indices.entry(name.clone()).or_insert(all.len());
-        if index == all.len() {
-            all.push((name, what, Vec::new()));
+        let (name, kind) =
+            name_columns.series(cell, percentile_column.is_none(), latency_columns.len() == 1);
+        let index = *group_indices.entry(name.clone()).or_insert(groups.len());
+        if index == groups.len() {
+            groups.push((name, kind, Vec::new()));
         }
-        all[index].2.push(cell);
+        groups[index].2.push(cell);
     }
-    let selection = Selection::new(options.tag.as_deref(), all.iter().map(|(name, ..)| &**name))?;
-    let mut reading = Reading::default();
+    let selection =
+        Selection::new(options.tag.as_deref(), groups.iter().map(|(name, ..)| &**name))?;
+    let mut parse_log = ParseLog::default();
     let mut series = Vec::new();
-    for (name, what, cells) in all.iter().filter(|(name, ..)| selection.has(name)) {
+    for (name, kind, cells) in groups.iter().filter(|(name, ..)| selection.contains(name)) {
         let mut percentiles = Percentiles::default();
         for LatencyCell { row, column, share, .. } in cells {
-            let stated =
-                Unit::in_name(&columns::name(&names, *column)).or_else(|| naming.unit(row));
-            percentiles.0.push((*share, reading.time_ms(row, *column, mark, stated, options)?));
+            let stated_unit =
+                Unit::in_name(&columns::name(&names, *column)).or_else(|| name_columns.unit(row));
+            percentiles.0.push((
+                *share,
+                parse_log.time_ms(row, *column, decimal_mark, stated_unit, options)?,
+            ));
         }
-        let distribution = percentiles.distribution(name, 1.0, 1.0).map_err(Unread::new)?;
+        let distribution =
+            percentiles.distribution(name, 1.0, 1.0).map_err(LatencyFileError::new)?;
         series.extend(distribution.map(|distribution| Series {
             name: name.clone(),
-            what: *what,
+            kind: *kind,
             distribution,
         }));
     }
-    reading.columns = times.iter().map(|column| columns::name(&names, *column)).collect();
+    parse_log.columns =
+        latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
     for (column, name) in names.iter().enumerate() {
-        if !times.contains(&column)
-            && labels != Some(column)
-            && !naming.uses(column)
+        if !latency_columns.contains(&column)
+            && percentile_column != Some(column)
+            && !name_columns.uses(column)
             && !name.is_empty()
         {
-            reading.leave_column(name);
+            parse_log.leave_out_column(name);
         }
     }
     series::check_names(&series)?;
-    reading.measured(Format::Percentiles.name(), file, series, options)
+    parse_log.into_latencies(Format::Percentiles.name(), file, series, options)
 }
 
 /// The text columns that give each row's series its name and unit.
-struct Naming {
+struct NameColumns {
     /// The column that names each row's operation.
-    operations: Option<usize>,
+    operation: Option<usize>,
     /// The columns that tell the rows of one operation apart, such as a data centre.
-    others: Vec<usize>,
+    qualifiers: Vec<usize>,
     /// The column whose header is `unit`.
-    units: Option<usize>,
+    unit: Option<usize>,
 }
 
-impl Naming {
+impl NameColumns {
     fn new(
         names: &[String],
         rows: &[SheetRow],
-        numeric: &SortedSet<usize>,
+        numeric_columns: &SortedSet<usize>,
         cells: &[LatencyCell<'_>],
     ) -> Self {
-        let units =
+        let unit_column =
             names.iter().position(|name| ["unit", "units"].contains(&&*name.to_lowercase()));
         let is_text = |column: usize| {
             let is_word = |row: &SheetRow| {
                 row.cell(column).trim_start_matches('/').starts_with(char::is_alphabetic)
             };
-            !numeric.contains(&column)
-                && units != Some(column)
+            !numeric_columns.contains(&column)
+                && unit_column != Some(column)
                 && 2 * rows.iter().filter(|row| is_word(row)).count() >= rows.len()
         };
-        let mut texts = (0..names.len()).filter(|column| is_text(*column));
-        let operations = columns::of_operations(names, rows, is_text).or_else(|| texts.next());
+        let mut text_columns = (0..names.len()).filter(|column| is_text(*column));
+        let operation_column =
+            columns::find_operation_column(names, rows, is_text).or_else(|| text_columns.next());
         let mut seen = SortedSet::new();
         let key = |cell: &LatencyCell<'_>| {
             (
-                operations.map(|column| cell.row.cell(column).to_owned()),
+                operation_column.map(|column| cell.row.cell(column).to_owned()),
                 cell.column,
                 cell.share.to_bits(),
             )
         };
-        let is_repeated = !cells.iter().all(|cell| seen.insert(key(cell)));
-        let others = texts.filter(|column| is_repeated && Some(*column) != operations).collect();
-        Self { operations, others, units }
+        let has_duplicates = !cells.iter().all(|cell| seen.insert(key(cell)));
+        let qualifiers = text_columns
+            .filter(|column| has_duplicates && Some(*column) != operation_column)
+            .collect();
+        Self { operation: operation_column, qualifiers, unit: unit_column }
     }
 
     fn uses(&self, column: usize) -> bool {
-        [self.operations, self.units].contains(&Some(column)) || self.others.contains(&column)
+        [self.operation, self.unit].contains(&Some(column)) || self.qualifiers.contains(&column)
     }
 
     /// Returns the name and the operation kind of the series that a cell belongs to.
@@ -225,81 +257,93 @@ impl Naming {
         cell: &LatencyCell<'_>,
         is_wide: bool,
         is_only_column: bool,
-    ) -> (String, What) {
-        let operation = self.operations.map_or("", |column| cell.row.cell(column));
-        let is_needed =
-            operation.is_empty() || !is_only_column || What::of(&cell.heading) != What::Unknown;
-        let heading = if is_needed { &*cell.heading } else { "" };
-        let others = self.others.iter().map(|column| cell.row.cell(*column));
+    ) -> (String, SeriesKind) {
+        let operation = self.operation.map_or("", |column| cell.row.cell(column));
+        let needs_heading = operation.is_empty()
+            || !is_only_column
+            || SeriesKind::from_name(&cell.heading) != SeriesKind::Unknown;
+        let heading = if needs_heading { &*cell.heading } else { "" };
+        let qualifiers = self.qualifiers.iter().map(|column| cell.row.cell(*column));
         let parts: Vec<&str> =
-            others.chain([operation, heading]).filter(|part| !part.is_empty()).collect();
+            qualifiers.chain([operation, heading]).filter(|part| !part.is_empty()).collect();
         let name = if parts.is_empty() && is_wide {
             format!("line {}", cell.row.line)
         } else {
             parts.join(" ")
         };
-        let what = Some(What::of(heading)).filter(|what| *what != What::Unknown);
-        (name, what.unwrap_or_else(|| What::of(operation)))
+        let kind = Some(SeriesKind::from_name(heading)).filter(|kind| *kind != SeriesKind::Unknown);
+        (name, kind.unwrap_or_else(|| SeriesKind::from_name(operation)))
     }
 
     /// Returns a row's unit, from the unit column or else from the end of the operation's name.
     fn unit(&self, row: &SheetRow) -> Option<Unit> {
-        let stated = self.units.and_then(|column| Unit::find(&row.cell(column).to_lowercase()));
-        let operation = self.operations.map(|column| row.cell(column));
-        stated.or_else(|| Unit::in_name(operation.filter(|name| series::is_plain(name))?))
+        let stated = self.unit.and_then(|column| Unit::find(&row.cell(column).to_lowercase()));
+        let operation = self.operation.map(|column| row.cell(column));
+        stated.or_else(|| Unit::in_name(operation.filter(|name| series::is_plain_name(name))?))
     }
 }
 
-/// Returns the latency cells of a long table. `labels` is the column that lists the percentiles.
+/// Returns the latency cells of a long table. `percentile_column` is the column that lists the percentiles.
 fn long_cells<'a>(
     names: &[String],
     rows: &'a [SheetRow],
-    labels: usize,
-) -> Result<Vec<LatencyCell<'a>>, Unread> {
-    let is_percent = rows
-        .iter()
-        .any(|row| percentiles::number(row.cell(labels)).is_some_and(|number| number > 1.0));
+    percentile_column: usize,
+) -> Result<Vec<LatencyCell<'a>>, LatencyFileError> {
+    let is_percent = rows.iter().any(|row| {
+        percentiles::number(row.cell(percentile_column)).is_some_and(|number| number > 1.0)
+    });
     let mut cells = Vec::new();
-    for row in rows.iter().filter(|row| !has_word(row.cell(labels), &OTHERS)) {
-        let label = row.cell(labels);
-        let plain = || {
+    for row in rows.iter().filter(|row| !has_word(row.cell(percentile_column), &NON_LATENCY_WORDS))
+    {
+        let label = row.cell(percentile_column);
+        let bare_number = || {
             percentiles::number(label)
                 .map(|number| if is_percent { number / 100.0 } else { number })
         };
-        let Some(share) = percentiles::share(label).or_else(plain).filter(|share| *share <= 1.0)
+        let Some(share) =
+            percentiles::share(label).or_else(bare_number).filter(|share| *share <= 1.0)
         else {
             let error = text!(
                 "{cell} is not a percentile, such as 99 or p99.9",
                 cell = sheet::quoted(label)
             );
-            return Err(Unread::at(row.line, &error));
+            return Err(LatencyFileError::at_line(row.line, &error));
         };
-        for (column, cell) in row.filled().filter(|(column, _)| *column != labels) {
+        for (column, cell) in
+            row.non_empty_cells().filter(|(column, _)| *column != percentile_column)
+        {
             if !names.is_empty() && column >= names.len() {
-                return Err(Unread::at(row.line, &sheet::unnamed(cell)));
+                return Err(LatencyFileError::at_line(
+                    row.line,
+                    &sheet::unnamed_column_error(cell),
+                ));
             }
             cells.push(LatencyCell { row, column, share, heading: columns::name(names, column) });
         }
     }
-    let with_times = cells.iter().filter(|cell| sheet::is_number(cell.row.cell(cell.column)));
-    let times = SortedSet::of_many(with_times.map(|cell| cell.column));
-    cells.retain(|cell| times.contains(&cell.column) && is_of_times(&cell.heading));
+    let numeric_cells = cells.iter().filter(|cell| sheet::is_number(cell.row.cell(cell.column)));
+    let latency_columns = SortedSet::of_many(numeric_cells.map(|cell| cell.column));
+    cells
+        .retain(|cell| latency_columns.contains(&cell.column) && is_latency_heading(&cell.heading));
     Ok(cells)
 }
 
 /// Returns the latency cells of a wide table.
 fn wide_cells<'a>(names: &[String], rows: &'a [SheetRow]) -> Vec<LatencyCell<'a>> {
-    let headings: Vec<Option<(f64, String)>> = names.iter().map(|name| in_name(name)).collect();
+    let headings: Vec<Option<(f64, String)>> =
+        names.iter().map(|name| percentile_in_name(name)).collect();
     let cell = |row: &'a SheetRow, column: usize| {
         let (share, heading) =
-            headings.get(column)?.clone().filter(|(_, heading)| is_of_times(heading))?;
+            headings.get(column)?.clone().filter(|(_, heading)| is_latency_heading(heading))?;
         Some(LatencyCell { row, column, share, heading })
     };
     rows.iter()
-        .flat_map(|row| row.filled().filter_map(move |(column, _)| cell(row, column)))
+        .flat_map(|row| row.non_empty_cells().filter_map(move |(column, _)| cell(row, column)))
         .collect()
 }
 
-fn is_of_times(heading: &str) -> bool {
-    !has_word(heading, &OTHERS) && !has_word(heading, &LABELS) && !Unit::is_rate(heading)
+fn is_latency_heading(heading: &str) -> bool {
+    !has_word(heading, &NON_LATENCY_WORDS)
+        && !has_word(heading, &PERCENTILE_HEADERS)
+        && !Unit::is_rate(heading)
 }

@@ -6,7 +6,7 @@ use ringside_sorted::sort_by;
 use super::distribution::Distribution;
 
 /// The ratio of two neighbouring bounds in Cassandra's histograms. A percentile is the upper bound of its bucket.
-pub(super) const CASSANDRA_WIDTH: f64 = 1.2;
+pub(super) const CASSANDRA_BUCKET_RATIO: f64 = 1.2;
 
 /// Returns the share, from 0 to 1, of a label that can only be a percentile: `99%`, `p99.9`, `p999`, `95th`, `median`, `Max`.
 pub(crate) fn share(label: &str) -> Option<f64> {
@@ -40,7 +40,7 @@ pub(super) struct Percentiles(pub(super) Vec<(f64, f64)>);
 
 impl Percentiles {
     /// Builds the distribution. The times are in units of `unit_ms`, and each is the upper bound of a bucket whose
-    /// bounds have the ratio `width`. Returns `None` if nothing was measured, for which tools write zeros or NaN.
+    /// bounds have the ratio `bucket_ratio`. Returns `None` if nothing was measured, for which tools write zeros or NaN.
     ///
     /// # Errors
     ///
@@ -50,48 +50,49 @@ impl Percentiles {
         &self,
         name: &str,
         unit_ms: f64,
-        width: f64,
+        bucket_ratio: f64,
     ) -> Result<Option<Distribution>, String> {
-        let mut all: Vec<(f64, f64)> =
+        let mut points: Vec<(f64, f64)> =
             self.0.iter().map(|(share, time)| (*share, time * unit_ms)).collect();
-        all.retain(|(_, ms)| !ms.is_nan());
-        sort_by(&mut all, |one, other| one.0.total_cmp(&other.0));
-        let least_ms = all.iter().find(|point| point.0 <= 0.0).map_or(0.0, |point| point.1);
-        let greatest_ms =
-            all.iter().rfind(|point| point.0 >= 1.0).map_or(f64::INFINITY, |point| point.1);
-        all.retain(|(share, _)| *share > 0.0 && *share < 1.0);
-        let Some(&(_, top_ms)) = all.last().filter(|_| all.iter().any(|point| point.1 != 0.0))
+        points.retain(|(_, ms)| !ms.is_nan());
+        sort_by(&mut points, |one, other| one.0.total_cmp(&other.0));
+        let min_ms = points.iter().find(|point| point.0 <= 0.0).map_or(0.0, |point| point.1);
+        let max_ms =
+            points.iter().rfind(|point| point.0 >= 1.0).map_or(f64::INFINITY, |point| point.1);
+        points.retain(|(share, _)| *share > 0.0 && *share < 1.0);
+        let Some(&(_, top_ms)) =
+            points.last().filter(|_| points.iter().any(|point| point.1 != 0.0))
         else {
             return Ok(None);
         };
         // Far out in the tail, programs print different percentiles with the same digits.
-        let is_twice = |pair: &&[(f64, f64)]| {
+        let is_conflicting = |pair: &&[(f64, f64)]| {
             pair[0].0.total_cmp(&pair[1].0).is_eq()
                 && pair[0].0 < 0.9999
                 && pair[0].1.total_cmp(&pair[1].1).is_ne()
         };
-        if let Some(pair) = all.windows(2).find(is_twice) {
+        if let Some(pair) = points.windows(2).find(is_conflicting) {
             let percentile = (pair[1].0 * 1e8).round() / 1e6;
             return Err(text!(
                 "{name} has p{percentile} twice, with different times: keep only one measurement"
             ));
         }
-        if let Some(pair) = all.windows(2).find(|pair| pair[0].1 > pair[1].1) {
+        if let Some(pair) = points.windows(2).find(|pair| pair[0].1 > pair[1].1) {
             let percentile = (pair[1].0 * 1e8).round() / 1e6;
             return Err(text!(
                 "{name} decreases at p{percentile}, but percentiles must not decrease"
             ));
         }
-        if all[0].1 < 0.0 || least_ms < 0.0 || top_ms.is_infinite() {
+        if points[0].1 < 0.0 || min_ms < 0.0 || top_ms.is_infinite() {
             return Err(text!("{name} has a negative or infinite time"));
         }
-        all.dedup_by(|later, earlier| later.0.total_cmp(&earlier.0).is_eq());
-        if all.len() < 2 {
+        points.dedup_by(|later, earlier| later.0.total_cmp(&earlier.0).is_eq());
+        if points.len() < 2 {
             return Err(text!(
                 "{name} has only one percentile: add others, such as p50, p95 and p99"
             ));
         }
-        Ok(Distribution::of_percentiles(least_ms, &all, greatest_ms.max(top_ms), width))
+        Ok(Distribution::from_percentiles(min_ms, &points, max_ms.max(top_ms), bucket_ratio))
     }
 }
 

@@ -4,7 +4,7 @@ use ringside_staleness::pbs::{Legs, Point, Prediction, PredictionReport, Quantil
 use serde::Serialize;
 
 use super::Model;
-use super::ranges::{Outcomes, Ranges, Time, round_trips};
+use super::ranges::{Ranges, TimeKind, TrialResults, legs_from_round_trips};
 
 /// The results under one assumption.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -27,7 +27,7 @@ pub struct Unmeasured {
     pub write: Vec<f64>,
 }
 
-impl Outcomes for Prediction {
+impl TrialResults for Prediction {
     fn trials(&self) -> u32 {
         self.trials()
     }
@@ -40,11 +40,11 @@ impl Outcomes for Prediction {
         Some([point.share.low, point.share.high])
     }
 
-    fn time(&self, time: Time, quantile: f64) -> Option<Quantile> {
+    fn time(&self, time: TimeKind, quantile: f64) -> Option<Quantile> {
         match time {
-            Time::Visibility => self.t_visibility(quantile),
-            Time::Read => self.read_latency(quantile),
-            Time::Write => self.write_latency(quantile),
+            TimeKind::Visibility => self.t_visibility(quantile),
+            TimeKind::Read => self.read_latency(quantile),
+            TimeKind::Write => self.write_latency(quantile),
         }
     }
 }
@@ -61,54 +61,61 @@ pub fn predict<E>(
     mut run: impl FnMut(Legs, &[f64]) -> Result<Prediction, E>,
 ) -> Result<Vec<ModelPrediction>, E> {
     let mut ranges = Ranges::new(models);
-    let likely = |model: &Model| {
-        let whole = model
-            .measured
-            .as_ref()
-            .map(|measured| round_trips(measured.reads.table(), measured.writes.table()));
-        (ranges.intern(model.legs.clone()), whole.map(|legs| ranges.intern(legs)))
+    let add_best_estimate = |model: &Model| {
+        let round_trip_legs = model.measured.as_ref().map(|measured| {
+            legs_from_round_trips(measured.reads.samples(), measured.writes.samples())
+        });
+        (ranges.intern(model.legs.clone()), round_trip_legs.map(|legs| ranges.intern(legs)))
     };
-    let likely: Vec<(usize, Option<usize>)> = models.iter().map(likely).collect();
-    let all_ms = ranges.times_ms(times_ms);
+    let best_estimates: Vec<(usize, Option<usize>)> =
+        models.iter().map(add_best_estimate).collect();
+    let all_times_ms = ranges.times_ms(times_ms);
     let outcomes: Vec<Prediction> =
-        ranges.legs.into_iter().map(|legs| run(legs, &all_ms)).collect::<Result<_, _>>()?;
-    let predicted = ranges.models.iter().zip(likely).map(|(ranges, (split, whole))| {
-        let mut report = outcomes[split].report();
-        report.p_consistent.retain(|point| times_ms.contains(&point.t_ms));
-        let mut not_measured = Unmeasured::default();
-        let Some(whole) = whole.map(|at| outcomes[at].report()) else {
-            return ModelPrediction { report, not_measured };
-        };
-        let point = |point: &Point| {
-            let [low, high] = ranges.fresh(&outcomes, point.t_ms)?.all;
-            let value = point.share.value;
-            Some(Point {
-                share: Share { value, low: low.min(value), high: high.max(value) },
-                ..*point
-            })
-        };
-        report.p_consistent = report.p_consistent.iter().filter_map(point).collect();
-        let wide = |time: Time, quantiles: &[Quantile], left_out: &mut Vec<f64>| {
-            let known = quantiles.iter().filter_map(|quantile| {
-                let span = ranges.time(&outcomes, time, quantile.quantile)?;
-                let high_ms = span.high.or_else(|| {
-                    left_out.push(quantile.quantile);
-                    None
-                })?;
-                Some(Quantile {
-                    value_ms: quantile.value_ms.clamp(span.low, high_ms),
-                    low_ms: span.low,
-                    high_ms: span.high,
-                    ..*quantile
+        ranges.legs.into_iter().map(|legs| run(legs, &all_times_ms)).collect::<Result<_, _>>()?;
+    let predicted =
+        ranges.models.iter().zip(best_estimates).map(|(ranges, (legs_index, round_trip_index))| {
+            let mut report = outcomes[legs_index].report();
+            report.p_consistent.retain(|point| times_ms.contains(&point.t_ms));
+            let mut not_measured = Unmeasured::default();
+            let Some(round_trip_report) = round_trip_index.map(|index| outcomes[index].report())
+            else {
+                return ModelPrediction { report, not_measured };
+            };
+            let with_range = |point: &Point| {
+                let [low, high] = ranges.fresh(&outcomes, point.t_ms)?.overall;
+                let value = point.share.value;
+                Some(Point {
+                    share: Share { value, low: low.min(value), high: high.max(value) },
+                    ..*point
                 })
-            });
-            known.collect()
-        };
-        report.t_visibility_ms =
-            wide(Time::Visibility, &report.t_visibility_ms, &mut not_measured.t_visibility);
-        report.read_ms = wide(Time::Read, &whole.read_ms, &mut not_measured.read);
-        report.write_ms = wide(Time::Write, &whole.write_ms, &mut not_measured.write);
-        ModelPrediction { report, not_measured }
-    });
+            };
+            report.p_consistent = report.p_consistent.iter().filter_map(with_range).collect();
+            let with_ranges = |time: TimeKind, quantiles: &[Quantile], left_out: &mut Vec<f64>| {
+                let measured = quantiles.iter().filter_map(|quantile| {
+                    let span = ranges.time(&outcomes, time, quantile.quantile)?;
+                    let high_ms = span.high.or_else(|| {
+                        left_out.push(quantile.quantile);
+                        None
+                    })?;
+                    Some(Quantile {
+                        value_ms: quantile.value_ms.clamp(span.low, high_ms),
+                        low_ms: span.low,
+                        high_ms: span.high,
+                        ..*quantile
+                    })
+                });
+                measured.collect()
+            };
+            report.t_visibility_ms = with_ranges(
+                TimeKind::Visibility,
+                &report.t_visibility_ms,
+                &mut not_measured.t_visibility,
+            );
+            report.read_ms =
+                with_ranges(TimeKind::Read, &round_trip_report.read_ms, &mut not_measured.read);
+            report.write_ms =
+                with_ranges(TimeKind::Write, &round_trip_report.write_ms, &mut not_measured.write);
+            ModelPrediction { report, not_measured }
+        });
     Ok(predicted.collect())
 }

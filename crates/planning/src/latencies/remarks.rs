@@ -34,25 +34,25 @@ pub struct Note {
     /// The setting that replaces the assumption.
     pub setting: Option<Setting>,
     /// Whether the file was probably misread.
-    pub is_doubt: bool,
+    pub is_warning: bool,
 }
 
 impl Note {
-    pub(super) fn on(setting: Setting, message: impl Into<String>) -> Self {
-        Self { message: message.into(), setting: Some(setting), is_doubt: false }
+    pub(super) fn about(setting: Setting, message: impl Into<String>) -> Self {
+        Self { message: message.into(), setting: Some(setting), is_warning: false }
     }
 }
 
 impl From<String> for Note {
     fn from(message: String) -> Self {
-        Self { message, setting: None, is_doubt: false }
+        Self { message, setting: None, is_warning: false }
     }
 }
 
 /// The reason why a file cannot be read, or cannot be used for a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Error, Serialize, Deserialize)]
 #[error("{reason}")]
-pub struct Unread {
+pub struct LatencyFileError {
     /// The reason, as a clause that includes the line or field.
     pub reason: String,
     /// The setting that resolves the error, if the file itself is valid.
@@ -61,17 +61,17 @@ pub struct Unread {
     pub choices: Vec<String>,
 }
 
-impl Unread {
+impl LatencyFileError {
     pub(super) fn new(reason: impl Into<String>) -> Self {
         Self { reason: reason.into(), setting: None, choices: Vec::new() }
     }
 
     /// Creates an error for a line, counted from 1.
-    pub(super) fn at(line: u32, error: &str) -> Self {
+    pub(super) fn at_line(line: u32, error: &str) -> Self {
         Self::new(text!("line {line}: {error}"))
     }
 
-    pub(super) fn asking(setting: Setting, reason: impl Into<String>) -> Self {
+    pub(super) fn needs_setting(setting: Setting, reason: impl Into<String>) -> Self {
         Self { setting: Some(setting), ..Self::new(reason) }
     }
 }

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use ringside_language::text;
 use ringside_sorted::SortedSet;
 
-use super::{Setting, Unread};
+use super::{LatencyFileError, Setting};
 use ringside_lab::format::{first_few, list};
 
 /// The maximum number of names that an error lists.
-const LISTED: usize = 12;
+const MAX_LISTED_NAMES: usize = 12;
 
 /// The series names that a tag selects. A tag selects the names that equal it, or whose metric equals it. If there are
 /// none, it selects the names that contain it as a whole word, as `latency{dc="dc1"}` contains `dc1`. If the tag has
@@ -27,56 +27,61 @@ impl<'text> Selection<'text> {
     pub(super) fn new(
         tag: Option<&str>,
         names: impl Iterator<Item = &'text str>,
-    ) -> Result<Self, Unread> {
+    ) -> Result<Self, LatencyFileError> {
         let Some(tag) = tag else { return Ok(Self { names: None }) };
-        let mut known = BTreeSet::new();
-        let all: Vec<&str> = names.filter(|name| known.insert(*name)).collect();
-        let equal = all.iter().copied().filter(|name| *name == tag || metric(name) == tag);
-        let mut names = SortedSet::of_many(equal);
+        let mut seen = BTreeSet::new();
+        let all_names: Vec<&str> = names.filter(|name| seen.insert(*name)).collect();
+        let exact_matches =
+            all_names.iter().copied().filter(|name| *name == tag || metric(name) == tag);
+        let mut names = SortedSet::of_many(exact_matches);
         if names.is_empty() {
-            let labelled = all.iter().filter(|name| name.contains('{'));
+            let labelled = all_names.iter().filter(|name| name.contains('{'));
             let metrics = SortedSet::of_many(labelled.map(|name| metric(name)));
-            let has_all = |name: &&str| {
+            let matches_all_parts = |name: &&str| {
                 let mut parts = tag.split(',').map(str::trim);
                 parts.all(|part| {
                     if metrics.contains(part) { metric(name) == part } else { has_part(name, part) }
                 })
             };
-            names.extend(all.iter().copied().filter(has_all));
+            names.extend(all_names.iter().copied().filter(matches_all_parts));
         }
-        match (names.is_empty(), all.is_empty()) {
+        match (names.is_empty(), all_names.is_empty()) {
             (false, _) => Ok(Self { names: Some(names) }),
-            (true, true) => Err(Unread::new(text!("it contains no tags").to_owned())),
-            (true, false) => Err(Unread::new(text!(
+            (true, true) => Err(LatencyFileError::new(text!("it contains no tags").to_owned())),
+            (true, false) => Err(LatencyFileError::new(text!(
                 "there is no tag {tag}; the file has {names}",
-                names = first_few(&all, LISTED)
+                names = first_few(&all_names, MAX_LISTED_NAMES)
             ))),
         }
     }
 
     /// Whether a name is selected.
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(super) fn contains(&self, name: &str) -> bool {
         self.names.as_ref().is_none_or(|names| names.contains(name))
     }
 }
 
 /// Lists names without repetitions, in their order.
 pub(super) fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<String> {
-    let mut known = BTreeSet::new();
-    names.filter(|name| known.insert(*name)).map(str::to_owned).collect()
+    let mut seen = BTreeSet::new();
+    names.filter(|name| seen.insert(*name)).map(str::to_owned).collect()
 }
 
 /// Returns an error that asks the user to choose one of several series that cannot be summed.
-pub(super) fn choose<'a>(names: impl Iterator<Item = &'a str>) -> Unread {
+pub(super) fn ambiguity_error<'a>(names: impl Iterator<Item = &'a str>) -> LatencyFileError {
     let choices = distinct(names);
     if let [name] = &choices[..] {
-        return Unread::new(text!(
+        return LatencyFileError::new(text!(
             "it has {name} twice, and the two can't be combined: keep only one"
         ));
     }
-    let names = if choices.len() > LISTED { first_few(&choices, LISTED) } else { list(&choices) };
+    let names = if choices.len() > MAX_LISTED_NAMES {
+        first_few(&choices, MAX_LISTED_NAMES)
+    } else {
+        list(&choices)
+    };
     let reason = text!("it has {names}: choose one of them as the tag");
-    Unread { choices, ..Unread::asking(Setting::Tag, reason) }
+    LatencyFileError { choices, ..LatencyFileError::needs_setting(Setting::Tag, reason) }
 }
 
 /// Returns a series name without its labels.
@@ -86,11 +91,13 @@ fn metric(name: &str) -> &str {
 
 /// Whether `part` occurs in `name` with no letter or digit directly before or after it.
 fn has_part(name: &str, part: &str) -> bool {
-    let is_apart =
+    let is_boundary =
         |neighbour: Option<char>| neighbour.is_none_or(|character| !character.is_alphanumeric());
     name.match_indices(part).any(|(start, _)| {
         let (before, after) = (&name[..start], &name[start + part.len()..]);
-        !part.is_empty() && is_apart(before.chars().next_back()) && is_apart(after.chars().next())
+        !part.is_empty()
+            && is_boundary(before.chars().next_back())
+            && is_boundary(after.chars().next())
     })
 }
 
@@ -104,7 +111,7 @@ mod tests {
         let selected = |tag: Option<&str>| {
             let selection = Selection::new(tag, names.into_iter());
             selection.map(|selection| {
-                names.into_iter().filter(|name| selection.has(name)).collect::<Vec<_>>()
+                names.into_iter().filter(|name| selection.contains(name)).collect::<Vec<_>>()
             })
         };
         assert_eq!(selected(None), Ok(names.to_vec()));

@@ -2,11 +2,11 @@
 
 use ringside_language::{Label, label};
 
-use super::{Unread, sheet};
+use super::{LatencyFileError, sheet};
 
 /// The line patterns and the error message for each kind of summary. A line matches a pattern if it contains all of the
 /// pattern's substrings.
-const KINDS: [(&[&[&str]], Label); 11] = [
+const KNOWN_SUMMARIES: [(&[&[&str]], Label); 11] = [
     (
         &[
             &["[OVERALL]", "RunTime"],
@@ -88,14 +88,14 @@ const KINDS: [(&[&[&str]], Label); 11] = [
 ];
 
 /// If the lines are a known summary, returns an error that says which file to use instead.
-pub(super) fn refusal(lines: &[&str]) -> Option<Unread> {
+pub(super) fn detect(lines: &[&str]) -> Option<LatencyFileError> {
     // A valid table's header or comments may contain the same words.
-    let is_of_table =
+    let is_header_or_comment =
         |line: &str| sheet::is_comment(line) || line.to_lowercase().starts_with("percentile");
-    let is_sign = |line: &str, parts: &[&str]| {
-        parts.iter().all(|part| line.contains(part)) && !is_of_table(line)
+    let matches_pattern = |line: &str, parts: &[&str]| {
+        parts.iter().all(|part| line.contains(part)) && !is_header_or_comment(line)
     };
-    let has = |parts: &&[&str]| lines.iter().any(|line| is_sign(line, parts));
-    let (_, refusal) = KINDS.iter().find(|(signs, _)| signs.iter().any(has))?;
-    Some(Unread::new(refusal.text()))
+    let has = |parts: &&[&str]| lines.iter().any(|line| matches_pattern(line, parts));
+    let (_, message) = KNOWN_SUMMARIES.iter().find(|(patterns, _)| patterns.iter().any(has))?;
+    Some(LatencyFileError::new(message.text()))
 }

@@ -31,7 +31,7 @@ fn a_format_is_known_by_its_content_in_any_encoding() {
         let utf_16: Vec<u8> = with_mark.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [text.as_bytes(), with_mark.as_bytes(), &utf_16] {
             let latencies = read("x", bytes, &Options::default());
-            assert_eq!(latencies.map(|latencies| latencies.found), Ok(found.to_owned()));
+            assert_eq!(latencies.map(|latencies| latencies.summary), Ok(found.to_owned()));
         }
     }
 }
@@ -78,7 +78,7 @@ fn options_without_an_effect_are_mentioned() {
 }
 
 /// Returns each series of a text with its operations and the upper end of a quantile, in microseconds.
-fn quantiles(text: &str, quantile: f64) -> Vec<(What, u32)> {
+fn quantiles(text: &str, quantile: f64) -> Vec<(SeriesKind, u32)> {
     let LatencyData::Measured(series) = read_text(text).expect(text).content else {
         panic!("{text}")
     };
@@ -88,7 +88,7 @@ fn quantiles(text: &str, quantile: f64) -> Vec<(What, u32)> {
             .quantile(quantile)
             .map_or(0, |ends| (ends.1 * 100.0).round() as u32 * 10)
     };
-    series.iter().map(|series| (series.what, us(series))).collect()
+    series.iter().map(|series| (series.kind, us(series))).collect()
 }
 
 #[test]
@@ -101,14 +101,18 @@ fn tables_of_percentiles_have_one_meaning() {
         "op,count,p50 (ms),99th percentile (ms)\nread,7,1.3,9.2\nwrite,8,0.8,5.1",
         "read_p50_ms\tread_p99_ms\twrite_p50_ms\twrite_p99_ms\n1.3\t9.2\t0.8\t5.1",
     ] {
-        assert_eq!(quantiles(text, 0.99), [(What::Read, 9_200), (What::Write, 5_100)], "{text}");
+        assert_eq!(
+            quantiles(text, 0.99),
+            [(SeriesKind::Read, 9_200), (SeriesKind::Write, 5_100)],
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn percentiles_without_a_header_keep_their_first_row() {
     for text in ["p50 1.5ms\np95 4ms\np99 9ms", "p50: 1.5 ms\np99: 9 ms", "50%,1500us\n99%,9ms"] {
-        assert_eq!(quantiles(text, 0.5), [(What::Unknown, 1_500)], "{text}");
+        assert_eq!(quantiles(text, 0.5), [(SeriesKind::Unknown, 1_500)], "{text}");
     }
 }
 
@@ -121,13 +125,17 @@ fn tables_of_operations_are_not_doubled() {
         "Read latency of March\nread;write\nus;us\n1500;2500\n1500;2500",
         "read_latency write_latency\n1.5ms 2.5 ms\n1500us 2.5ms",
     ] {
-        assert_eq!(quantiles(text, 0.5), [(What::Read, 1_500), (What::Write, 2_500)], "{text}");
+        assert_eq!(
+            quantiles(text, 0.5),
+            [(SeriesKind::Read, 1_500), (SeriesKind::Write, 2_500)],
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn a_unit_below_a_single_name_is_no_header_of_delays() {
-    assert_eq!(quantiles("read latency\nms\n1.5\n1.5", 0.5), [(What::Read, 1_500)]);
+    assert_eq!(quantiles("read latency\nms\n1.5\n1.5", 0.5), [(SeriesKind::Read, 1_500)]);
 }
 
 #[test]
@@ -185,14 +193,14 @@ fn a_comment_or_a_description_may_have_the_words_of_a_summary() {
         (&scenario, "a scenario\u{2019}s network"),
     ] {
         assert!(text.contains("Read Latency:"));
-        assert_eq!(read_text(text).map(|latencies| latencies.found), Ok(found.to_owned()));
+        assert_eq!(read_text(text).map(|latencies| latencies.summary), Ok(found.to_owned()));
     }
 }
 
 #[test]
 fn times_that_no_store_has_raise_a_doubt() {
     let has_doubt =
-        |text: &str| read_text(text).expect(text).notes.iter().any(|note| note.is_doubt);
+        |text: &str| read_text(text).expect(text).notes.iter().any(|note| note.is_warning);
     assert!(
         has_doubt("latency_s\n900\n800")
             && has_doubt("latency_ns\n900\n800")
@@ -235,7 +243,7 @@ proptest! {
         for end in [text, near] {
             let options = Options { unit: Some(Unit::Milliseconds), ..Options::default() };
             if let Ok(latencies) = read("x", format!("{start}{end}").as_bytes(), &options) {
-                prop_assert!(!latencies.found.is_empty());
+                prop_assert!(!latencies.summary.is_empty());
             }
         }
     }

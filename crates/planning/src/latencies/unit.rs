@@ -3,7 +3,9 @@
 use ringside_lab::format::{duration, measured_duration, rounded};
 use ringside_language::text;
 
-use super::{Distribution, LatencyData, Note, Options, Setting, Unread, What, series};
+use super::{
+    Distribution, LatencyData, LatencyFileError, Note, Options, SeriesKind, Setting, series,
+};
 
 /// A median below this many milliseconds is too short for an operation that crosses a network.
 const TOO_SHORT_MS: f64 = 0.02;
@@ -48,17 +50,17 @@ impl Unit {
             return None;
         }
         let name = name.to_lowercase();
-        let words = || series::words(&name);
+        let words = || series::split_words(&name);
         let bracketed =
             name.split(['(', '[']).skip(1).filter_map(|rest| rest.split([')', ']']).next());
-        let whole = words().filter(|word| word.len() > 3 && *word != "second");
-        bracketed.chain(words().last()).chain(whole).find_map(Self::find)
+        let long_words = words().filter(|word| word.len() > 3 && *word != "second");
+        bracketed.chain(words().last()).chain(long_words).find_map(Self::find)
     }
 
     /// Whether a name describes a rate, such as `ops/s` or `reads per second`.
     pub(super) fn is_rate(name: &str) -> bool {
         let name = name.to_lowercase().replace('/', " per ");
-        let words: Vec<&str> = series::words(&name).collect();
+        let words: Vec<&str> = series::split_words(&name).collect();
         words.windows(2).any(|pair| pair[0] == "per" && Self::find(pair[1]) == Some(Self::Seconds))
     }
 
@@ -94,59 +96,63 @@ impl Unit {
 }
 
 impl Options {
-    /// Returns the unit that the file states or the user gave. Fails if the two differ, or if there is neither. `raw`
+    /// Returns the unit that the file states or the user gave. Fails if the two differ, or if there is neither. `unscaled`
     /// has the unscaled times, whose median the error message shows.
-    pub(super) fn unit(
+    pub(super) fn resolve_unit(
         &self,
         stated: Option<Unit>,
-        raw: Option<&Distribution>,
-    ) -> Result<Unit, Unread> {
+        unscaled: Option<&Distribution>,
+    ) -> Result<Unit, LatencyFileError> {
         match (stated, self.unit) {
-            (Some(stated), Some(given)) if stated != given => Err(Unread::new(text!(
+            (Some(stated), Some(given)) if stated != given => Err(LatencyFileError::new(text!(
                 "its times are in {stated}, not in {given}",
                 stated = stated.name(),
                 given = given.name()
             ))),
             (Some(unit), _) | (None, Some(unit)) => Ok(unit),
-            (None, None) => Err(Unread::asking(
+            (None, None) => Err(LatencyFileError::needs_setting(
                 Setting::Unit,
                 text!(
                     "the file does not name the unit of its times; their median is {median}",
-                    median = rounded(raw.map_or(0.0, Distribution::median_ms), 4)
+                    median = rounded(unscaled.map_or(0.0, Distribution::median_ms), 4)
                 ),
             )),
         }
     }
 
     /// Returns the user's unit, or else the tool's default unit if that gives plausible latencies.
-    pub(super) fn unit_or(&self, usual: Unit, raw: Option<&Distribution>) -> Result<Unit, Unread> {
-        let is_possible =
-            raw.is_none_or(|distribution| distribution.median_ms() * usual.ms() >= TOO_SHORT_MS);
-        self.unit((self.unit.is_none() && is_possible).then_some(usual), raw)
+    pub(super) fn resolve_unit_or(
+        &self,
+        tool_default: Unit,
+        unscaled: Option<&Distribution>,
+    ) -> Result<Unit, LatencyFileError> {
+        let is_plausible = unscaled.is_none_or(|distribution| {
+            distribution.median_ms() * tool_default.ms() >= TOO_SHORT_MS
+        });
+        self.resolve_unit((self.unit.is_none() && is_plausible).then_some(tool_default), unscaled)
     }
 }
 
 /// Returns a warning about the unit if the times are too long or too short for a store.
-pub(super) fn doubt(content: &LatencyData) -> Option<Note> {
-    let usual_ms = match content {
+pub(super) fn implausible_unit_warning(content: &LatencyData) -> Option<Note> {
+    let typical_ms = match content {
         LatencyData::Legs(legs) => {
             Some(&legs.w).filter(|delay| delay.chance_above(TOO_LONG_MS) > 0.5)?.mean_ms()
         }
-        LatencyData::Measured(all) => series::used(all).find_map(|series| {
+        LatencyData::Measured(all_series) => series::used(all_series).find_map(|series| {
             // A replica's own work may take microseconds.
-            let is_local = matches!(series.what, What::LocalRead | What::LocalWrite);
-            let least_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };
-            Some(series.distribution.median_ms())
-                .filter(|ms| !(least_ms..=TOO_LONG_MS).contains(ms))
+            let is_local = matches!(series.kind, SeriesKind::LocalRead | SeriesKind::LocalWrite);
+            let min_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };
+            Some(series.distribution.median_ms()).filter(|ms| !(min_ms..=TOO_LONG_MS).contains(ms))
         })?,
     };
-    let time = if usual_ms < 1.0 {
-        format!("{} ms", rounded(usual_ms, 6))
+    let time = if typical_ms < 1.0 {
+        format!("{} ms", rounded(typical_ms, 6))
     } else {
-        measured_duration(duration(usual_ms))
+        measured_duration(duration(typical_ms))
     };
     let message = text!("a typical time in it is {time}: is the unit right?");
-    Some(Note { is_doubt: true, ..Note::on(Setting::Unit, message) })
+    Some(Note { is_warning: true, ..Note::about(Setting::Unit, message) })
 }
 
 #[cfg(test)]

@@ -10,11 +10,11 @@ use std::collections::BTreeMap;
 use ringside_language::{count, text};
 
 use super::distribution::{Bucket, Distribution};
-use super::reading::{Reading, UnitSource};
+use super::parse_log::{ParseLog, UnitSource};
 use super::selection::Selection;
-use super::series::{Series, What};
+use super::series::{Series, SeriesKind};
 use super::sheet::DecimalMark;
-use super::{Format, Latencies, Options, Unit, Unread};
+use super::{Format, Latencies, LatencyFileError, Options, Unit};
 
 /// The part of the header line that stays the same if a spreadsheet saves the file.
 const HEADER: &str = " latency raw data: op";
@@ -25,9 +25,9 @@ const SEPARATORS: [char; 3] = [',', ';', '\t'];
 pub(super) fn fits(lines: &[&str]) -> bool {
     // A timestamp in milliseconds since 1970 has 13 digits until the year 2286.
     let is_row =
-        |line: &&str| operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12);
-    let has_microseconds = |first: usize| {
-        let header = lines[..first].iter().rfind(|line| !line.is_empty());
+        |line: &&str| parse_operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12);
+    let has_microseconds = |first_row: usize| {
+        let header = lines[..first_row].iter().rfind(|line| !line.is_empty());
         let unit = header.and_then(|header| Unit::in_name(header.rsplit(SEPARATORS).next()?));
         unit.is_none_or(|unit| unit == Unit::Microseconds)
     };
@@ -36,36 +36,43 @@ pub(super) fn fits(lines: &[&str]) -> bool {
 }
 
 /// Reads the latencies of each kind of operation.
-pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
-    let names = text.lines().filter_map(operation).map(|(name, ..)| name);
+pub(super) fn read(
+    name: &str,
+    text: &str,
+    options: &Options,
+) -> Result<Latencies, LatencyFileError> {
+    let names = text.lines().filter_map(parse_operation).map(|(name, ..)| name);
     let selection = Selection::new(options.tag.as_deref(), names)?;
     let mut counts: BTreeMap<&str, BTreeMap<u64, f64>> = BTreeMap::new();
-    let (mut start_ms, mut is_begun) = (None, false);
-    for (number, line) in (1..).zip(text.lines()) {
-        let Some((name, time_ms, latency_us)) = operation(line) else {
+    let (mut start_ms, mut has_data_begun) = (None, false);
+    for (line_number, line) in (1..).zip(text.lines()) {
+        let Some((name, time_ms, latency_us)) = parse_operation(line) else {
             // YCSB's standard output has other lines before the first header, and summary lines that begin with `[`.
             let is_header = line.contains(HEADER);
-            is_begun |= is_header;
+            has_data_begun |= is_header;
             let is_damaged =
-                cells(line).count() == 3 && cells(line).any(|cell| whole(cell).is_some());
-            let is_other = !(is_begun || is_damaged)
+                cells(line).count() == 3 && cells(line).any(|cell| parse_integer(cell).is_some());
+            let is_other_output = !(has_data_begun || is_damaged)
                 || is_header
                 || line.trim_start_matches('"').starts_with('[');
-            if is_other || !line.contains(char::is_alphanumeric) {
+            if is_other_output || !line.contains(char::is_alphanumeric) {
                 continue;
             }
             let error = text!("this is not a measurement, such as READ,1700000000123,345");
-            return Err(Unread::at(number, error));
+            return Err(LatencyFileError::at_line(line_number, error));
         };
-        is_begun = true;
+        has_data_begun = true;
         let offset_s = (time_ms as f64 - *start_ms.get_or_insert(time_ms) as f64) / 1e3;
-        if options.has(offset_s) && selection.has(name) {
+        if options.includes_time(offset_s) && selection.contains(name) {
             *counts.entry(name).or_default().entry(latency_us).or_default() += 1.0;
         }
     }
-    let mut reading = Reading::default();
-    let unit =
-        reading.unit(options.unit(Some(Unit::Microseconds), None)?, UnitSource::Format, options);
+    let mut parse_log = ParseLog::default();
+    let unit = parse_log.record_unit(
+        options.resolve_unit(Some(Unit::Microseconds), None)?,
+        UnitSource::Format,
+        options,
+    );
     let series = counts.iter().filter_map(|(name, counts)| {
         // YCSB truncates latencies to whole microseconds.
         let buckets = counts.iter().map(|(&us, &weight)| {
@@ -73,21 +80,22 @@ pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencie
             Bucket { from_ms, to_ms, weight }
         });
         let distribution = Distribution::new(buckets.collect(), true)?;
-        Some(Series { name: (*name).to_owned(), what: What::of(name), distribution })
+        Some(Series { name: (*name).to_owned(), kind: SeriesKind::from_name(name), distribution })
     });
     let series: Vec<Series> = series.collect();
-    let measured: f64 = series.iter().filter_map(|series| series.distribution.count()).sum();
-    let count = count!(measured as u64, "# measurement", "# measurements");
-    reading.measured(&format!("{}, {count}", Format::Ycsb.name()), name, series, options)
+    let measurement_count: f64 =
+        series.iter().filter_map(|series| series.distribution.count()).sum();
+    let count = count!(measurement_count as u64, "# measurement", "# measurements");
+    parse_log.into_latencies(&format!("{}, {count}", Format::Ycsb.name()), name, series, options)
 }
 
 /// Parses a line into the operation's name, its time in milliseconds since 1970, and its latency in microseconds.
-fn operation(line: &str) -> Option<(&str, u64, u64)> {
+fn parse_operation(line: &str) -> Option<(&str, u64, u64)> {
     let mut cells = cells(line);
     let name = cells.next().filter(|name| name.starts_with(char::is_alphabetic))?;
-    let time_ms = whole(cells.next()?).filter(|time_ms| *time_ms > 0)?;
+    let time_ms = parse_integer(cells.next()?).filter(|time_ms| *time_ms > 0)?;
     let latency_us =
-        whole(cells.next()?).filter(|latency_us| u32::try_from(*latency_us).is_ok())?;
+        parse_integer(cells.next()?).filter(|latency_us| u32::try_from(*latency_us).is_ok())?;
     cells.all(str::is_empty).then_some((name, time_ms, latency_us))
 }
 
@@ -103,7 +111,7 @@ fn cells(line: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Reads a whole number, also as spreadsheets write it: `1500.0`, `1,500`, `1.7E+12`.
-fn whole(cell: &str) -> Option<u64> {
+fn parse_integer(cell: &str) -> Option<u64> {
     cell.parse().ok().or_else(|| {
         let numbers =
             [DecimalMark::Point, DecimalMark::Comma].into_iter().filter_map(|mark| mark.read(cell));
@@ -138,12 +146,12 @@ mod tests {
     fn each_operation_has_its_quantiles() {
         let latencies = read("x", &raw(), &Options::default()).expect("raw data");
         assert_eq!(
-            latencies.found,
+            latencies.summary,
             "raw YCSB data, 2\u{202f}000 measurements, microseconds (the default for this tool); \
              reads: READ; writes: UPDATE; nothing is left out"
         );
         let LatencyData::Measured(series) = latencies.content else { panic!("they were measured") };
-        assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
+        assert_eq!([series[0].kind, series[1].kind], [SeriesKind::Read, SeriesKind::Write]);
         let (low_ms, high_ms) = series[1].distribution.quantile(0.99).expect("it is known");
         assert!((low_ms - 1.98).abs() < 1e-9 && (high_ms - 1.981).abs() < 1e-9, "{low_ms}");
     }
@@ -161,14 +169,14 @@ mod tests {
             assert_eq!(of(text), plain, "{text}");
         }
         let table = of("op,time,latency_ms\nREAD,1700000000000,5\n").expect("a table");
-        assert!(table.found.starts_with("table of operations, 1 measurement, milliseconds"));
+        assert!(table.summary.starts_with("table of operations, 1 measurement, milliseconds"));
     }
 
     #[test]
     fn a_part_of_the_time_can_be_chosen() {
         let options = Options { from_s: Some(5.0), to_s: Some(6.0), ..Options::default() };
         let latencies = read("x", &raw(), &options).expect("raw data");
-        assert!(latencies.found.contains(" 100 measurements"), "{}", latencies.found);
+        assert!(latencies.summary.contains(" 100 measurements"), "{}", latencies.summary);
     }
 
     #[test]

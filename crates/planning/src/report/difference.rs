@@ -1,14 +1,14 @@
 //! The section about the first operation that differs between two runs.
 
 use super::document::Block;
-use super::side::{Side, columns, time};
+use super::run::{ReportedRun, format_time, table_by_run};
 use ringside_lab::format::{count, moment, thousands};
 use ringside_lab::twins::{ComparedAnswers, Difference};
 
 /// Returns the section about the answers of two runs.
-pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block> {
+pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparedAnswers) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("The first difference")];
-    let seeds: Vec<u64> = sides.iter().map(|side| side.lab.scenario().seed).collect();
+    let seeds: Vec<u64> = runs.iter().map(|run| run.lab.scenario().seed).collect();
     if let [one, other] = seeds[..]
         && one != other
     {
@@ -29,23 +29,23 @@ pub(super) fn blocks(sides: &[Side<'_>], answers: &ComparedAnswers) -> Vec<Block
         ),
     }));
     if let Some(difference) = first_answer {
-        blocks.extend(table("The first operation with different answers", sides, difference));
+        blocks.extend(table("The first operation with different answers", runs, difference));
     }
     let is_earlier = |difference: &&Difference| {
         first_answer.as_ref().is_none_or(|answer| answer.request != difference.request)
     };
     if let Some(difference) = first.as_ref().filter(is_earlier) {
-        blocks.extend(table("The first operation with different latencies", sides, difference));
+        blocks.extend(table("The first operation with different latencies", runs, difference));
     }
     blocks
 }
 
-fn table(what: &str, sides: &[Side<'_>], difference: &Difference) -> [Block; 2] {
+fn table(title: &str, runs: &[ReportedRun<'_>], difference: &Difference) -> [Block; 2] {
     let Difference { invoked, description, answers, took_ms, .. } = difference;
     let rows = [
         ("answer", answers.to_vec()),
-        ("latency", took_ms.iter().map(|ms| time(Some(*ms))).collect()),
+        ("latency", took_ms.iter().map(|ms| format_time(Some(*ms))).collect()),
     ];
-    let text = format!("{what}, at {}: {description}.", moment(*invoked));
-    [Block::Text(text), Block::Table(columns(sides, rows))]
+    let text = format!("{title}, at {}: {description}.", moment(*invoked));
+    [Block::Text(text), Block::Table(table_by_run(runs, rows))]
 }

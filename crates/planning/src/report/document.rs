@@ -34,6 +34,6 @@ pub(super) enum Block {
 /// A table. The first cell of each row names the row.
 #[derive(Debug)]
 pub(super) struct ReportTable {
-    pub(super) heads: Vec<String>,
+    pub(super) headers: Vec<String>,
     pub(super) rows: Vec<Vec<String>>,
 }

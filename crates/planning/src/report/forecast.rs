@@ -11,7 +11,7 @@ const TRIALS: u32 = 200_000;
 /// The seed of the trials: the default of `ringside predict`, which gives the same numbers with it.
 const SEED: u64 = 1;
 /// The times of the curve, as exponents of ten in sixteenths: from 10 µs to 10 s.
-const STEPS: std::ops::RangeInclusive<i32> = -32..=64;
+const CURVE_EXPONENTS: std::ops::RangeInclusive<i32> = -32..=64;
 
 /// The PBS prediction for a run's current settings.
 #[derive(Debug)]
@@ -30,9 +30,10 @@ impl Forecast {
     /// The reason why the model can't have the run's parameters.
     pub(super) fn new(lab: &Lab, curve: &[CurvePoint]) -> Result<Self, String> {
         let parameters = lab.model_parameters()?;
-        let line = STEPS.map(|step| libm::pow(10.0, f64::from(step) / 16.0));
-        let measured = curve.iter().map(|point| point.mean_ms);
-        let times_ms: Vec<f64> = std::iter::once(0.0).chain(line).chain(measured).collect();
+        let curve_times = CURVE_EXPONENTS.map(|step| libm::pow(10.0, f64::from(step) / 16.0));
+        let measured_times = curve.iter().map(|point| point.mean_ms);
+        let times_ms: Vec<f64> =
+            std::iter::once(0.0).chain(curve_times).chain(measured_times).collect();
         let prediction = Prediction::new(parameters.wars, &times_ms, SEED);
         let mut prediction = prediction.map_err(|error| error.reason())?;
         prediction.run(0..TRIALS);

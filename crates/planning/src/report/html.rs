@@ -4,12 +4,12 @@
 
 use std::fmt::Write as _;
 
-use super::chart::{Chart, inline, styles};
+use super::chart::{Chart, dark_styles, inline};
 use super::document::{Block, Document, ReportTable};
 use super::escape::markup;
 
 /// Stops the report from loading any resource, whatever it contains.
-const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
+const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
 
 const STYLES: &str = "\
 :root{color-scheme:light dark}\
@@ -31,8 +31,8 @@ pub(super) fn write(document: &Document) -> String {
          <meta http-equiv=\"Content-Security-Policy\" content=\"{}\"/>\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n\
          <title>{title}</title>\n<style>{STYLES}{}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n",
-        markup(POLICY),
-        styles()
+        markup(CONTENT_SECURITY_POLICY),
+        dark_styles()
     );
     let mut section = "";
     for (number, block) in document.blocks.iter().enumerate() {
@@ -70,9 +70,9 @@ fn figure(chart: &Chart, number: usize) -> String {
 }
 
 fn table_of(section: &str, table: &ReportTable) -> String {
-    let heads = table.heads.iter().map(|head| match head.as_str() {
+    let headers = table.headers.iter().map(|header| match header.as_str() {
         "" => "<td></td>".to_owned(),
-        head => format!("<th scope=\"col\">{}</th>", markup(head)),
+        header => format!("<th scope=\"col\">{}</th>", markup(header)),
     });
     let row = |row: &Vec<String>| {
         let cells = row.iter().enumerate().map(|(column, cell)| match column {
@@ -86,7 +86,7 @@ fn table_of(section: &str, table: &ReportTable) -> String {
         "<div class=\"wide\" role=\"group\" aria-label=\"{}, as a table\" tabindex=\"0\"><table>\n\
          <thead><tr>{}</tr></thead>\n<tbody>\n{}</tbody></table></div>",
         markup(section),
-        heads.collect::<String>(),
+        headers.collect::<String>(),
         table.rows.iter().map(row).collect::<String>()
     )
 }

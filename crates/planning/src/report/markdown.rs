@@ -55,9 +55,9 @@ fn table_of(table: &ReportTable) -> String {
         let cells: Vec<String> = cells.iter().map(|cell| markdown(cell)).collect();
         format!("| {} |", cells.join(" | "))
     };
-    let rule = format!("|{}", "---|".repeat(table.heads.len()));
+    let rule = format!("|{}", "---|".repeat(table.headers.len()));
     let rows = table.rows.iter().map(|cells| row(cells));
-    [row(&table.heads), rule].into_iter().chain(rows).collect::<Vec<_>>().join("\n")
+    [row(&table.headers), rule].into_iter().chain(rows).collect::<Vec<_>>().join("\n")
 }
 
 /// Percent-encodes the characters that would end a URL in a Markdown link.

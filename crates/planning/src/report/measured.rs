@@ -3,30 +3,30 @@
 use ringside_staleness::pbs::Share;
 
 use super::document::Block;
-use super::side::{NOTHING, Side, columns, share, time};
+use super::run::{EMPTY_CELL, ReportedRun, format_share, format_time, table_by_run};
 use ringside_lab::format::{rounded, thousands};
 use ringside_lab::staleness::OperationReport;
 
 /// A row of the table: its name, and its value for a run.
-type MeasurementRow = (&'static str, fn(&Side<'_>) -> String);
+type MeasurementRow = (&'static str, fn(&ReportedRun<'_>) -> String);
 
 const ROWS: [MeasurementRow; 23] = [
     ("reads", |run| operations(&run.counts.reads)),
     ("writes", |run| operations(&run.counts.writes)),
     ("stale reads", stale),
-    ("staleness age, p50", |run| time(run.measured.staleness.age_ms.p50)),
-    ("staleness age, p95", |run| time(run.measured.staleness.age_ms.p95)),
-    ("staleness age, p99", |run| time(run.measured.staleness.age_ms.p99)),
-    ("staleness age, max", |run| time(run.measured.staleness.age_ms.max)),
+    ("staleness age, p50", |run| format_time(run.measured.staleness.age_ms.p50)),
+    ("staleness age, p95", |run| format_time(run.measured.staleness.age_ms.p95)),
+    ("staleness age, p99", |run| format_time(run.measured.staleness.age_ms.p99)),
+    ("staleness age, max", |run| format_time(run.measured.staleness.age_ms.max)),
     ("version lag, mean", |run| {
-        run.measured.staleness.version_lag.mean.map_or(NOTHING.to_owned(), |lag| rounded(lag, 3))
+        run.measured.staleness.version_lag.mean.map_or(EMPTY_CELL.to_owned(), |lag| rounded(lag, 3))
     }),
     ("version lag, max", |run| {
-        run.measured.staleness.version_lag.max.map_or(NOTHING.to_owned(), thousands)
+        run.measured.staleness.version_lag.max.map_or(EMPTY_CELL.to_owned(), thousands)
     }),
-    ("convergence, p50", |run| time(run.measured.convergence_ms.p50)),
-    ("convergence, p99", |run| time(run.measured.convergence_ms.p99)),
-    ("convergence, p99.9", |run| time(run.measured.convergence_ms.p99_9)),
+    ("convergence, p50", |run| format_time(run.measured.convergence_ms.p50)),
+    ("convergence, p99", |run| format_time(run.measured.convergence_ms.p99)),
+    ("convergence, p99.9", |run| format_time(run.measured.convergence_ms.p99_9)),
     ("writes that some replica lacks", |run| thousands(run.measured.convergence_ms.pending)),
     ("acknowledged writes that were lost", |run| thousands(run.measured.convergence_ms.lost)),
     ("reads that returned siblings", |run| thousands(run.measured.conflicts.reads)),
@@ -43,9 +43,9 @@ const ROWS: [MeasurementRow; 23] = [
 ];
 
 /// Returns the section with the measurements.
-pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
-    let row = |(name, value): MeasurementRow| (name, sides.iter().map(value).collect());
-    vec![Block::Heading("Measurements"), Block::Table(columns(sides, ROWS.map(row)))]
+pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
+    let row = |(name, value): MeasurementRow| (name, runs.iter().map(value).collect());
+    vec![Block::Heading("Measurements"), Block::Table(table_by_run(runs, ROWS.map(row)))]
 }
 
 fn operations(operations: &OperationReport) -> String {
@@ -53,12 +53,16 @@ fn operations(operations: &OperationReport) -> String {
     format!("{ok}, and {failed} failed")
 }
 
-fn stale(side: &Side<'_>) -> String {
-    let staleness = &side.measured.staleness;
+fn stale(run: &ReportedRun<'_>) -> String {
+    let staleness = &run.measured.staleness;
     match staleness.reads {
-        0 => NOTHING.to_owned(),
+        0 => EMPTY_CELL.to_owned(),
         reads => {
-            format!("{}: {}", thousands(staleness.stale), share(Share::of(staleness.stale, reads)))
+            format!(
+                "{}: {}",
+                thousands(staleness.stale),
+                format_share(Share::of(staleness.stale, reads))
+            )
         }
     }
 }

@@ -26,8 +26,8 @@ mod markdown;
 mod measured;
 mod over_time;
 mod reproduce;
+mod run;
 mod settings;
-mod side;
 mod slos;
 mod staleness;
 mod verdicts;
@@ -39,7 +39,7 @@ use ringside_language::in_english;
 use document::{Block, Document};
 use ringside_lab::Lab;
 use ringside_lab::twins::ComparedAnswers;
-use side::Side;
+use run::ReportedRun;
 
 /// The format of a report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,7 +61,7 @@ pub struct Subject<'a> {
     /// The run that it is compared with, and the comparison of their answers, or `None` for one run.
     pub other: Option<(&'a Lab, &'a ComparedAnswers)>,
     /// The URL of the app, for links that open the runs. If `None`, the report describes how to open them instead.
-    pub base: Option<&'a str>,
+    pub base_url: Option<&'a str>,
 }
 
 /// Writes a report.
@@ -79,17 +79,17 @@ pub fn report(subject: &Subject<'_>, format: ReportFormat) -> String {
 }
 
 fn document(subject: &Subject<'_>) -> Document {
-    let first = &subject.run.scenario().title;
-    let (title, sides) = match subject.other {
-        None => (first.clone(), vec![Side::new("The run", subject.run)]),
+    let first_title = &subject.run.scenario().title;
+    let (title, runs) = match subject.other {
+        None => (first_title.clone(), vec![ReportedRun::new("The run", subject.run)]),
         Some((other, _)) => {
-            let second = &other.scenario().title;
-            let title = if first == second {
-                format!("{first}: two runs compared")
+            let second_title = &other.scenario().title;
+            let title = if first_title == second_title {
+                format!("{first_title}: two runs compared")
             } else {
-                format!("{first}, compared with {second}")
+                format!("{first_title}, compared with {second_title}")
             };
-            (title, vec![Side::new("Run 1", subject.run), Side::new("Run 2", other)])
+            (title, vec![ReportedRun::new("Run 1", subject.run), ReportedRun::new("Run 2", other)])
         }
     };
     let mut blocks = vec![Block::Text(
@@ -98,15 +98,15 @@ fn document(subject: &Subject<'_>) -> Document {
          independent."
             .to_owned(),
     )];
-    blocks.extend(settings::blocks(&sides));
-    blocks.extend(staleness::blocks(&sides));
-    blocks.extend(measured::blocks(&sides));
-    blocks.extend(over_time::blocks(&sides));
-    blocks.extend(slos::blocks(&sides));
-    blocks.extend(verdicts::blocks(&sides));
+    blocks.extend(settings::blocks(&runs));
+    blocks.extend(staleness::blocks(&runs));
+    blocks.extend(measured::blocks(&runs));
+    blocks.extend(over_time::blocks(&runs));
+    blocks.extend(slos::blocks(&runs));
+    blocks.extend(verdicts::blocks(&runs));
     if let Some((_, answers)) = subject.other {
-        blocks.extend(difference::blocks(&sides, answers));
+        blocks.extend(difference::blocks(&runs, answers));
     }
-    blocks.extend(reproduce::blocks(&sides, subject.base));
+    blocks.extend(reproduce::blocks(&runs, subject.base_url));
     Document { title, blocks }
 }

@@ -7,21 +7,21 @@ use ringside_staleness::Window;
 
 use super::chart::{Chart, STROKES};
 use super::document::{Block, ReportTable};
-use super::side::{NOTHING, Side, time};
+use super::run::{EMPTY_CELL, ReportedRun, format_time};
 use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::format::{configured_duration, duration, percent, thousands};
 use ringside_lab::plot::{Line, Plot};
 
 /// The maximum number of points on a line.
-const PARTS: f64 = 75.0;
+const MAX_POINTS: f64 = 75.0;
 /// The maximum number of rows in the table.
-const ROWS: f64 = 12.0;
+const MAX_ROWS: f64 = 12.0;
 
 /// The minimum length of an interval. This is the length of the shortest window, so no interval is empty.
-const WINDOW_MS: f64 = 1e3;
+const MIN_INTERVAL_MS: f64 = 1e3;
 
 /// The end time in milliseconds and the value of each interval of a run.
-type Parts = Vec<(f64, Option<f64>)>;
+type IntervalValues = Vec<(f64, Option<f64>)>;
 
 /// A quantity over time.
 struct Quantity {
@@ -32,7 +32,7 @@ struct Quantity {
     value: fn(&[Window]) -> Option<f64>,
     /// Creates the vertical axis for a maximum value.
     axis: fn(f64) -> Axis,
-    write: fn(f64) -> String,
+    format: fn(f64) -> String,
 }
 
 const QUANTITIES: [Quantity; 4] = [
@@ -45,28 +45,28 @@ const QUANTITIES: [Quantity; 4] = [
             (reads > 0).then(|| stale as f64 / reads as f64)
         },
         axis: |max| Axis::shares("share of stale reads", max),
-        write: percent,
+        format: percent,
     },
     Quantity {
         title: "Staleness age over time",
         name: "staleness age",
         value: |windows| highest(windows, |window| window.age_ms.max),
         axis: |max| Axis::ms("age of the stalest read", max),
-        write: |ms| time(Some(ms)),
+        format: |ms| format_time(Some(ms)),
     },
     Quantity {
         title: "Hints over time",
         name: "hints",
         value: |windows| highest(windows, |window| Some(window.hints as f64)),
         axis: |max| Axis::counts("hints that nodes keep for others", max),
-        write: |count| thousands(count as u64),
+        format: |count| thousands(count as u64),
     },
     Quantity {
         title: "Repair backlog over time",
         name: "repair backlog",
         value: |windows| highest(windows, |window| Some(window.debt as f64)),
         axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
-        write: |count| thousands(count as u64),
+        format: |count| thousands(count as u64),
     },
 ];
 
@@ -76,63 +76,68 @@ fn highest(windows: &[Window], value: fn(&Window) -> Option<f64>) -> Option<f64>
 
 /// Returns the section with a chart for each quantity, and a table of the same data. Quantities that are always zero
 /// are named in a sentence instead of a chart.
-pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
-    let runs: Vec<Vec<Window>> = sides.iter().map(|side| side.lab.series()).collect();
-    let end_ms = runs.iter().flatten().map(|window| window.to_ms).fold(0.0, f64::max);
+pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
+    let windows_by_run: Vec<Vec<Window>> = runs.iter().map(|run| run.lab.series()).collect();
+    let end_ms = windows_by_run.iter().flatten().map(|window| window.to_ms).fold(0.0, f64::max);
     let mut blocks = vec![Block::Heading("Over time")];
-    let mut quiet = Vec::new();
+    let mut always_zero = Vec::new();
     for quantity in QUANTITIES {
-        match chart(&quantity, sides, &runs, end_ms) {
+        match chart(&quantity, runs, &windows_by_run, end_ms) {
             Some(chart) => blocks.push(Block::Chart(chart)),
-            None => quiet.push(quantity.name),
+            None => always_zero.push(quantity.name),
         }
     }
-    if !quiet.is_empty() {
-        blocks.push(Block::Text(format!("Always zero: {}.", quiet.join(", "))));
+    if !always_zero.is_empty() {
+        blocks.push(Block::Text(format!("Always zero: {}.", always_zero.join(", "))));
     }
     if end_ms > 0.0 {
-        blocks.push(Block::Table(table(sides, &runs, end_ms)));
+        blocks.push(Block::Table(table(runs, &windows_by_run, end_ms)));
     }
     blocks
 }
 
-/// Groups a run's windows into intervals of `length_ms`, and computes a quantity's value for each interval.
-fn parts(windows: &[Window], length_ms: f64, value: fn(&[Window]) -> Option<f64>) -> Parts {
-    let mut parts = Vec::new();
-    let mut rest = windows;
-    while let Some(last) = rest.last() {
-        let end = (parts.len() + 1) as f64 * length_ms;
+/// Groups a run's windows into intervals of `interval_ms`, and computes a quantity's value for each interval.
+fn interval_values(
+    windows: &[Window],
+    interval_ms: f64,
+    value: fn(&[Window]) -> Option<f64>,
+) -> IntervalValues {
+    let mut intervals = Vec::new();
+    let mut remaining = windows;
+    while let Some(last) = remaining.last() {
+        let end_ms = (intervals.len() + 1) as f64 * interval_ms;
         // A window belongs to the interval that contains its midpoint.
-        let number =
-            rest.partition_point(|window| f64::midpoint(window.from_ms, window.to_ms) <= end);
-        let (part, later) = rest.split_at(number);
-        parts.push((end.min(last.to_ms), value(part)));
-        rest = later;
+        let window_count = remaining
+            .partition_point(|window| f64::midpoint(window.from_ms, window.to_ms) <= end_ms);
+        let (interval, later) = remaining.split_at(window_count);
+        intervals.push((end_ms.min(last.to_ms), value(interval)));
+        remaining = later;
     }
-    parts
+    intervals
 }
 
 /// Returns the chart of a quantity, or `None` if it is zero all the time.
 fn chart(
     quantity: &Quantity,
-    sides: &[Side<'_>],
-    runs: &[Vec<Window>],
+    runs: &[ReportedRun<'_>],
+    windows_by_run: &[Vec<Window>],
     end_ms: f64,
 ) -> Option<Chart> {
-    let length_ms = round_step(end_ms / PARTS).max(WINDOW_MS);
+    let interval_ms = round_step(end_ms / MAX_POINTS).max(MIN_INTERVAL_MS);
     let (mut lines, mut description, mut max) = (Vec::new(), Vec::new(), 0.0);
-    for ((side, windows), stroke) in sides.iter().zip(runs).zip(STROKES) {
-        let values = parts(windows, length_ms, quantity.value);
-        let peak = values.iter().filter_map(|(at, value)| Some((*at, (*value)?)));
-        let peak = peak.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });
+    for ((run, windows), stroke) in runs.iter().zip(windows_by_run).zip(STROKES) {
+        let values = interval_values(windows, interval_ms, quantity.value);
+        let points = values.iter().filter_map(|(end_ms, value)| Some((*end_ms, (*value)?)));
+        let peak =
+            points.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });
         description.push(format!(
             "{}: at most {}, at about {}.",
-            side.name,
-            (quantity.write)(peak.1),
+            run.name,
+            (quantity.format)(peak.1),
             configured_duration(duration(peak.0))
         ));
         max = peak.1.max(max);
-        lines.push(Line::new(side.name, stroke, values));
+        lines.push(Line::new(run.name, stroke, values));
     }
     (max > 0.0).then(|| Chart {
         title: quantity.title.to_owned(),
@@ -145,33 +150,35 @@ fn chart(
     })
 }
 
-fn table(sides: &[Side<'_>], runs: &[Vec<Window>], end_ms: f64) -> ReportTable {
-    let length_ms = round_step(end_ms / ROWS).max(WINDOW_MS);
-    let of_side = |side: &Side<'_>| {
-        QUANTITIES.map(|quantity| match sides {
+fn table(runs: &[ReportedRun<'_>], windows_by_run: &[Vec<Window>], end_ms: f64) -> ReportTable {
+    let interval_ms = round_step(end_ms / MAX_ROWS).max(MIN_INTERVAL_MS);
+    let headers_of = |run: &ReportedRun<'_>| {
+        QUANTITIES.map(|quantity| match runs {
             [_] => quantity.name.to_owned(),
-            _ => format!("{}, {}", side.name, quantity.name),
+            _ => format!("{}, {}", run.name, quantity.name),
         })
     };
-    let heads = std::iter::once("until".to_owned()).chain(sides.iter().flat_map(of_side));
-    let columns: Vec<_> = runs
+    let headers = std::iter::once("until".to_owned()).chain(runs.iter().flat_map(headers_of));
+    let columns: Vec<_> = windows_by_run
         .iter()
         .flat_map(|windows| {
-            QUANTITIES.map(|quantity| (quantity.write, parts(windows, length_ms, quantity.value)))
+            QUANTITIES.map(|quantity| {
+                (quantity.format, interval_values(windows, interval_ms, quantity.value))
+            })
         })
         .collect();
-    let number = columns.iter().map(|(_, parts)| parts.len()).max().unwrap_or(0);
+    let row_count = columns.iter().map(|(_, intervals)| intervals.len()).max().unwrap_or(0);
     let row = |index: usize| {
-        let end = ((index + 1) as f64 * length_ms).min(end_ms);
-        let cell = |(write, parts): &(fn(f64) -> String, Parts)| {
-            let value = parts.get(index).and_then(|(_, value)| *value);
-            value.map_or(NOTHING.to_owned(), write)
+        let row_end_ms = ((index + 1) as f64 * interval_ms).min(end_ms);
+        let cell = |(format, intervals): &(fn(f64) -> String, IntervalValues)| {
+            let value = intervals.get(index).and_then(|(_, value)| *value);
+            value.map_or(EMPTY_CELL.to_owned(), format)
         };
-        std::iter::once(configured_duration(duration(end)))
+        std::iter::once(configured_duration(duration(row_end_ms)))
             .chain(columns.iter().map(cell))
             .collect()
     };
-    ReportTable { heads: heads.collect(), rows: (0..number).map(row).collect() }
+    ReportTable { headers: headers.collect(), rows: (0..row_count).map(row).collect() }
 }
 
 #[cfg(test)]
@@ -188,7 +195,7 @@ mod tests {
         };
         let windows: Vec<Window> = (0..47).map(window).collect();
         let reads = |windows: &[Window]| Some(windows.len() as f64);
-        let parts = parts(&windows, 1_000.0, reads);
+        let parts = interval_values(&windows, 1_000.0, reads);
         let ends: Vec<f64> = parts.iter().map(|(end, _)| *end).collect();
         assert_eq!(ends, [1_000.0, 2_000.0, 3_000.0, 4_000.0, 4_700.0]);
         let counts: Vec<f64> = parts.iter().filter_map(|(_, count)| *count).collect();

@@ -1,11 +1,11 @@
 //! The section with the links that repeat the runs.
 
 use super::document::Block;
-use super::side::Side;
+use super::run::ReportedRun;
 use ringside_lab::format::moment;
 
-/// Returns the section with the links. `base` is the URL of the app, if it is known.
-pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
+/// Returns the section with the links. `base_url` is the URL of the app, if it is known.
+pub(super) fn blocks(runs: &[ReportedRun<'_>], base_url: Option<&str>) -> Vec<Block> {
     let mut blocks = vec![
         Block::Heading("Reproduce it"),
         Block::Text(
@@ -14,21 +14,21 @@ pub(super) fn blocks(sides: &[Side<'_>], base: Option<&str>) -> Vec<Block> {
                 .to_owned(),
         ),
     ];
-    for side in sides {
-        let (at, digest) = (moment(side.lab.now()), side.lab.digest());
-        blocks.push(Block::Text(format!("{}, up to {at}, with the digest {digest}:", side.name)));
-        let link = match side.lab.link_to_now() {
+    for run in runs {
+        let (at, digest) = (moment(run.lab.now()), run.lab.digest());
+        blocks.push(Block::Text(format!("{}, up to {at}, with the digest {digest}:", run.name)));
+        let link = match run.lab.link_to_now() {
             Ok(link) => format!("#{link}"),
             Err(error) => {
                 blocks.push(Block::Text(format!("There is no link: {error}.")));
                 continue;
             }
         };
-        if let Some(base) = base {
+        if let Some(base_url) = base_url {
             // The URL may already contain another run after its `#`.
-            let page = base.split('#').next().unwrap_or_default();
-            let text = format!("Open {} in Ringside", side.lab.scenario().title);
-            blocks.push(Block::Link { text, url: format!("{page}{link}") });
+            let app_url = base_url.split('#').next().unwrap_or_default();
+            let text = format!("Open {} in Ringside", run.lab.scenario().title);
+            blocks.push(Block::Link { text, url: format!("{app_url}{link}") });
         } else {
             blocks.push(Block::Text(
                 "Run this command, or append the quoted text to the app's address:".to_owned(),

@@ -5,7 +5,7 @@ use ringside_store::Levels;
 use serde_json::Value;
 
 use super::document::{Block, ReportTable};
-use super::side::{NOTHING, Side, columns, listed};
+use super::run::{EMPTY_CELL, ReportedRun, table_by_run, table_of_items};
 use ringside_lab::Lab;
 use ringside_lab::format::describe_intervention;
 use ringside_lab::format::{
@@ -20,21 +20,21 @@ const MAX_FIELDS: usize = 40;
 /// The maximum number of events that are listed for a run.
 const MAX_EVENTS: usize = 25;
 /// A value with more characters than this is truncated.
-const LONG: usize = 120;
+const MAX_VALUE_LENGTH: usize = 120;
 /// The fields of a scenario that do not affect the run, or are in the table of the settings.
-const OTHERS: [&str; 4] = ["format", "title", "description", "seed"];
+const IGNORED_FIELDS: [&str; 4] = ["format", "title", "description", "seed"];
 
 /// Returns the sections about the settings and the events.
-pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
-    let mut blocks = vec![Block::Heading("Settings"), Block::Table(in_force(sides))];
+pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
+    let mut blocks = vec![Block::Heading("Settings"), Block::Table(settings_table(runs))];
     blocks.push(Block::Text(
         "These are the settings at the end of the run. Mechanisms that are off are not listed."
             .to_owned(),
     ));
-    if let [first, second] = sides {
-        blocks.extend(differing(first.lab, second.lab));
+    if let [first, second] = runs {
+        blocks.extend(scenario_differences(first.lab, second.lab));
     }
-    let events = listed(sides, &["at", "event"], MAX_EVENTS, events);
+    let events = table_of_items(runs, &["at", "event"], MAX_EVENTS, event_rows);
     if let Some((table, note)) = events {
         blocks.extend([Block::Heading("Events"), Block::Table(table)]);
         blocks.extend(note.map(Block::Text));
@@ -42,26 +42,26 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
     blocks
 }
 
-fn in_force(sides: &[Side<'_>]) -> ReportTable {
+fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     type SettingRow = (&'static str, fn(&Lab) -> String);
-    const FIRST: [SettingRow; 4] = [
+    const FIRST_ROWS: [SettingRow; 4] = [
         ("Scenario", |lab| lab.scenario().title.clone()),
         ("Seed", |lab| lab.scenario().seed.to_string()),
         ("Virtual time", |lab| moment(lab.now())),
         ("Nodes", |lab| thousands(lab.cluster().ring().nodes().len() as u64)),
     ];
-    const LAST: [SettingRow; 5] = [
-        ("Consistency levels", levels),
-        ("Delay between nodes", |lab| mean(lab.latency().mean_ms())),
-        ("Delays of reads and writes", |lab| lab.delays().map_or_else(nothing, legs)),
-        ("Regions", regions),
+    const LAST_ROWS: [SettingRow; 5] = [
+        ("Consistency levels", levels_cell),
+        ("Delay between nodes", |lab| describe_mean(lab.latency().mean_ms())),
+        ("Delays of reads and writes", |lab| lab.delays().map_or_else(empty_cell, describe_legs)),
+        ("Regions", describe_regions),
         ("Load", describe_workload),
     ];
-    let of_lab = |(name, value): SettingRow| {
-        (name, sides.iter().map(|side| value(side.lab)).collect::<Vec<String>>())
+    let lab_row = |(name, value): SettingRow| {
+        (name, runs.iter().map(|run| value(run.lab)).collect::<Vec<String>>())
     };
     let settings: Vec<Vec<TwinSetting>> =
-        sides.iter().map(|side| TwinSetting::all_current(side.lab)).collect();
+        runs.iter().map(|run| TwinSetting::all_current(run.lab)).collect();
     let mut names: Vec<&'static str> = Vec::new();
     for setting in settings.iter().flatten() {
         // The delays have their own rows, because they may not match a preset.
@@ -72,44 +72,45 @@ fn in_force(sides: &[Side<'_>]) -> ReportTable {
     let setting_row = |name: &'static str| {
         let value = |settings: &Vec<TwinSetting>| {
             let setting = settings.iter().find(|setting| setting.title() == name);
-            setting.map_or_else(nothing, TwinSetting::shown_value)
+            setting.map_or_else(empty_cell, TwinSetting::shown_value)
         };
         (name, settings.iter().map(value).collect::<Vec<String>>())
     };
-    let has_news = |(_, values): &(&str, Vec<String>)| {
-        values.iter().any(|value| !matches!(value.as_str(), "off" | NOTHING))
+    let is_in_use = |(_, values): &(&str, Vec<String>)| {
+        values.iter().any(|value| !matches!(value.as_str(), "off" | EMPTY_CELL))
     };
-    let rows = FIRST.into_iter().map(of_lab);
-    let rows = rows.chain(names.into_iter().map(setting_row)).chain(LAST.into_iter().map(of_lab));
-    columns(sides, rows.filter(has_news))
+    let rows = FIRST_ROWS.into_iter().map(lab_row);
+    let rows =
+        rows.chain(names.into_iter().map(setting_row)).chain(LAST_ROWS.into_iter().map(lab_row));
+    table_by_run(runs, rows.filter(is_in_use))
 }
 
-fn nothing() -> String {
-    NOTHING.to_owned()
+fn empty_cell() -> String {
+    EMPTY_CELL.to_owned()
 }
 
-fn levels(lab: &Lab) -> String {
+fn levels_cell(lab: &Lab) -> String {
     let levels = lab.cluster().levels();
-    if levels == Levels::default() { nothing() } else { describe_levels(levels) }
+    if levels == Levels::default() { empty_cell() } else { describe_levels(levels) }
 }
 
-fn mean(ms: Option<f64>) -> String {
+fn describe_mean(ms: Option<f64>) -> String {
     match ms.filter(|ms| ms.is_finite()) {
         Some(ms) => format!("{} on average", measured_duration(duration(ms))),
         None => "without a mean".to_owned(),
     }
 }
 
-fn legs(legs: &Legs) -> String {
+fn describe_legs(legs: &Legs) -> String {
     match legs {
         Legs::Preset(preset) => format!("{preset}. {}", legs.describe()),
         Legs::Own(_) => legs.describe(),
     }
 }
 
-fn regions(lab: &Lab) -> String {
+fn describe_regions(lab: &Lab) -> String {
     let regions = lab.cluster().channels().regions.filter(|regions| regions.count > 1);
-    regions.map_or_else(nothing, |regions| {
+    regions.map_or_else(empty_cell, |regions| {
         format!("{}, {} apart", regions.count, configured_duration(regions.apart))
     })
 }
@@ -129,24 +130,27 @@ fn describe_workload(lab: &Lab) -> String {
 }
 
 /// Returns the blocks that list the fields in which two scenarios differ.
-fn differing(first: &Lab, second: &Lab) -> Vec<Block> {
+fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
     let [one, other] =
         [first, second].map(|lab| serde_json::to_value(lab.scenario()).unwrap_or_default());
     let mut rows = Vec::new();
-    add_differing("", &one, &other, &mut rows);
-    rows.retain(|row| !OTHERS.contains(&row[0].as_str()));
+    collect_differences("", &one, &other, &mut rows);
+    rows.retain(|row| !IGNORED_FIELDS.contains(&row[0].as_str()));
     let text = match rows.len() {
         0 => "The scenarios have the same settings.".to_owned(),
-        number => {
-            format!("The scenarios differ in {}, named as in --set:", count(number as u64, "field"))
+        field_count => {
+            format!(
+                "The scenarios differ in {}, named as in --set:",
+                count(field_count as u64, "field")
+            )
         }
     };
     let left_out = rows.len().saturating_sub(MAX_FIELDS) as u64;
     rows.truncate(MAX_FIELDS);
     let mut blocks = vec![Block::Text(text)];
     if !rows.is_empty() {
-        let heads = ["field", "Run 1", "Run 2"].map(str::to_owned).into();
-        blocks.push(Block::Table(ReportTable { heads, rows }));
+        let headers = ["field", "Run 1", "Run 2"].map(str::to_owned).into();
+        blocks.push(Block::Table(ReportTable { headers, rows }));
     }
     if left_out > 0 {
         blocks.push(Block::Text(format!("{} more are left out.", thousands(left_out))));
@@ -155,41 +159,41 @@ fn differing(first: &Lab, second: &Lab) -> Vec<Block> {
 }
 
 /// Adds the fields in which two JSON values differ, each with its path and its values.
-fn add_differing(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<String>>) {
+fn collect_differences(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<String>>) {
     let (Value::Object(one), Value::Object(other)) = (one, other) else {
         if one != other {
-            rows.push(vec![path.to_owned(), shown(one), shown(other)]);
+            rows.push(vec![path.to_owned(), format_value(one), format_value(other)]);
         }
         return;
     };
-    let only_other = other.keys().filter(|name| !one.contains_key(*name));
-    for name in one.keys().chain(only_other) {
+    let only_in_other = other.keys().filter(|name| !one.contains_key(*name));
+    for name in one.keys().chain(only_in_other) {
         let [one, other] = [one, other].map(|fields| fields.get(name).unwrap_or(&Value::Null));
         let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-        add_differing(&path, one, other, rows);
+        collect_differences(&path, one, other, rows);
     }
 }
 
 /// Formats the value of a field, and truncates it if it is long.
-fn shown(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     let text = match value {
-        Value::Null => return nothing(),
+        Value::Null => return empty_cell(),
         Value::String(text) => text.clone(),
         value => value.to_string(),
     };
-    match text.char_indices().nth(LONG) {
+    match text.char_indices().nth(MAX_VALUE_LENGTH) {
         Some((end, _)) => format!("{}\u{2026}", &text[..end]),
         None => text,
     }
 }
 
 /// Lists the interventions in a run, such as crashes and partitions. Client requests are not included.
-fn events(side: &Side<'_>) -> Vec<Vec<String>> {
+fn event_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
     let event = |entry: &ringside_sim::Entry| match &entry.kind {
-        EntryKind::Intervention(act) => {
-            Some(vec![moment(entry.at), capitalised(&describe_intervention(act))])
+        EntryKind::Intervention(intervention) => {
+            Some(vec![moment(entry.at), capitalised(&describe_intervention(intervention))])
         }
         _ => None,
     };
-    side.lab.interventions().filter_map(event).collect()
+    run.lab.interventions().filter_map(event).collect()
 }

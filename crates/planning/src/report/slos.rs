@@ -4,7 +4,7 @@ use ringside_staleness::slo::{Alert, SloStatus, Timescale};
 use ringside_store::Instant;
 
 use super::document::Block;
-use super::side::{NOTHING, Side, listed};
+use super::run::{EMPTY_CELL, ReportedRun, table_of_items};
 use ringside_lab::Lab;
 use ringside_lab::format::{
     configured_duration, duration, indicator_name, indicator_value, moment, percent, rounded,
@@ -15,15 +15,18 @@ use ringside_lab::format::{
 const MAX_ALERTS: usize = 20;
 
 /// Returns the section about the SLOs.
-pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
+pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("Service level objectives")];
-    let heads = ["objective", "target", "value", "error budget left", "standing"];
-    match listed(sides, &heads, usize::MAX, target_rows) {
+    let headers = ["objective", "target", "value", "error budget left", "standing"];
+    match table_of_items(runs, &headers, usize::MAX, target_rows) {
         None => blocks.push(Block::Text("This scenario has no SLOs.".to_owned())),
         Some((table, _)) => {
-            blocks.extend([Block::Table(table), Block::List(sides.iter().map(window).collect())]);
-            let heads = ["alert", "objective", "from", "to", "limit", "worst value"];
-            match listed(sides, &heads, MAX_ALERTS, alerts) {
+            blocks.extend([
+                Block::Table(table),
+                Block::List(runs.iter().map(describe_window).collect()),
+            ]);
+            let headers = ["alert", "objective", "from", "to", "limit", "worst value"];
+            match table_of_items(runs, &headers, MAX_ALERTS, alert_rows) {
                 None => blocks.push(Block::Text("There was no alert.".to_owned())),
                 Some((table, note)) => {
                     blocks.push(Block::Table(table));
@@ -41,24 +44,24 @@ fn slo_status(lab: &Lab) -> SloStatus {
     if lab.now().as_ms() < full.window_ms { lab.slo_status(Timescale::Compressed) } else { full }
 }
 
-fn window(side: &Side<'_>) -> String {
-    let slo_status = slo_status(side.lab);
+fn describe_window(run: &ReportedRun<'_>) -> String {
+    let slo_status = slo_status(run.lab);
     let window = format!(
         "{}: evaluated over the last {}.",
-        side.name,
+        run.name,
         configured_duration(duration(slo_status.window_ms))
     );
     if slo_status.compression <= 1.0 {
         return window;
     }
-    let speed = rounded(slo_status.compression, 1);
+    let compression = rounded(slo_status.compression, 1);
     format!(
-        "{window} The run is shorter than the SLO window, so all SLO durations are divided by {speed}."
+        "{window} The run is shorter than the SLO window, so all SLO durations are divided by {compression}."
     )
 }
 
-fn target_rows(side: &Side<'_>) -> Vec<Vec<String>> {
-    let nothing = || NOTHING.to_owned();
+fn target_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
+    let nothing = || EMPTY_CELL.to_owned();
     let row = |status: &ringside_staleness::slo::TargetStatus| {
         let indicator = status.objective.indicator;
         vec![
@@ -69,11 +72,11 @@ fn target_rows(side: &Side<'_>) -> Vec<Vec<String>> {
             standing_name(status.standing()).to_owned(),
         ]
     };
-    slo_status(side.lab).objectives.iter().map(row).collect()
+    slo_status(run.lab).objectives.iter().map(row).collect()
 }
 
-fn alerts(side: &Side<'_>) -> Vec<Vec<String>> {
-    let slo_status = slo_status(side.lab);
+fn alert_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
+    let slo_status = slo_status(run.lab);
     let at = |ms: f64| moment(Instant::ZERO + duration(ms));
     let row = |alert: &Alert| {
         let indicator = slo_status.objectives.get(alert.objective)?.objective.indicator;

@@ -5,7 +5,7 @@ use ringside_staleness::pbs::{PredictionReport, Quantile, Share};
 use super::chart::{Chart, STROKES};
 use super::document::{Block, ReportTable};
 use super::forecast::Forecast;
-use super::side::{NOTHING, Side, quantile, share, time};
+use super::run::{EMPTY_CELL, ReportedRun, format_quantile, format_share, format_time};
 use ringside_lab::axis::Axis;
 use ringside_lab::format::{configured_duration, duration, measured_duration, percent, thousands};
 use ringside_lab::plot::{Line, Plot, Point, PointSeries};
@@ -14,10 +14,10 @@ use ringside_lab::staleness::{CurvePoint, OperationReport};
 /// The bounds of the table's rows, as milliseconds after a write.
 const EDGES_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
 /// The minimum number of reads for a point in the chart. With fewer, its confidence interval would fill the chart.
-const FEW: u64 = 30;
+const MIN_READS_PER_POINT: u64 = 30;
 
 /// Returns the section about staleness.
-pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
+pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let mut blocks = vec![
         Block::Heading("Staleness, predicted and measured"),
         Block::Text(
@@ -27,120 +27,129 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
              which the measured reads began."
                 .to_owned(),
         ),
-        Block::Table(table(sides)),
+        Block::Table(table(runs)),
     ];
-    let notes: Vec<String> = sides.iter().flat_map(|side| notes(side, sides.len() > 1)).collect();
+    let notes: Vec<String> = runs.iter().flat_map(|run| caveats(run, runs.len() > 1)).collect();
     if !notes.is_empty() {
         blocks.extend([
             Block::Text("The prediction may be inaccurate:".to_owned()),
             Block::List(notes),
         ]);
     }
-    blocks.extend(chart(sides).map(Block::Chart));
+    blocks.extend(chart(runs).map(Block::Chart));
     blocks
 }
 
 /// Returns the table of predictions and measurements: two columns per run.
-fn table(sides: &[Side<'_>]) -> ReportTable {
-    let heads = sides.iter().flat_map(|side| match sides {
+fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
+    let headers = runs.iter().flat_map(|run| match runs {
         [_] => ["predicted".to_owned(), "measured".to_owned()],
-        _ => [format!("{}, predicted", side.name), format!("{}, measured", side.name)],
+        _ => [format!("{}, predicted", run.name), format!("{}, measured", run.name)],
     });
-    let heads = std::iter::once(String::new()).chain(heads).collect();
-    let mut rows = vec![row("fresh right after a write", sides, |side| {
-        let at_once = |forecast: &Forecast| forecast.fresh_at(0.0).map(share);
-        [predicted(side, at_once), NOTHING.to_owned()]
+    let headers = std::iter::once(String::new()).chain(headers).collect();
+    let mut rows = vec![row("fresh right after a write", runs, |run| {
+        let at_once = |forecast: &Forecast| forecast.fresh_at(0.0).map(format_share);
+        [predicted_cell(run, at_once), EMPTY_CELL.to_owned()]
     })];
     let ends = EDGES_MS[1..].iter().copied().chain([f64::INFINITY]);
-    for (from, to) in EDGES_MS.into_iter().zip(ends) {
-        let is_between = |point: &&CurvePoint| point.from_ms >= from && point.from_ms < to;
-        if sides.iter().any(|side| side.curve.iter().any(|point| is_between(&point))) {
-            let label = if to.is_finite() {
+    for (from_ms, to_ms) in EDGES_MS.into_iter().zip(ends) {
+        let is_between = |point: &&CurvePoint| point.from_ms >= from_ms && point.from_ms < to_ms;
+        if runs.iter().any(|run| run.curve.iter().any(|point| is_between(&point))) {
+            let label = if to_ms.is_finite() {
                 format!(
                     "fresh from {} to {} after it",
-                    configured_duration(duration(from)),
-                    configured_duration(duration(to))
+                    configured_duration(duration(from_ms)),
+                    configured_duration(duration(to_ms))
                 )
             } else {
-                format!("fresh {} after it and later", configured_duration(duration(from)))
+                format!("fresh {} after it and later", configured_duration(duration(from_ms)))
             };
-            rows.push(row(&label, sides, |side| {
-                fresh(side, &side.curve.iter().filter(is_between).copied().collect::<Vec<_>>())
+            rows.push(row(&label, runs, |run| {
+                freshness_cells(
+                    run,
+                    &run.curve.iter().filter(is_between).copied().collect::<Vec<_>>(),
+                )
             }));
         }
     }
-    rows.push(row("fresh at any time after it", sides, |side| fresh(side, &side.curve)));
+    rows.push(row("fresh at any time after it", runs, |run| freshness_cells(run, &run.curve)));
     for (index, name) in ["99%", "99.9%"].into_iter().enumerate() {
-        rows.push(row(&format!("{name} are fresh after"), sides, |side| {
-            let visible =
-                |forecast: &Forecast| forecast.figures.t_visibility_ms.get(index).map(quantile);
-            [predicted(side, visible), NOTHING.to_owned()]
+        rows.push(row(&format!("{name} are fresh after"), runs, |run| {
+            let t_visibility = |forecast: &Forecast| {
+                forecast.figures.t_visibility_ms.get(index).map(format_quantile)
+            };
+            [predicted_cell(run, t_visibility), EMPTY_CELL.to_owned()]
         }));
     }
-    rows.extend(latencies("reads", sides, |report| &report.read_ms, |side| &side.counts.reads));
-    rows.extend(latencies("writes", sides, |report| &report.write_ms, |side| &side.counts.writes));
-    ReportTable { heads, rows }
+    rows.extend(latency_rows("reads", runs, |report| &report.read_ms, |run| &run.counts.reads));
+    rows.extend(latency_rows("writes", runs, |report| &report.write_ms, |run| &run.counts.writes));
+    ReportTable { headers, rows }
 }
 
 /// Makes a row with two cells per run.
-fn row(name: &str, sides: &[Side<'_>], cells: impl Fn(&Side<'_>) -> [String; 2]) -> Vec<String> {
-    std::iter::once(name.to_owned()).chain(sides.iter().flat_map(cells)).collect()
+fn row(
+    name: &str,
+    runs: &[ReportedRun<'_>],
+    cells: impl Fn(&ReportedRun<'_>) -> [String; 2],
+) -> Vec<String> {
+    std::iter::once(name.to_owned()).chain(runs.iter().flat_map(cells)).collect()
 }
 
-fn predicted(side: &Side<'_>, cell: impl Fn(&Forecast) -> Option<String>) -> String {
-    side.forecast.as_ref().ok().and_then(cell).unwrap_or_else(|| NOTHING.to_owned())
+fn predicted_cell(run: &ReportedRun<'_>, cell: impl Fn(&Forecast) -> Option<String>) -> String {
+    run.forecast.as_ref().ok().and_then(cell).unwrap_or_else(|| EMPTY_CELL.to_owned())
 }
 
 /// Returns the predicted and the measured share of fresh reads among some points of the curve.
-fn fresh(side: &Side<'_>, points: &[CurvePoint]) -> [String; 2] {
+fn freshness_cells(run: &ReportedRun<'_>, points: &[CurvePoint]) -> [String; 2] {
     let measured = measured_share(points)
-        .map(|(fresh, reads)| format!("{} of {}", share(fresh), thousands(reads)));
+        .map(|(fresh, reads)| format!("{} of {}", format_share(fresh), thousands(reads)));
     [
-        predicted(side, |forecast| forecast.fresh_among(points).map(share)),
-        measured.unwrap_or_else(|| NOTHING.to_owned()),
+        predicted_cell(run, |forecast| forecast.fresh_among(points).map(format_share)),
+        measured.unwrap_or_else(|| EMPTY_CELL.to_owned()),
     ]
 }
 
 /// Returns the measured share of fresh reads among some points, with the number of reads, or `None` without reads.
 fn measured_share(points: &[CurvePoint]) -> Option<(Share, u64)> {
     let reads: u64 = points.iter().map(|point| point.reads).sum();
-    let fresh = |point: &CurvePoint| (point.fresh.value * point.reads as f64).round() as u64;
-    (reads > 0).then(|| (Share::of(points.iter().map(fresh).sum::<u64>(), reads), reads))
+    let fresh_reads = |point: &CurvePoint| (point.fresh.value * point.reads as f64).round() as u64;
+    (reads > 0).then(|| (Share::of(points.iter().map(fresh_reads).sum::<u64>(), reads), reads))
 }
 
 /// Returns the rows of a latency: median, 99% and 99.9%.
-fn latencies(
+fn latency_rows(
     name: &str,
-    sides: &[Side<'_>],
-    of_forecast: fn(&PredictionReport) -> &Vec<Quantile>,
-    of_run: for<'a> fn(&'a Side<'_>) -> &'a OperationReport,
+    runs: &[ReportedRun<'_>],
+    predicted_quantiles: fn(&PredictionReport) -> &Vec<Quantile>,
+    measured_operations: for<'a> fn(&'a ReportedRun<'_>) -> &'a OperationReport,
 ) -> Vec<Vec<String>> {
     let quantiles = [("half", 0), ("99%", 1), ("99.9%", 2)];
-    let row_of = |(part, index): (&str, usize)| {
-        row(&format!("{part} of the {name} take at most"), sides, |side| {
-            let latency = &of_run(side).latency_ms;
+    let row_of = |(share_label, index): (&str, usize)| {
+        row(&format!("{share_label} of the {name} take at most"), runs, |run| {
+            let latency = &measured_operations(run).latency_ms;
             let measured = [latency.p50, latency.p99, latency.p99_9][index];
-            let of_quantile =
-                |forecast: &Forecast| of_forecast(&forecast.figures).get(index).map(quantile);
-            [predicted(side, of_quantile), time(measured)]
+            let predicted_latency = |forecast: &Forecast| {
+                predicted_quantiles(&forecast.figures).get(index).map(format_quantile)
+            };
+            [predicted_cell(run, predicted_latency), format_time(measured)]
         })
     };
     quantiles.map(row_of).into()
 }
 
 /// Lists the reasons why a prediction may differ from the measurements.
-fn notes(side: &Side<'_>, names_runs: bool) -> Vec<String> {
-    let mut notes = match &side.forecast {
+fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
+    let mut notes = match &run.forecast {
         Ok(forecast) => forecast.caveats.clone(),
         Err(reason) => vec![format!("There is no prediction: {reason}.")],
     };
-    let lab = side.lab;
-    let way = lab.scenario().network.client_latency.mean_ms().filter(|ms| *ms > 0.0);
-    if let Some(way) = way.filter(|way| way.is_finite()) {
+    let lab = run.lab;
+    let one_way_ms = lab.scenario().network.client_latency.mean_ms().filter(|ms| *ms > 0.0);
+    if let Some(one_way_ms) = one_way_ms.filter(|one_way_ms| one_way_ms.is_finite()) {
         notes.push(format!(
             "A client also waits for the trip to its coordinator and back, {} each way. The \
              predicted latencies do not include it.",
-            measured_duration(duration(way))
+            measured_duration(duration(one_way_ms))
         ));
     }
     if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
@@ -150,45 +159,50 @@ fn notes(side: &Side<'_>, names_runs: bool) -> Vec<String> {
                 .to_owned(),
         );
     }
-    if names_runs {
-        notes.iter_mut().for_each(|note| *note = format!("{}: {note}", side.name));
+    if prefix_run_name {
+        notes.iter_mut().for_each(|note| *note = format!("{}: {note}", run.name));
     }
     notes
 }
 
 /// Returns the chart of the staleness curves, or `None` if there are neither predictions nor measurements.
-fn chart(sides: &[Side<'_>]) -> Option<Chart> {
-    let to = sides.iter().map(last_ms).fold(10.0, f64::max);
+fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
+    let end_ms = runs.iter().map(curve_end_ms).fold(10.0, f64::max);
     let (mut lines, mut measured) = (Vec::new(), Vec::new());
-    let (mut least, mut description) = (0.9, Vec::new());
-    for (side, stroke) in sides.iter().zip(STROKES) {
-        let name = |what: &str| match sides {
-            [_] => what.to_owned(),
-            _ => format!("{}, {what}", side.name),
+    let (mut min_share, mut description) = (0.9, Vec::new());
+    for (run, stroke) in runs.iter().zip(STROKES) {
+        let name = |label: &str| match runs {
+            [_] => label.to_owned(),
+            _ => format!("{}, {label}", run.name),
         };
-        if let Ok(Forecast { figures, .. }) = &side.forecast {
-            let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= to);
+        if let Ok(Forecast { figures, .. }) = &run.forecast {
+            let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= end_ms);
             let line = shown.map(|point| (point.t_ms, Some(point.share.value)));
-            least =
-                figures.p_consistent.first().map_or(least, |point| point.share.value.min(least));
+            min_share = figures
+                .p_consistent
+                .first()
+                .map_or(min_share, |point| point.share.value.min(min_share));
             lines.push(Line::new(&name("predicted"), stroke, line));
         }
-        let point = |curve_point: &CurvePoint| {
+        let plot_point = |curve_point: &CurvePoint| {
             let Share { value, low, high } = curve_point.fresh;
             Point { at: curve_point.mean_ms, value, low, high, ..Point::default() }
         };
-        let many = side.curve.iter().filter(|point| point.reads >= FEW && point.mean_ms <= to);
-        let points: Vec<Point> = many.map(point).collect();
-        least = points.iter().map(|point| point.value).fold(least, f64::min);
+        let reliable_points = run
+            .curve
+            .iter()
+            .filter(|point| point.reads >= MIN_READS_PER_POINT && point.mean_ms <= end_ms);
+        let points: Vec<Point> = reliable_points.map(plot_point).collect();
+        min_share = points.iter().map(|point| point.value).fold(min_share, f64::min);
         if !points.is_empty() {
             measured.push(PointSeries { name: name("measured"), stroke, points });
         }
-        description.push(describe_curve(side));
+        description.push(describe_curve(run));
     }
-    let across =
-        Axis::from_zero("time from the write's acknowledgement to the read", knee_ms(sides), to);
-    let up = Axis::shares_to_one("share of fresh reads", least);
-    let plot = Box::new(Plot { points: measured, ..Plot::of_lines(across, up, lines) });
+    let x_axis =
+        Axis::from_zero("time from the write's acknowledgement to the read", knee_ms(runs), end_ms);
+    let y_axis = Axis::shares_to_one("share of fresh reads", min_share);
+    let plot = Box::new(Plot { points: measured, ..Plot::of_lines(x_axis, y_axis, lines) });
     (!plot.is_empty()).then(|| Chart {
         title: "Fresh reads by the time since the last write".to_owned(),
         description: description.join(" "),
@@ -197,51 +211,51 @@ fn chart(sides: &[Side<'_>]) -> Option<Chart> {
 }
 
 /// Describes the curve of a run in a sentence.
-fn describe_curve(side: &Side<'_>) -> String {
-    let forecast = side.forecast.as_ref().ok();
+fn describe_curve(run: &ReportedRun<'_>) -> String {
+    let forecast = run.forecast.as_ref().ok();
     let at_once = forecast.and_then(|forecast| forecast.fresh_at(0.0));
-    let settled = forecast.and_then(|forecast| forecast.figures.t_visibility_ms.first());
-    let predicted = at_once.zip(settled).map(|(at_once, settled)| {
+    let t_visibility = forecast.and_then(|forecast| forecast.figures.t_visibility_ms.first());
+    let predicted = at_once.zip(t_visibility).map(|(at_once, t_visibility)| {
         format!(
             "{} of the reads are predicted to be fresh right after a write, and 99% after {}",
             percent(at_once.value),
-            measured_duration(duration(settled.value_ms))
+            measured_duration(duration(t_visibility.value_ms))
         )
     });
-    let measured = measured_share(&side.curve).map(|(fresh, reads)| {
+    let measured = measured_share(&run.curve).map(|(fresh, reads)| {
         format!("{} of {} reads were", percent(fresh.value), thousands(reads))
     });
     let parts: Vec<String> = predicted.into_iter().chain(measured).collect();
     if parts.is_empty() {
-        return format!("{}: nothing was measured.", side.name);
+        return format!("{}: nothing was measured.", run.name);
     }
-    format!("{}: {}.", side.name, parts.join("; "))
+    format!("{}: {}.", run.name, parts.join("; "))
 }
 
 /// Returns the end of the curve of a run in milliseconds: soon after nearly all reads are predicted to be fresh, and
 /// not before nine tenths of the measured reads have begun. It is ten seconds at most.
-fn last_ms(side: &Side<'_>) -> f64 {
-    let settled =
-        side.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
-    let all: u64 = side.curve.iter().map(|point| point.reads).sum();
+fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
+    let t_visibility =
+        run.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
+    let total_reads: u64 = run.curve.iter().map(|point| point.reads).sum();
     let mut reads = 0;
-    let p90_point = side.curve.iter().find(|point| {
+    let p90_point = run.curve.iter().find(|point| {
         reads += point.reads;
-        reads * 10 >= all * 9
+        reads * 10 >= total_reads * 9
     });
-    let settled_ms = settled.map_or(0.0, |quantile| quantile.value_ms * 1.5);
-    settled_ms.max(p90_point.map_or(0.0, |point| point.to_ms)).min(10_000.0)
+    let predicted_end_ms = t_visibility.map_or(0.0, |quantile| quantile.value_ms * 1.5);
+    predicted_end_ms.max(p90_point.map_or(0.0, |point| point.to_ms)).min(10_000.0)
 }
 
 /// Returns the time in milliseconds up to which the time axis is nearly linear. It is a quarter of the time that the
 /// predicted share of stale reads takes to halve.
-fn knee_ms(sides: &[Side<'_>]) -> f64 {
-    let knee = |side: &Side<'_>| {
-        let points = &side.forecast.as_ref().ok()?.figures.p_consistent;
+fn knee_ms(runs: &[ReportedRun<'_>]) -> f64 {
+    let knee = |run: &ReportedRun<'_>| {
+        let points = &run.forecast.as_ref().ok()?.figures.p_consistent;
         let half = f64::midpoint(points.first()?.share.value, 1.0);
         let at_half = points.iter().find(|point| point.share.value >= half)?;
         Some(at_half.t_ms / 4.0).filter(|ms| *ms > 0.0)
     };
-    let least = sides.iter().filter_map(knee).fold(f64::INFINITY, f64::min);
-    if least.is_finite() { least.clamp(0.05, 1_000.0) } else { 1.0 }
+    let min_knee_ms = runs.iter().filter_map(knee).fold(f64::INFINITY, f64::min);
+    if min_knee_ms.is_finite() { min_knee_ms.clamp(0.05, 1_000.0) } else { 1.0 }
 }

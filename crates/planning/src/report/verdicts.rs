@@ -3,7 +3,7 @@
 use ringside_sorted::sort_by_key;
 
 use super::document::Block;
-use super::side::{Side, columns, listed};
+use super::run::{ReportedRun, table_by_run, table_of_items};
 use ringside_lab::format::{client_text, count, joined, moment, thousands};
 use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::verdict::Verdict;
@@ -12,27 +12,29 @@ use ringside_lab::verdict::Verdict;
 const MAX_KEYS: usize = 20;
 
 /// Returns the section with the verdicts.
-pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
-    let lists = sides.iter().map(|side| side.lab.invariants_from_verdicts(&side.verdicts));
+pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
+    let lists = runs.iter().map(|run| run.lab.invariants_from_verdicts(&run.verdicts));
     let lists: Vec<Vec<InvariantStatus>> = lists.collect();
     // A run without requests has no verdicts, so its list is shorter.
     let longest = lists.iter().max_by_key(|list| list.len()).map(Vec::as_slice).unwrap_or_default();
     let row = |status: &InvariantStatus| {
-        let of_run = |list: &Vec<InvariantStatus>| {
+        let cell = |list: &Vec<InvariantStatus>| {
             let found = list.iter().find(|other| other.invariant == status.invariant);
             found.map_or("No client used any key.".to_owned(), |status| {
                 format!("{} {}", status.describe_finding(), status.describe_guarantee())
             })
         };
-        (status.invariant.name(), lists.iter().map(of_run).collect())
+        (status.invariant.name(), lists.iter().map(cell).collect())
     };
     let mut blocks = vec![
         Block::Heading("Verdicts"),
-        Block::Table(columns(sides, longest.iter().map(row))),
-        Block::List(sides.iter().map(summary).collect()),
+        Block::Table(table_by_run(runs, longest.iter().map(row))),
+        Block::List(runs.iter().map(summary).collect()),
     ];
-    let heads = ["key", "operations", "linearizable", "session guarantees"];
-    if let Some((table, note)) = listed(sides, &heads, MAX_KEYS, |side| keys(&side.verdicts)) {
+    let headers = ["key", "operations", "linearizable", "session guarantees"];
+    if let Some((table, note)) =
+        table_of_items(runs, &headers, MAX_KEYS, |run| key_rows(&run.verdicts))
+    {
         blocks.push(Block::Table(table));
         blocks.extend(note.map(Block::Text));
     }
@@ -40,22 +42,22 @@ pub(super) fn blocks(sides: &[Side<'_>]) -> Vec<Block> {
 }
 
 /// Counts the verdicts on the keys of a run, in a sentence.
-fn summary(side: &Side<'_>) -> String {
-    let verdicts = &side.verdicts;
-    let number =
+fn summary(run: &ReportedRun<'_>) -> String {
+    let verdicts = &run.verdicts;
+    let count_with =
         |answer| verdicts.iter().filter(|verdict| verdict.linearizable == answer).count() as u64;
     format!(
         "{}: {} checked; {} linearizable, {} not, {} unknown.",
-        side.name,
+        run.name,
         count(verdicts.len() as u64, "key"),
-        thousands(number(Some(true))),
-        thousands(number(Some(false))),
-        thousands(number(None))
+        thousands(count_with(Some(true))),
+        thousands(count_with(Some(false))),
+        thousands(count_with(None))
     )
 }
 
 /// Returns a row for each key: first keys with a violation, then keys without a verdict, each group busiest first.
-fn keys(verdicts: &[Verdict]) -> Vec<Vec<String>> {
+fn key_rows(verdicts: &[Verdict]) -> Vec<Vec<String>> {
     let rank = |verdict: &Verdict| {
         let is_broken = verdict.linearizable == Some(false)
             || verdict.sessions.iter().any(|session| !session.holds);
@@ -63,10 +65,10 @@ fn keys(verdicts: &[Verdict]) -> Vec<Vec<String>> {
     };
     let mut sorted: Vec<&Verdict> = verdicts.iter().collect();
     sort_by_key(&mut sorted, |verdict| rank(verdict));
-    sorted.into_iter().map(key).collect()
+    sorted.into_iter().map(key_row).collect()
 }
 
-fn key(verdict: &Verdict) -> Vec<String> {
+fn key_row(verdict: &Verdict) -> Vec<String> {
     let operations = match verdict.left_out {
         0 => thousands(verdict.operations),
         left_out => {

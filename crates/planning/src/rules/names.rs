@@ -3,22 +3,22 @@
 use std::fmt::Write as _;
 
 /// The maximum length of an object's name, according to RFC 1123.
-const LONGEST_NAME: usize = 63;
+const MAX_NAME_LENGTH: usize = 63;
 
 /// Converts a text into an RFC 1123 name: lower-case letters and digits, separated by single dashes. A text without any
 /// ASCII letter or digit becomes `run`.
-pub(super) fn name(text: &str) -> String {
+pub(super) fn slug(text: &str) -> String {
     let lower = text.to_lowercase();
     let words = lower
         .split(|character: char| !character.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty());
     let name = words.collect::<Vec<_>>().join("-");
-    if name.is_empty() { "run".to_owned() } else { shortened(&name, LONGEST_NAME).to_owned() }
+    if name.is_empty() { "run".to_owned() } else { shortened(&name, MAX_NAME_LENGTH).to_owned() }
 }
 
 /// Joins two names. If the result is too long, the first name is shortened, because the second distinguishes objects.
-pub(super) fn joined(first: &str, second: &str) -> String {
-    let room = LONGEST_NAME.saturating_sub(second.len() + 1);
+pub(super) fn join_names(first: &str, second: &str) -> String {
+    let room = MAX_NAME_LENGTH.saturating_sub(second.len() + 1);
     format!("{}-{second}", shortened(first, room))
 }
 
@@ -47,15 +47,15 @@ pub(super) fn alert_name(name: &str) -> String {
 
 /// Writes a duration as Prometheus does: `1h`, `59m30s`, `500ms`.
 pub(super) fn duration(ms: u64) -> String {
-    let mut left = ms;
+    let mut remaining_ms = ms;
     let mut text = String::new();
     for (unit, unit_ms) in
         [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)]
     {
-        if left >= unit_ms {
+        if remaining_ms >= unit_ms {
             // Writing to a string can't fail.
-            let _ = write!(text, "{}{unit}", left / unit_ms);
-            left %= unit_ms;
+            let _ = write!(text, "{}{unit}", remaining_ms / unit_ms);
+            remaining_ms %= unit_ms;
         }
     }
     if text.is_empty() { "0s".to_owned() } else { text }
@@ -68,7 +68,7 @@ pub(super) fn decimal(value: f64) -> String {
 
 /// Returns the matcher of a histogram's bucket with this limit. Prometheus 2 stores a whole number as the client writes
 /// it, `5` or `5.0`, and Prometheus 3 always as `5.0`.
-pub(super) fn bucket(limit_ms: f64) -> String {
+pub(super) fn bucket_matcher(limit_ms: f64) -> String {
     let label = bucket_label(limit_ms);
     match label.strip_suffix(".0") {
         Some(whole) => format!("le=~\"{whole}|{label}\""),
@@ -79,8 +79,8 @@ pub(super) fn bucket(limit_ms: f64) -> String {
 /// Returns the limit of a histogram's bucket in seconds, as Prometheus 3 stores it.
 pub(super) fn bucket_label(limit_ms: f64) -> String {
     let seconds = (limit_ms * 1e6).round() / 1e9;
-    let short = format!("{seconds:e}");
-    let (digits, exponent) = short.split_once('e').unwrap_or((&short, "0"));
+    let scientific = format!("{seconds:e}");
+    let (digits, exponent) = scientific.split_once('e').unwrap_or((&scientific, "0"));
     match exponent.parse::<i32>() {
         // Go's shortest float format uses an exponent in these ranges.
         Ok(exponent @ (..-4 | 6..)) if seconds > 0.0 => {
@@ -97,14 +97,14 @@ mod tests {
 
     #[test]
     fn names_have_letters_digits_and_dashes() {
-        assert_eq!(name("A partition"), "a-partition");
-        assert_eq!(name("convergence, p99.9"), "convergence-p99-9");
-        assert_eq!(name("  Überlauf: 100% -- ?"), "berlauf-100");
-        assert_eq!(name("…"), "run");
-        let longest = name(&"four ".repeat(40));
-        assert!(longest.len() <= LONGEST_NAME && longest.ends_with("four"), "{longest}");
-        let long = joined(&name(&"word ".repeat(40)), "convergence-p99-9");
-        assert!(long.len() <= LONGEST_NAME && long.ends_with("-convergence-p99-9"), "{long}");
+        assert_eq!(slug("A partition"), "a-partition");
+        assert_eq!(slug("convergence, p99.9"), "convergence-p99-9");
+        assert_eq!(slug("  Überlauf: 100% -- ?"), "berlauf-100");
+        assert_eq!(slug("…"), "run");
+        let longest = slug(&"four ".repeat(40));
+        assert!(longest.len() <= MAX_NAME_LENGTH && longest.ends_with("four"), "{longest}");
+        let long = join_names(&slug(&"word ".repeat(40)), "convergence-p99-9");
+        assert!(long.len() <= MAX_NAME_LENGTH && long.ends_with("-convergence-p99-9"), "{long}");
     }
 
     #[test]
@@ -146,7 +146,7 @@ mod tests {
         for (ms, label) in labels {
             assert_eq!(bucket_label(ms), label);
         }
-        assert_eq!(bucket(500.0), "le=\"0.5\"");
-        assert_eq!(bucket(5_000.0), "le=~\"5|5.0\"");
+        assert_eq!(bucket_matcher(500.0), "le=\"0.5\"");
+        assert_eq!(bucket_matcher(5_000.0), "le=~\"5|5.0\"");
     }
 }

@@ -2,18 +2,18 @@
 
 use ringside_staleness::slo::Lasting;
 
-use super::names::{decimal, joined};
-use super::plan::{Condition, Goal, RulesPlan, distinct};
-use super::prometheus::severity;
-use super::sli::{Count, Sli};
+use super::names::{decimal, join_names};
+use super::plan::{AlertCondition, ExportedTarget, RulesPlan, distinct_slis};
+use super::prometheus::severity_label;
+use super::sli::{EventCount, Sli};
 use super::yaml::{Yaml, comment};
 use ringside_lab::format::capitalised;
 
 /// The only notification target. It is a placeholder that users replace with their own.
-const TARGET: &str = "on-call";
+const NOTIFICATION_TARGET: &str = "on-call";
 
 /// The maximum length of an object's title, in characters.
-const LONGEST_TITLE: usize = 63;
+const MAX_TITLE_LENGTH: usize = 63;
 
 /// A minute, the shortest duration that the format has.
 const MINUTE_MS: u64 = 60_000;
@@ -34,21 +34,26 @@ pub(super) fn write(plan: &RulesPlan) -> String {
              conditions.",
             plan.title,
             plan.store.name(),
-            plan.store.source(),
+            plan.store.metrics_source(),
         ),
     );
     let mut objects = vec![
         object("Service", &plan.name, &plan.title, Vec::new()),
-        object("AlertNotificationTarget", TARGET, "On call", vec![("target", Yaml::text("pager"))]),
+        object(
+            "AlertNotificationTarget",
+            NOTIFICATION_TARGET,
+            "On call",
+            vec![("target", Yaml::text("pager"))],
+        ),
     ];
-    for goals in [&plan.measured, &plan.proxies] {
+    for targets in [&plan.template_targets, &plan.proxy_targets] {
         let conditions =
-            goals.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli);
-        let slis = distinct(goals.iter().map(|target| &target.sli).chain(conditions));
-        objects.extend(slis.into_iter().map(|sli| indicator(plan, sli)));
-        objects.extend(goals.iter().flat_map(|goal| slo_objects(plan, goal)));
-        objects.extend(goals.iter().flat_map(|goal| {
-            goal.conditions.iter().map(|condition| policy(plan, goal, condition))
+            targets.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli);
+        let slis = distinct_slis(targets.iter().map(|target| &target.sli).chain(conditions));
+        objects.extend(slis.into_iter().map(|sli| sli_object(plan, sli)));
+        objects.extend(targets.iter().flat_map(|target| slo_objects(plan, target)));
+        objects.extend(targets.iter().flat_map(|target| {
+            target.conditions.iter().map(|condition| alert_policy_object(plan, target, condition))
         }));
     }
     let documents = objects.iter().map(Yaml::document).collect::<Vec<_>>();
@@ -59,7 +64,7 @@ pub(super) fn write(plan: &RulesPlan) -> String {
 /// Returns an object with its specification. A title that is too long is shortened.
 fn object(kind: &str, name: &str, title: &str, spec: Vec<(&'static str, Yaml)>) -> Yaml {
     let mut title = title.to_owned();
-    if let Some((end, _)) = title.char_indices().nth(LONGEST_TITLE) {
+    if let Some((end, _)) = title.char_indices().nth(MAX_TITLE_LENGTH) {
         title.truncate(end);
         title.pop();
         title.push('…');
@@ -76,8 +81,8 @@ fn object(kind: &str, name: &str, title: &str, spec: Vec<(&'static str, Yaml)>) 
 }
 
 /// Returns an SLI object, defined as the ratio of bad events to all events.
-fn indicator(plan: &RulesPlan, sli: &Sli) -> Yaml {
-    let metric = |count: &Count| {
+fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
+    let metric = |count: &EventCount| {
         let query = Yaml::Block(count.promql(|metric| format!("sum({metric})")));
         let source =
             vec![("type", Yaml::text("Prometheus")), ("spec", Yaml::Map(vec![("query", query)]))];
@@ -90,62 +95,73 @@ fn indicator(plan: &RulesPlan, sli: &Sli) -> Yaml {
         ("total", metric(&sli.events)),
     ];
     let mut spec = vec![("ratioMetric", Yaml::Map(ratio))];
-    if let Some(misses) = sli.misses {
-        spec.insert(0, ("description", Yaml::text(misses)));
+    if let Some(caveat) = sli.proxy_caveat {
+        spec.insert(0, ("description", Yaml::text(caveat)));
     }
-    object("SLI", &joined(&plan.name, &sli.name), &capitalised(&sli.bad_events()), spec)
+    object(
+        "SLI",
+        &join_names(&plan.name, &sli.name),
+        &capitalised(&sli.describe_bad_events()),
+        spec,
+    )
 }
 
 /// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.
-fn slo_objects(plan: &RulesPlan, goal: &Goal) -> Vec<Yaml> {
-    let slis = distinct(
-        [&goal.sli].into_iter().chain(goal.conditions.iter().map(|condition| &condition.sli)),
+fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
+    let slis = distinct_slis(
+        [&target.sli].into_iter().chain(target.conditions.iter().map(|condition| &condition.sli)),
     );
     let slo_object = |sli: &Sli| {
-        let of_sli: Vec<&Condition> =
-            goal.conditions.iter().filter(|condition| condition.sli == *sli).collect();
-        let (mut id, mut title) = (goal.id(plan), goal.title.clone());
-        if sli.misses.is_some() {
+        let conditions: Vec<&AlertCondition> =
+            target.conditions.iter().filter(|condition| condition.sli == *sli).collect();
+        let (mut id, mut title) = (target.id(plan), target.title.clone());
+        if sli.proxy_caveat.is_some() {
             title = format!("{title} ({})", plan.store.name());
         }
-        if *sli != goal.sli {
-            let severities =
-                of_sli.iter().map(|condition| severity(condition.severity)).collect::<Vec<_>>();
+        if *sli != target.sli {
+            let severities = conditions
+                .iter()
+                .map(|condition| severity_label(condition.severity))
+                .collect::<Vec<_>>();
             id = format!("{id}-{}", severities.join("-"));
             title = format!("{title}; limit of its {}", severities.join(" and "));
         }
         let window = vec![
-            ("duration", Yaml::Plain(shorthand(plan.window_ms()))),
+            ("duration", Yaml::Plain(format_duration(plan.window_ms()))),
             ("isRolling", Yaml::Plain("true".to_owned())),
         ];
-        let target = vec![
-            ("displayName", Yaml::text(sli.budget(goal.allowed))),
-            ("target", Yaml::Plain(decimal(1.0 - goal.allowed))),
+        let budget = vec![
+            ("displayName", Yaml::text(sli.describe_budget(target.allowed_share))),
+            ("target", Yaml::Plain(decimal(1.0 - target.allowed_share))),
         ];
-        let policies = of_sli.iter().map(|condition| {
-            Yaml::Map(vec![("alertPolicyRef", Yaml::text(policy_name(plan, goal, condition)))])
+        let policies = conditions.iter().map(|condition| {
+            Yaml::Map(vec![("alertPolicyRef", Yaml::text(policy_name(plan, target, condition)))])
         });
         let spec = vec![
             ("service", Yaml::text(&*plan.name)),
-            ("indicatorRef", Yaml::text(joined(&plan.name, &sli.name))),
+            ("indicatorRef", Yaml::text(join_names(&plan.name, &sli.name))),
             ("timeWindow", Yaml::List(vec![Yaml::Map(window)])),
             ("budgetingMethod", Yaml::text("Occurrences")),
-            ("objectives", Yaml::List(vec![Yaml::Map(target)])),
+            ("objectives", Yaml::List(vec![Yaml::Map(budget)])),
             ("alertPolicies", Yaml::List(policies.collect())),
         ];
-        object("SLO", &joined(&plan.name, &id), &title, spec)
+        object("SLO", &join_names(&plan.name, &id), &title, spec)
     };
     slis.into_iter().map(slo_object).collect()
 }
 
 /// Returns the name of an alert's policy.
-fn policy_name(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> String {
-    joined(&plan.name, &format!("{}-{}", goal.id(plan), severity(condition.severity)))
+fn policy_name(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondition) -> String {
+    join_names(&plan.name, &format!("{}-{}", target.id(plan), severity_label(condition.severity)))
 }
 
 /// Returns the policy of an alert, with its condition as a burn rate.
-fn policy(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Yaml {
-    let severity = severity(condition.severity);
+fn alert_policy_object(
+    plan: &RulesPlan,
+    target: &ExportedTarget,
+    condition: &AlertCondition,
+) -> Yaml {
+    let severity = severity_label(condition.severity);
     let (lookback_ms, after_ms) = match condition.lasting {
         Lasting::AtOnce => (plan.window_ms(), None),
         Lasting::Within { ms } | Lasting::Running { ms } => {
@@ -155,11 +171,11 @@ fn policy(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Yaml {
     let mut burn_rate = vec![
         ("kind", Yaml::text("burnrate")),
         ("op", Yaml::text("gt")),
-        ("threshold", Yaml::Plain(decimal(condition.allowed / goal.allowed))),
-        ("lookbackWindow", Yaml::Plain(shorthand(lookback_ms))),
+        ("threshold", Yaml::Plain(decimal(condition.allowed_share / target.allowed_share))),
+        ("lookbackWindow", Yaml::Plain(format_duration(lookback_ms))),
     ];
-    burn_rate.extend(after_ms.map(|ms| ("alertAfter", Yaml::Plain(shorthand(ms)))));
-    let name = policy_name(plan, goal, condition);
+    burn_rate.extend(after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));
+    let name = policy_name(plan, target, condition);
     let alert = vec![
         ("description", Yaml::text(plan.describe(condition))),
         ("severity", Yaml::text(severity)),
@@ -170,19 +186,19 @@ fn policy(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Yaml {
         ("metadata", Yaml::Map(vec![("name", Yaml::text(&*name))])),
         ("spec", Yaml::Map(alert)),
     ]);
-    let target = Yaml::Map(vec![("targetRef", Yaml::text(TARGET))]);
+    let notification_target = Yaml::Map(vec![("targetRef", Yaml::text(NOTIFICATION_TARGET))]);
     let spec = vec![
         ("alertWhenNoData", Yaml::Plain("false".to_owned())),
         ("alertWhenResolved", Yaml::Plain("false".to_owned())),
         ("alertWhenBreaching", Yaml::Plain("true".to_owned())),
         ("conditions", Yaml::List(vec![alert])),
-        ("notificationTargets", Yaml::List(vec![target])),
+        ("notificationTargets", Yaml::List(vec![notification_target])),
     ];
-    object("AlertPolicy", &name, &format!("{}: {severity}", goal.title), spec)
+    object("AlertPolicy", &name, &format!("{}: {severity}", target.title), spec)
 }
 
 /// Formats a duration for `OpenSLO`: a whole number with a single unit, rounded up to minutes.
-fn shorthand(ms: u64) -> String {
+fn format_duration(ms: u64) -> String {
     let minutes = ms.div_ceil(MINUTE_MS).max(1);
     let units = [("d", 1_440), ("h", 60), ("m", 1)];
     let unit = units.into_iter().find(|(_, length)| minutes.is_multiple_of(*length));
@@ -198,7 +214,7 @@ mod tests {
     fn durations_are_whole_minutes() {
         let durations = [(1_000, "1m"), (300_000, "5m"), (3_600_000, "1h"), (5_400_000, "90m")];
         for (ms, text) in durations.into_iter().chain([(61_000, "2m"), (172_800_000, "2d")]) {
-            assert_eq!(shorthand(ms), text);
+            assert_eq!(format_duration(ms), text);
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use ringside_staleness::slo::{AlertRule, Indicator, Lasting, Severity, SloTarget, WindowParts};
 
-use super::names::{decimal, duration, name};
-use super::sli::{Sli, allowed};
+use super::names::{decimal, duration, slug};
+use super::sli::{Sli, allowed_share};
 use super::store::Store;
 use ringside_lab::Scenario;
 use ringside_lab::format::{capitalised, describe_runbook_entry, indicator_name, indicator_value};
@@ -18,17 +18,17 @@ pub(super) struct RulesPlan {
     /// The name of the scenario's rules.
     pub(super) name: String,
     /// The division of the SLO window into equal parts. The rules are evaluated once per part.
-    pub(super) parts: WindowParts,
+    pub(super) window_parts: WindowParts,
     pub(super) store: Store,
     /// The targets over the `ringside_*` metrics, which are a template for instrumenting a store.
-    pub(super) measured: Vec<Goal>,
+    pub(super) template_targets: Vec<ExportedTarget>,
     /// The targets over the store's closest metrics. Targets for which the store has no metric are left out.
-    pub(super) proxies: Vec<Goal>,
+    pub(super) proxy_targets: Vec<ExportedTarget>,
 }
 
 /// One target of an SLO, expressed as an allowed share of bad events.
 #[derive(Clone, Debug)]
-pub(super) struct Goal {
+pub(super) struct ExportedTarget {
     /// A name that is unique among the scenario's targets: `staleness-age-p95`.
     pub(super) name: String,
     /// The target as text: `Staleness age, p95: at most 500 ms`.
@@ -36,26 +36,26 @@ pub(super) struct Goal {
     /// The indicator. An event is bad if it exceeds the target.
     pub(super) sli: Sli,
     /// The share of bad events that the target allows.
-    pub(super) allowed: f64,
+    pub(super) allowed_share: f64,
     /// The conditions of its alerts.
-    pub(super) conditions: Vec<Condition>,
+    pub(super) conditions: Vec<AlertCondition>,
     /// The things to check when an alert is raised, in a sentence, or `None` if the runbook is empty.
     pub(super) check_first: Option<String>,
 }
 
 /// The condition of an alert.
 #[derive(Clone, Debug)]
-pub(super) struct Condition {
+pub(super) struct AlertCondition {
     pub(super) severity: Severity,
     /// The indicator. An event is bad if it exceeds the alert rule's limit.
     pub(super) sli: Sli,
     /// The largest share of bad events that raises no alert.
-    pub(super) allowed: f64,
+    pub(super) allowed_share: f64,
     pub(super) lasting: Lasting,
     /// The minimum number of events that a window needs before it is evaluated as a whole.
-    pub(super) events_min: u64,
+    pub(super) min_events: u64,
     /// The number of window parts that must exceed the limit to raise the alert; see [`WindowParts::are_enough`].
-    pub(super) needed: u64,
+    pub(super) parts_needed: u64,
 }
 
 impl RulesPlan {
@@ -66,98 +66,103 @@ impl RulesPlan {
             Timescale::Full => 1.0,
             Timescale::Compressed => COMPRESSION,
         };
-        let parts = scenario.slo.parts(compression);
+        let window_parts = scenario.slo.parts(compression);
         let title = scenario.title.split_whitespace().collect::<Vec<_>>().join(" ");
-        let goals = |store: Option<Store>| {
-            let mut goals: Vec<Goal> = Vec::new();
-            let is_there = |slo_target: &&SloTarget| {
-                store.is_none_or(|store| store.proxy(slo_target.indicator).is_some())
+        let targets_for = |store: Option<Store>| {
+            let mut targets: Vec<ExportedTarget> = Vec::new();
+            let has_metric = |slo_target: &&SloTarget| {
+                store.is_none_or(|store| store.proxy_sli(slo_target.indicator).is_some())
             };
-            for slo_target in scenario.slo.objectives.iter().filter(is_there) {
-                let indicator = name(&indicator_name(slo_target.indicator));
-                let mut unique = indicator.clone();
+            for slo_target in scenario.slo.objectives.iter().filter(has_metric) {
+                let indicator = slug(&indicator_name(slo_target.indicator));
+                let mut unique_name = indicator.clone();
                 let mut number = 1;
-                while goals.iter().any(|goal| goal.name == unique) {
+                while targets.iter().any(|target| target.name == unique_name) {
                     number += 1;
-                    unique = format!("{indicator}-{number}");
+                    unique_name = format!("{indicator}-{number}");
                 }
-                goals.push(Goal::new(unique, slo_target, parts, store));
+                targets.push(ExportedTarget::new(unique_name, slo_target, window_parts, store));
             }
-            goals
+            targets
         };
-        let (measured, proxies) = (goals(None), goals(Some(store)));
-        Self { name: name(&title), title, parts, store, measured, proxies }
+        let (template_targets, proxy_targets) = (targets_for(None), targets_for(Some(store)));
+        Self { name: slug(&title), title, window_parts, store, template_targets, proxy_targets }
     }
 
     /// Returns the length of a part of the window, in milliseconds.
     pub(super) const fn part_ms(&self) -> u64 {
-        self.parts.part_s * 1_000
+        self.window_parts.part_s * 1_000
     }
 
     /// Returns the length of a part of the window as text: `1m`.
-    pub(super) fn part(&self) -> String {
+    pub(super) fn part_text(&self) -> String {
         duration(self.part_ms())
     }
 
     /// Returns the length of the window, in milliseconds.
     pub(super) const fn window_ms(&self) -> u64 {
-        self.part_ms() * self.parts.count
+        self.part_ms() * self.window_parts.count
     }
 
     /// Returns the length of the window as text: `1h`.
-    pub(super) fn window(&self) -> String {
+    pub(super) fn window_text(&self) -> String {
         duration(self.window_ms())
     }
 
     /// Returns a duration of the SLO after compression, in milliseconds.
     pub(super) fn compressed_ms(&self, ms: f64) -> u64 {
-        (ms / self.parts.compression).round() as u64
+        (ms / self.window_parts.compression).round() as u64
     }
 
     /// Describes the condition of an alert in a sentence.
-    pub(super) fn describe(&self, condition: &Condition) -> String {
-        let Condition { sli, allowed, .. } = condition;
-        let (percent, window) = (decimal(allowed * 100.0), self.window());
+    pub(super) fn describe(&self, condition: &AlertCondition) -> String {
+        let AlertCondition { sli, allowed_share, .. } = condition;
+        let (percent, window) = (decimal(allowed_share * 100.0), self.window_text());
         let time = |ms| duration(self.compressed_ms(ms));
         let lasting = match condition.lasting {
             Lasting::AtOnce => format!("Over {window}"),
             Lasting::Within { ms } => format!("For {} in total within {window}", time(ms)),
             Lasting::Running { ms } => format!("For more than {} continuously", time(ms)),
         };
-        format!("{lasting}, more than {percent}% of the {} {}.", sli.subject, sli.were_bad)
+        format!("{lasting}, more than {percent}% of the {} {}.", sli.subject, sli.bad_predicate)
     }
 }
 
-impl Goal {
+impl ExportedTarget {
     /// Returns a name that is unique across both forms: `staleness-age-p95`, `riak-staleness-age-p95`.
     pub(super) fn id(&self, plan: &RulesPlan) -> String {
-        match self.sli.misses {
+        match self.sli.proxy_caveat {
             Some(_) => format!("{}-{}", plan.store.id(), self.name),
             None => self.name.clone(),
         }
     }
 
     /// Converts an SLO target. It uses the metrics of `store`, or the `ringside_*` metrics if `store` is `None`.
-    fn new(name: String, slo_target: &SloTarget, parts: WindowParts, store: Option<Store>) -> Self {
+    fn new(
+        name: String,
+        slo_target: &SloTarget,
+        window_parts: WindowParts,
+        store: Option<Store>,
+    ) -> Self {
         let indicator = slo_target.indicator;
-        let proxy = store.and_then(|store| store.proxy(indicator));
-        let sli = |limit| proxy.clone().unwrap_or_else(|| Sli::measured(indicator, limit));
-        let condition = |rule: AlertRule, severity| Condition {
+        let proxy = store.and_then(|store| store.proxy_sli(indicator));
+        let sli = |limit| proxy.clone().unwrap_or_else(|| Sli::from_template(indicator, limit));
+        let condition = |rule: AlertRule, severity| AlertCondition {
             severity,
             sli: sli(rule.above),
-            allowed: allowed(indicator, rule.above),
+            allowed_share: allowed_share(indicator, rule.above),
             lasting: rule.lasting,
-            events_min: indicator.events_min(),
+            min_events: indicator.events_min(),
             // If even a whole window is not enough, the rule needs one more part.
-            needed: (1..=parts.count)
-                .find(|number| parts.are_enough(*number, rule.lasting))
-                .unwrap_or(parts.count + 1),
+            parts_needed: (1..=window_parts.count)
+                .find(|number| window_parts.are_enough(*number, rule.lasting))
+                .unwrap_or(window_parts.count + 1),
         };
         let warning = condition(slo_target.warning, Severity::Warning);
         let page = condition(slo_target.page, Severity::Page);
         // If a store does not measure ages, both severities may have the same condition.
         let is_same = warning.sli == page.sli
-            && warning.allowed.total_cmp(&page.allowed).is_eq()
+            && warning.allowed_share.total_cmp(&page.allowed_share).is_eq()
             && warning.lasting == page.lasting;
         let conditions = if store.is_some() && is_same { vec![page] } else { vec![warning, page] };
         let check_first = slo_target
@@ -173,7 +178,7 @@ impl Goal {
                 indicator_value(indicator, slo_target.target)
             )),
             sli: sli(slo_target.target),
-            allowed: allowed(indicator, slo_target.target),
+            allowed_share: allowed_share(indicator, slo_target.target),
             conditions,
             check_first: (!check_first.is_empty())
                 .then(|| format!("Check first: {}.", check_first.join("; "))),
@@ -182,7 +187,7 @@ impl Goal {
 }
 
 /// Removes duplicate indicators, and keeps their order.
-pub(super) fn distinct<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> {
+pub(super) fn distinct_slis<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> {
     let mut distinct: Vec<&Sli> = Vec::new();
     for sli in slis {
         if !distinct.contains(&sli) {
@@ -194,7 +199,7 @@ pub(super) fn distinct<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> 
 
 /// Returns the histogram bucket limits that a scenario's alerts need, in milliseconds: first for staleness age, then
 /// for convergence time.
-pub(super) fn limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
+pub(super) fn bucket_limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
     let mut limits = [Vec::new(), Vec::new()];
     for slo_target in &scenario.slo.objectives {
         let limits = match slo_target.indicator {

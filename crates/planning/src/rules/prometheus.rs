@@ -2,14 +2,14 @@
 
 use ringside_staleness::slo::{Lasting, Severity};
 
-use super::names::{alert_name, decimal, duration, joined};
-use super::plan::{Condition, Goal, RulesPlan, distinct};
-use super::sli::{Count, Sli};
+use super::names::{alert_name, decimal, duration, join_names};
+use super::plan::{AlertCondition, ExportedTarget, RulesPlan, distinct_slis};
+use super::sli::{EventCount, Sli};
 use super::store::{SCYLLA_READS, SCYLLA_REPAIRS};
 use super::yaml::{Yaml, comment};
 
 /// The metrics that a store has to export for the rules of the first group.
-const TEMPLATE: [&str; 11] = [
+const TEMPLATE_METRICS: [&str; 11] = [
     "  ringside_reads_total            counter: reads that met their quorum",
     "  ringside_reads_stale_total      counter: those that missed an acknowledged write",
     "  ringside_writes_total           counter: writes that were acknowledged",
@@ -33,7 +33,7 @@ pub(super) struct Alert {
 
 /// Writes the rules of both forms, each as a group.
 pub(super) fn write(plan: &RulesPlan) -> String {
-    let (window, part) = (plan.window(), plan.part());
+    let (window, part) = (plan.window_text(), plan.part_text());
     let mut text = comment(
         0,
         &format!(
@@ -49,38 +49,41 @@ pub(super) fn write(plan: &RulesPlan) -> String {
              ways. Samples are up to one scrape interval older than the evaluation, so an alert can \
              fire {part} later. And the counters of a restarted node are ignored for {part}.",
             plan.title,
-            TEMPLATE.join("\n"),
+            TEMPLATE_METRICS.join("\n"),
             plan.store.name(),
-            plan.store.source(),
+            plan.store.metrics_source(),
         ),
     );
-    let groups =
-        [(plan.name.clone(), &plan.measured), (joined(&plan.name, plan.store.id()), &plan.proxies)];
-    let groups = groups.into_iter().filter(|(_, goals)| !goals.is_empty());
-    let groups = groups.map(|(name, goals)| group(plan, &name, goals)).collect();
+    let groups = [
+        (plan.name.clone(), &plan.template_targets),
+        (join_names(&plan.name, plan.store.id()), &plan.proxy_targets),
+    ];
+    let groups = groups.into_iter().filter(|(_, targets)| !targets.is_empty());
+    let groups = groups.map(|(name, targets)| group(plan, &name, targets)).collect();
     text.push_str(&Yaml::Map(vec![("groups", Yaml::List(groups))]).document());
     text
 }
 
 /// Returns a group of rules: first the rules that record counts for each part of the window, then the alerts.
-fn group(plan: &RulesPlan, name: &str, goals: &[Goal]) -> Yaml {
-    let slis = distinct(
-        goals.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli),
+fn group(plan: &RulesPlan, name: &str, targets: &[ExportedTarget]) -> Yaml {
+    let slis = distinct_slis(
+        targets.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli),
     );
-    let mut rules: Vec<Yaml> = slis.into_iter().flat_map(|sli| recordings(plan, sli)).collect();
-    for goal in goals {
-        for (index, condition) in goal.conditions.iter().enumerate() {
-            let mut of_condition = alert_rules(plan, goal, condition).into_iter();
+    let mut rules: Vec<Yaml> =
+        slis.into_iter().flat_map(|sli| recording_rules(plan, sli)).collect();
+    for target in targets {
+        for (index, condition) in target.conditions.iter().enumerate() {
+            let mut condition_rules = alert_rules(plan, target, condition).into_iter();
             // A comment above a target's first rule names the target.
-            let first = of_condition.next().map(|rule| {
-                if index == 0 { rule.under(format!("SLO: {}.", goal.title)) } else { rule }
+            let first = condition_rules.next().map(|rule| {
+                if index == 0 { rule.with_comment(format!("SLO: {}.", target.title)) } else { rule }
             });
-            rules.extend(first.into_iter().chain(of_condition));
+            rules.extend(first.into_iter().chain(condition_rules));
         }
     }
     Yaml::Map(vec![
         ("name", Yaml::text(format!("ringside-{name}"))),
-        ("interval", Yaml::Plain(plan.part())),
+        ("interval", Yaml::Plain(plan.part_text())),
         ("rules", Yaml::List(rules)),
     ])
 }
@@ -90,50 +93,49 @@ fn group(plan: &RulesPlan, name: &str, goals: &[Goal]) -> Yaml {
 struct RecordedSeries {
     bad: String,
     events: String,
-    bad_present: Option<String>,
-    events_present: Option<String>,
+    bad_gauge: Option<String>,
+    events_gauge: Option<String>,
 }
 
 impl RecordedSeries {
     fn new(plan: &RulesPlan, sli: &Sli) -> Self {
         let labels = format!("{{slo=\"{}\", sli=\"{}\"}}", plan.name, sli.name);
-        let part = plan.part();
-        let has_gauges = |count: &Count| !count.gauges.is_empty();
+        let part = plan.part_text();
+        let has_gauges = |count: &EventCount| !count.gauges.is_empty();
         Self {
             bad: format!("ringside:bad_events:increase{part}{labels}"),
             events: format!("ringside:events:increase{part}{labels}"),
-            bad_present: has_gauges(&sli.bad)
-                .then(|| format!("ringside:bad_events:present{labels}")),
-            events_present: has_gauges(&sli.events)
+            bad_gauge: has_gauges(&sli.bad).then(|| format!("ringside:bad_events:present{labels}")),
+            events_gauge: has_gauges(&sli.events)
                 .then(|| format!("ringside:events:present{labels}")),
         }
     }
 
-    /// Returns a query for the share of bad events. `of_parts` wraps each series of per-part counts, for example in a
+    /// Returns a query for the share of bad events. `aggregate` wraps each series of per-part counts, for example in a
     /// sum over the window.
-    fn share(&self, of_parts: impl Fn(&str) -> String) -> String {
-        let count = |parts: &str, present: &Option<String>| match present {
-            Some(present) => format!("(\n  {}\n  + {present}\n)", of_parts(parts)),
-            None => of_parts(parts),
+    fn bad_share_query(&self, aggregate: impl Fn(&str) -> String) -> String {
+        let count = |per_part_series: &str, gauge: &Option<String>| match gauge {
+            Some(gauge) => format!("(\n  {}\n  + {gauge}\n)", aggregate(per_part_series)),
+            None => aggregate(per_part_series),
         };
-        let bad = count(&self.bad, &self.bad_present);
-        format!("{bad}\n/ {}", count(&self.events, &self.events_present))
+        let bad = count(&self.bad, &self.bad_gauge);
+        format!("{bad}\n/ {}", count(&self.events, &self.events_gauge))
     }
 }
 
 /// Returns the rules that record the events of an indicator in each part of the window.
-fn recordings(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
-    let part = plan.part();
+fn recording_rules(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
+    let part = plan.part_text();
     // `increase` only estimates: it misses changes between two of its ranges, and extrapolates. Detecting one stale
     // read in a thousand needs exact counts.
-    let growth = |metric: &str| {
+    let exact_increase = |metric: &str| {
         let difference = format!("clamp_min(\n  {metric}\n  - {metric} offset {part}, 0)");
         if metric != SCYLLA_REPAIRS {
             return format!("sum({difference})");
         }
         // A counter that has just appeared has grown from zero, unless its node was not scraped before.
-        let new = format!("({metric}\n  and on (instance) {SCYLLA_READS} offset {part})");
-        format!("sum({difference}\nor {new})")
+        let new_counter = format!("({metric}\n  and on (instance) {SCYLLA_READS} offset {part})");
+        format!("sum({difference}\nor {new_counter})")
     };
     let labels =
         || Yaml::Map(vec![("slo", Yaml::text(&*plan.name)), ("sli", Yaml::text(&*sli.name))]);
@@ -144,58 +146,63 @@ fn recordings(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
             ("labels", labels()),
         ])
     };
-    let whole_counts = |count: &Count| Count { gauges: Vec::new(), ..count.clone() }.promql(growth);
-    let mut about = format!("Indicator: {}.", sli.bad_events());
-    if let Some(misses) = sli.misses {
-        about = format!("{about} {misses}");
+    let counter_query = |count: &EventCount| {
+        EventCount { gauges: Vec::new(), ..count.clone() }.promql(exact_increase)
+    };
+    let mut description = format!("Indicator: {}.", sli.describe_bad_events());
+    if let Some(caveat) = sli.proxy_caveat {
+        description = format!("{description} {caveat}");
     }
     let mut rules = vec![
-        record(format!("ringside:bad_events:increase{part}"), whole_counts(&sli.bad)).under(about),
-        record(format!("ringside:events:increase{part}"), whole_counts(&sli.events)),
+        record(format!("ringside:bad_events:increase{part}"), counter_query(&sli.bad))
+            .with_comment(description),
+        record(format!("ringside:events:increase{part}"), counter_query(&sli.events)),
     ];
     for (name, count) in [("bad_events", &sli.bad), ("events", &sli.events)] {
-        let present = count.promql_of_gauges();
-        rules.extend(present.map(|present| record(format!("ringside:{name}:present"), present)));
+        let gauge_query = count.promql_of_gauges();
+        rules.extend(gauge_query.map(|query| record(format!("ringside:{name}:present"), query)));
     }
     rules
 }
 
 /// Returns the alert rule for a condition, preceded by any recording rule that it needs.
-fn alert_rules(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Vec<Yaml> {
+fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondition) -> Vec<Yaml> {
     let series = RecordedSeries::new(plan, &condition.sli);
-    let limit = decimal(condition.allowed);
-    let Alert { name, labels, annotations } = alert(plan, goal, condition);
+    let limit = decimal(condition.allowed_share);
+    let Alert { name, labels, annotations } = alert(plan, target, condition);
     // Prometheus 2 includes the start of a range, and Prometheus 3 does not. A range that is half a part shorter than
     // the window has the same number of samples in both.
     let window = duration(plan.window_ms() - plan.part_ms() / 2);
     let over_window = |series: &str| format!("sum_over_time({series}[{window}])");
-    let over_part = |above: &str| format!("{}\n> {above}", series.share(ToOwned::to_owned));
+    let part_exceeds =
+        |threshold: &str| format!("{}\n> {threshold}", series.bad_share_query(ToOwned::to_owned));
     let mut rules = Vec::new();
     let (expression, held_for) = match condition.lasting {
-        Lasting::AtOnce if condition.events_min > 0 => {
-            let (share, events) = (series.share(over_window), over_window(&series.events));
-            (format!("{share}\n> {limit}\nand {events} >= {}", condition.events_min), None)
+        Lasting::AtOnce if condition.min_events > 0 => {
+            let (share, events) =
+                (series.bad_share_query(over_window), over_window(&series.events));
+            (format!("{share}\n> {limit}\nand {events} >= {}", condition.min_events), None)
         }
-        Lasting::AtOnce => (format!("{}\n> {limit}", series.share(over_window)), None),
+        Lasting::AtOnce => (format!("{}\n> {limit}", series.bad_share_query(over_window)), None),
         Lasting::Running { .. } => {
             // An alert is raised when its condition has held for this time after it was first met.
-            let held_for = (condition.needed - 1) * plan.part_ms();
-            (over_part(&limit), (held_for > 0).then(|| duration(held_for)))
+            let held_for = (condition.parts_needed - 1) * plan.part_ms();
+            (part_exceeds(&limit), (held_for > 0).then(|| duration(held_for)))
         }
         Lasting::Within { .. } => {
             rules.push(Yaml::Map(vec![
                 ("record", Yaml::text("ringside:is_above_limit:bool")),
-                ("expr", Yaml::Block(over_part(&format!("bool {limit}")))),
+                ("expr", Yaml::Block(part_exceeds(&format!("bool {limit}")))),
                 ("labels", labels.clone()),
             ]));
-            let above = format!(
+            let above_limit_series = format!(
                 "ringside:is_above_limit:bool{{slo=\"{}\", objective=\"{}\", sli=\"{}\", severity=\"{}\"}}",
                 plan.name,
-                goal.name,
+                target.name,
                 condition.sli.name,
-                severity(condition.severity)
+                severity_label(condition.severity)
             );
-            (format!("{} >= {}", over_window(&above), condition.needed), None)
+            (format!("{} >= {}", over_window(&above_limit_series), condition.parts_needed), None)
         }
     };
     let mut alert = vec![("alert", Yaml::text(name)), ("expr", Yaml::Block(expression))];
@@ -206,17 +213,21 @@ fn alert_rules(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Vec<Yaml
 }
 
 /// Returns the alert of a condition as Prometheus raises it.
-pub(super) fn alert(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Alert {
-    let severity = severity(condition.severity);
-    let source = if condition.sli.misses.is_some() { plan.store.id() } else { "ringside" };
+pub(super) fn alert(
+    plan: &RulesPlan,
+    target: &ExportedTarget,
+    condition: &AlertCondition,
+) -> Alert {
+    let severity = severity_label(condition.severity);
+    let source = if condition.sli.proxy_caveat.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];
     annotations
-        .extend(goal.check_first.iter().map(|advice| ("description", Yaml::text(&**advice))));
+        .extend(target.check_first.iter().map(|advice| ("description", Yaml::text(&**advice))));
     Alert {
-        name: alert_name(&format!("{source}-{}-{severity}", goal.name)),
+        name: alert_name(&format!("{source}-{}-{severity}", target.name)),
         labels: Yaml::Map(vec![
             ("slo", Yaml::text(&*plan.name)),
-            ("objective", Yaml::text(&*goal.name)),
+            ("objective", Yaml::text(&*target.name)),
             ("sli", Yaml::text(&*condition.sli.name)),
             ("severity", Yaml::text(severity)),
         ]),
@@ -225,7 +236,7 @@ pub(super) fn alert(plan: &RulesPlan, goal: &Goal, condition: &Condition) -> Ale
 }
 
 /// Returns the name of a severity in labels.
-pub(super) const fn severity(severity: Severity) -> &'static str {
+pub(super) const fn severity_label(severity: Severity) -> &'static str {
     match severity {
         Severity::Fine => "none",
         Severity::Warning => "warning",

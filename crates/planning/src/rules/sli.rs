@@ -3,60 +3,61 @@
 use ringside_lab::format::indicator_value;
 use ringside_staleness::slo::Indicator;
 
-use super::names::{self, bucket};
+use super::names::{self, bucket_matcher};
 
 /// A number of events, as sums and differences of metrics.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Count {
+pub(super) struct EventCount {
     /// The counters, each with its sign.
     pub(super) counters: Vec<(Sign, String)>,
     /// The gauges, each with its sign.
     pub(super) gauges: Vec<(Sign, String)>,
 }
 
-/// The sign of a metric in a [`Count`].
+/// The sign of a metric in a [`EventCount`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sign {
     Plus,
     Minus,
 }
 
-impl Count {
+impl EventCount {
     /// Creates the sum of some counters.
-    pub(super) fn of(counters: &[&str]) -> Self {
+    pub(super) fn from_counters(counters: &[&str]) -> Self {
         let counters = counters.iter().map(|counter| (Sign::Plus, (*counter).to_owned())).collect();
         Self { counters, gauges: Vec::new() }
     }
 
     /// Counts the observations of a histogram that exceed `above_ms`, or all observations if it is `None`.
-    fn of_histogram(metric: &str, above_ms: Option<f64>) -> Self {
-        let mut count = Self::of(&[&format!("{metric}_count")]);
-        let within = above_ms.map(|limit| format!("{metric}_bucket{{{}}}", bucket(limit)));
-        count.counters.extend(within.map(|within| (Sign::Minus, within)));
+    fn from_histogram(metric: &str, above_ms: Option<f64>) -> Self {
+        let mut count = Self::from_counters(&[&format!("{metric}_count")]);
+        let within_limit =
+            above_ms.map(|limit| format!("{metric}_bucket{{{}}}", bucket_matcher(limit)));
+        count.counters.extend(within_limit.map(|metric| (Sign::Minus, metric)));
         count
     }
 
     /// Adds the writes that have not converged and are older than `above_ms`, or all of them if it is `None`.
-    fn and_pending(mut self, above_ms: Option<f64>) -> Self {
-        let pending = |bucket: &str| format!("{PENDING}{{{bucket}}}");
+    fn with_pending(mut self, above_ms: Option<f64>) -> Self {
+        let pending = |bucket: &str| format!("{PENDING_METRIC}{{{bucket}}}");
         self.gauges.push((Sign::Plus, pending("le=\"+Inf\"")));
-        self.gauges.extend(above_ms.map(|limit| (Sign::Minus, pending(&bucket(limit)))));
+        self.gauges.extend(above_ms.map(|limit| (Sign::Minus, pending(&bucket_matcher(limit)))));
         self
     }
 
-    /// Returns the count as a query, with each counter wrapped by `of_counter`. The query has no result if any metric
+    /// Returns the count as a query, with each counter wrapped by `wrap_counter`. The query has no result if any metric
     /// is missing.
-    pub(super) fn promql(&self, of_counter: impl Fn(&str) -> String) -> String {
-        let counters = self.counters.iter().map(|(sign, metric)| (*sign, of_counter(metric)));
-        sum(counters.chain(self.present()))
+    pub(super) fn promql(&self, wrap_counter: impl Fn(&str) -> String) -> String {
+        let counters = self.counters.iter().map(|(sign, metric)| (*sign, wrap_counter(metric)));
+        sum(counters.chain(self.gauge_terms()))
     }
 
     /// Returns the sum of the gauges as a query, or `None` if the count has no gauges.
     pub(super) fn promql_of_gauges(&self) -> Option<String> {
-        (!self.gauges.is_empty()).then(|| sum(self.present()))
+        (!self.gauges.is_empty()).then(|| sum(self.gauge_terms()))
     }
 
-    fn present(&self) -> impl Iterator<Item = (Sign, String)> {
+    fn gauge_terms(&self) -> impl Iterator<Item = (Sign, String)> {
         self.gauges.iter().map(|(sign, metric)| (*sign, format!("sum({metric})")))
     }
 }
@@ -76,7 +77,7 @@ fn sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
 }
 
 /// The gauge histogram of the writes that have not converged, by age.
-const PENDING: &str = "ringside_writes_pending_age_seconds_bucket";
+const PENDING_METRIC: &str = "ringside_writes_pending_age_seconds_bucket";
 
 /// A service level indicator as a share of bad events. That is how a quantile becomes an error budget: p95 of
 /// staleness age is above 500 ms exactly if more than 5% of the reads are more than 500 ms stale.
@@ -87,75 +88,75 @@ pub(super) struct Sli {
     /// The events, as the subject of a sentence: `reads`.
     pub(super) subject: &'static str,
     /// The rest of the sentence, which says what makes an event bad: `were more than 500 ms stale`.
-    pub(super) were_bad: String,
+    pub(super) bad_predicate: String,
     /// The bad events.
-    pub(super) bad: Count,
+    pub(super) bad: EventCount,
     /// All events.
-    pub(super) events: Count,
+    pub(super) events: EventCount,
     /// If a store's metric only approximates the indicator, an explanation of what it misses. `None` for the
     /// `ringside_*` metrics.
-    pub(super) misses: Option<&'static str>,
+    pub(super) proxy_caveat: Option<&'static str>,
 }
 
 impl Sli {
     /// Creates the SLI over the `ringside_*` metrics, in which an event is bad if it exceeds `limit`.
-    pub(super) fn measured(indicator: Indicator, limit: f64) -> Self {
-        let (name, subject, were_bad, bad, events) = match indicator {
+    pub(super) fn from_template(indicator: Indicator, limit: f64) -> Self {
+        let (name, subject, bad_predicate, bad, events) = match indicator {
             Indicator::StaleReadRate => (
                 "reads-stale".to_owned(),
                 "reads",
                 "were stale".to_owned(),
-                Count::of(&["ringside_reads_stale_total"]),
-                Count::of(&["ringside_reads_total"]),
+                EventCount::from_counters(&["ringside_reads_stale_total"]),
+                EventCount::from_counters(&["ringside_reads_total"]),
             ),
             Indicator::LostWrites => (
                 "writes-lost".to_owned(),
                 "writes",
                 "were lost after their acknowledgement".to_owned(),
-                Count::of(&["ringside_writes_lost_total"]),
-                Count::of(&["ringside_writes_total"]),
+                EventCount::from_counters(&["ringside_writes_lost_total"]),
+                EventCount::from_counters(&["ringside_writes_total"]),
             ),
             Indicator::StalenessAge { .. } => {
-                let (shown, metric) =
+                let (limit_text, metric) =
                     (indicator_value(indicator, limit), "ringside_staleness_age_seconds");
                 (
-                    format!("reads-stale-for-{}", names::name(&shown)),
+                    format!("reads-stale-for-{}", names::slug(&limit_text)),
                     "reads",
-                    format!("were more than {shown} stale"),
-                    Count::of_histogram(metric, Some(limit)),
-                    Count::of_histogram(metric, None),
+                    format!("were more than {limit_text} stale"),
+                    EventCount::from_histogram(metric, Some(limit)),
+                    EventCount::from_histogram(metric, None),
                 )
             }
             Indicator::Convergence { .. } => {
-                let (shown, metric) =
+                let (limit_text, metric) =
                     (indicator_value(indicator, limit), "ringside_convergence_seconds");
                 (
-                    format!("writes-not-converged-in-{}", names::name(&shown)),
+                    format!("writes-not-converged-in-{}", names::slug(&limit_text)),
                     "writes",
-                    format!("did not converge within {shown}"),
-                    Count::of_histogram(metric, Some(limit)).and_pending(Some(limit)),
-                    Count::of_histogram(metric, None).and_pending(None),
+                    format!("did not converge within {limit_text}"),
+                    EventCount::from_histogram(metric, Some(limit)).with_pending(Some(limit)),
+                    EventCount::from_histogram(metric, None).with_pending(None),
                 )
             }
         };
-        Self { name, subject, were_bad, bad, events, misses: None }
+        Self { name, subject, bad_predicate, bad, events, proxy_caveat: None }
     }
 
     /// Describes a budget: `At most 5% of the reads were more than 500 ms stale.`
-    pub(super) fn budget(&self, allowed: f64) -> String {
-        let percent = names::decimal(allowed * 100.0);
-        format!("At most {percent}% of the {} {}.", self.subject, self.were_bad)
+    pub(super) fn describe_budget(&self, allowed_share: f64) -> String {
+        let percent = names::decimal(allowed_share * 100.0);
+        format!("At most {percent}% of the {} {}.", self.subject, self.bad_predicate)
     }
 
     /// Names the bad events: `reads that were more than 500 ms stale`.
-    pub(super) fn bad_events(&self) -> String {
-        format!("{} that {}", self.subject, self.were_bad)
+    pub(super) fn describe_bad_events(&self) -> String {
+        format!("{} that {}", self.subject, self.bad_predicate)
     }
 }
 
 /// Returns the allowed share of bad events: one minus the indicator's quantile, or `limit` itself if the indicator is a
 /// rate.
-pub(super) fn allowed(indicator: Indicator, limit: f64) -> f64 {
+pub(super) fn allowed_share(indicator: Indicator, limit: f64) -> f64 {
     match indicator {
         Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
             // Round away floating-point error, so that a measured share such as 0.05 can equal the result.
@@ -173,14 +174,16 @@ mod tests {
 
     #[test]
     fn a_bucket_and_the_whole_histogram_give_the_events_above_a_limit() {
-        let sli = Sli::measured(Indicator::StalenessAge { quantile: 0.95 }, 500.0);
+        let sli = Sli::from_template(Indicator::StalenessAge { quantile: 0.95 }, 500.0);
         assert_eq!(sli.name, "reads-stale-for-500-ms");
         let expected = "<ringside_staleness_age_seconds_count>\n- <ringside_staleness_age_seconds_bucket{le=\"0.5\"}>";
         assert_eq!(sli.bad.promql(|metric| format!("<{metric}>")), expected);
         assert_eq!(sli.bad.promql_of_gauges(), None);
-        let sli = Sli::measured(Indicator::Convergence { quantile: 0.999 }, 5_000.0);
+        let sli = Sli::from_template(Indicator::Convergence { quantile: 0.999 }, 5_000.0);
         assert_eq!(sli.name, "writes-not-converged-in-5-s");
-        let late = format!("sum({PENDING}{{le=\"+Inf\"}})\n- sum({PENDING}{{le=~\"5|5.0\"}})");
+        let late = format!(
+            "sum({PENDING_METRIC}{{le=\"+Inf\"}})\n- sum({PENDING_METRIC}{{le=~\"5|5.0\"}})"
+        );
         assert_eq!(sli.bad.promql_of_gauges(), Some(late));
     }
 
@@ -196,7 +199,7 @@ mod tests {
             let quantile = percent_of_percent as f64 / 10_000.0;
             let rank = (percent_of_percent * events).div_ceil(10_000);
             let is_above = events - bad < rank;
-            let share = allowed(Indicator::StalenessAge { quantile }, 500.0);
+            let share = allowed_share(Indicator::StalenessAge { quantile }, 500.0);
             prop_assert_eq!(bad as f64 / events as f64 > share, is_above);
         }
     }

@@ -1,8 +1,8 @@
 //! SLOs in the format of Sloth, which generates Prometheus rules from them.
 
 use super::names::{alert_name, decimal};
-use super::plan::{Goal, RulesPlan};
-use super::sli::Count;
+use super::plan::{ExportedTarget, RulesPlan};
+use super::sli::EventCount;
 use super::yaml::{Yaml, comment};
 
 /// Writes the SLO targets in both forms.
@@ -19,33 +19,34 @@ pub(super) fn write(plan: &RulesPlan) -> String {
              prometheus` has the scenario's alerts, with a window of {}.",
             plan.title,
             plan.store.name(),
-            plan.store.source(),
-            plan.window(),
+            plan.store.metrics_source(),
+            plan.window_text(),
         ),
     );
-    let goals = plan.measured.iter().chain(&plan.proxies);
+    let targets = plan.template_targets.iter().chain(&plan.proxy_targets);
     let document = Yaml::Map(vec![
         ("version", Yaml::text("prometheus/v1")),
         ("service", Yaml::text(&*plan.name)),
-        ("slos", Yaml::List(goals.map(|goal| slo_entry(plan, goal)).collect())),
+        ("slos", Yaml::List(targets.map(|target| slo_entry(plan, target)).collect())),
     ]);
     text.push_str(&document.document());
     text
 }
 
-fn slo_entry(plan: &RulesPlan, goal: &Goal) -> Yaml {
-    let source = if goal.sli.misses.is_some() { plan.store.id() } else { "ringside" };
-    let name = format!("{source}-{}", goal.name);
-    let query = |count: &Count| {
-        let growth = |metric: &str| format!("sum(increase({metric}[{{{{.window}}}}]))");
-        Yaml::Block(count.promql(growth))
+fn slo_entry(plan: &RulesPlan, target: &ExportedTarget) -> Yaml {
+    let source = if target.sli.proxy_caveat.is_some() { plan.store.id() } else { "ringside" };
+    let name = format!("{source}-{}", target.name);
+    let query = |count: &EventCount| {
+        let increase = |metric: &str| format!("sum(increase({metric}[{{{{.window}}}}]))");
+        Yaml::Block(count.promql(increase))
     };
     let events =
-        vec![("error_query", query(&goal.sli.bad)), ("total_query", query(&goal.sli.events))];
+        vec![("error_query", query(&target.sli.bad)), ("total_query", query(&target.sli.events))];
     let severity = |severity: &str| {
         Yaml::Map(vec![("labels", Yaml::Map(vec![("severity", Yaml::text(severity))]))])
     };
-    let annotations = goal.check_first.iter().map(|advice| ("description", Yaml::text(&**advice)));
+    let annotations =
+        target.check_first.iter().map(|advice| ("description", Yaml::text(&**advice)));
     let alerting = vec![
         ("name", Yaml::text(alert_name(&name))),
         ("annotations", Yaml::Map(annotations.collect())),
@@ -54,13 +55,13 @@ fn slo_entry(plan: &RulesPlan, goal: &Goal) -> Yaml {
     ];
     let entry = Yaml::Map(vec![
         ("name", Yaml::text(name)),
-        ("objective", Yaml::Plain(decimal((1.0 - goal.allowed) * 100.0))),
-        ("description", Yaml::text(goal.sli.budget(goal.allowed))),
+        ("objective", Yaml::Plain(decimal((1.0 - target.allowed_share) * 100.0))),
+        ("description", Yaml::text(target.sli.describe_budget(target.allowed_share))),
         ("sli", Yaml::Map(vec![("events", Yaml::Map(events))])),
         ("alerting", Yaml::Map(alerting)),
     ]);
-    match goal.sli.misses {
-        Some(misses) => entry.under(misses),
+    match target.sli.proxy_caveat {
+        Some(caveat) => entry.with_comment(caveat),
         None => entry,
     }
 }

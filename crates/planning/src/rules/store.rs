@@ -3,7 +3,7 @@
 use ringside_language::text;
 use ringside_staleness::slo::Indicator;
 
-use super::sli::{Count, Sli};
+use super::sli::{EventCount, Sli};
 
 /// The counter of `ScyllaDB`'s read repairs. It is absent until it is above zero.
 pub(super) const SCYLLA_REPAIRS: &str = "scylla_storage_proxy_coordinator_foreground_read_repairs";
@@ -23,13 +23,13 @@ pub enum Store {
 }
 
 /// The store's metrics that best approximate an indicator. The fields correspond to the fields of [`Sli`].
-struct Proxy {
+struct ProxyMetrics {
     name: &'static str,
     subject: &'static str,
-    were_bad: &'static str,
+    bad_predicate: &'static str,
     bad: &'static [&'static str],
     events: &'static [&'static str],
-    misses: &'static str,
+    caveat: &'static str,
 }
 
 impl Store {
@@ -70,7 +70,7 @@ impl Store {
     }
 
     /// Returns a sentence that says which exporter the metric names come from.
-    pub(super) const fn source(self) -> &'static str {
+    pub(super) const fn metrics_source(self) -> &'static str {
         match self {
             Self::Cassandra => {
                 "The metric names come from the Prometheus JMX exporter with \
@@ -87,7 +87,7 @@ impl Store {
     }
 
     /// Returns the store's closest approximation of an indicator, or `None` for lost writes, which no store can detect.
-    pub(super) fn proxy(self, indicator: Indicator) -> Option<Sli> {
+    pub(super) fn proxy_sli(self, indicator: Indicator) -> Option<Sli> {
         let proxy = match indicator {
             Indicator::StalenessAge { .. } | Indicator::StaleReadRate => self.stale_reads(),
             Indicator::Convergence { .. } => self.late_writes(),
@@ -96,87 +96,87 @@ impl Store {
         Some(Sli {
             name: format!("{}-{}", self.id(), proxy.name),
             subject: proxy.subject,
-            were_bad: proxy.were_bad.to_owned(),
-            bad: Count::of(proxy.bad),
-            events: Count::of(proxy.events),
-            misses: Some(proxy.misses),
+            bad_predicate: proxy.bad_predicate.to_owned(),
+            bad: EventCount::from_counters(proxy.bad),
+            events: EventCount::from_counters(proxy.events),
+            proxy_caveat: Some(proxy.caveat),
         })
     }
 
-    const fn stale_reads(self) -> Proxy {
+    const fn stale_reads(self) -> ProxyMetrics {
         match self {
-            Self::Cassandra => Proxy {
+            Self::Cassandra => ProxyMetrics {
                 name: "read-repairs",
                 subject: "reads",
-                were_bad: "found replicas that disagreed",
+                bad_predicate: "found replicas that disagreed",
                 bad: &["cassandra_readrepair_repairedblocking_count"],
                 events: &["cassandra_clientrequest_latency_seconds_count{clientrequest=\"Read\"}"],
-                misses: "This metric misses reads at ONE and reads whose replicas are all stale, \
+                caveat: "This metric misses reads at ONE and reads whose replicas are all stale, \
                      because nothing differs then. It does not show how stale an answer was. It \
                      also counts fresh reads that saw one stale replica. Tables with read_repair = \
                      'NONE' are counted in reconcileread instead.",
             },
-            Self::Scylla => Proxy {
+            Self::Scylla => ProxyMetrics {
                 name: "read-repairs",
                 subject: "reads",
-                were_bad: "found replicas that disagreed",
+                bad_predicate: "found replicas that disagreed",
                 bad: &[SCYLLA_REPAIRS],
                 events: &[SCYLLA_READS],
-                misses: "This metric misses reads at ONE and reads whose replicas are all stale, \
+                caveat: "This metric misses reads at ONE and reads whose replicas are all stale, \
                      because nothing differs then. It does not show how stale an answer was. It \
                      also counts fresh reads that saw one stale replica. The repair counter is \
                      absent until it is above 0, so increase and rate miss its first burst; the \
                      rules from ringside export prometheus count it.",
             },
-            Self::Riak => Proxy {
+            Self::Riak => ProxyMetrics {
                 name: "read-repairs",
                 subject: "reads",
-                were_bad: "repaired a replica",
+                bad_predicate: "repaired a replica",
                 bad: &["riak_read_repairs_total"],
                 events: &["riak_node_gets_total"],
-                misses: "This metric does not show how stale an answer was. It also counts fresh reads: \
+                caveat: "This metric does not show how stale an answer was. It also counts fresh reads: \
                      Riak compares the answers of all N replicas, including late ones, so a repair \
                      shows that some replica was stale, not that a client saw it.",
             },
         }
     }
 
-    const fn late_writes(self) -> Proxy {
+    const fn late_writes(self) -> ProxyMetrics {
         match self {
-            Self::Cassandra => Proxy {
+            Self::Cassandra => ProxyMetrics {
                 name: "writes-not-on-all-replicas",
                 subject: "writes",
-                were_bad: "did not reach all replicas in time",
+                bad_predicate: "did not reach all replicas in time",
                 bad: &["cassandra_keyspace_writefailedidealcl_count"],
                 events: &[
                     "cassandra_keyspace_writefailedidealcl_count",
                     "cassandra_keyspace_idealclwritelatency_seconds_count",
                 ],
-                misses: "Needs ideal_consistency_level: ALL in cassandra.yaml (4.0 and later; it is off \
+                caveat: "Needs ideal_consistency_level: ALL in cassandra.yaml (4.0 and later; it is off \
                      by default). The limit is write_request_timeout, not the SLO's limit. This \
                      metric does not show when hints and repairs deliver the write.",
             },
-            Self::Scylla => Proxy {
+            Self::Scylla => ProxyMetrics {
                 name: "hints",
                 subject: "writes",
-                were_bad: "left a hint for a replica",
+                bad_predicate: "left a hint for a replica",
                 bad: &["scylla_hints_manager_written"],
                 events: &["scylla_storage_proxy_coordinator_write_latency_count"],
-                misses: "A write leaves one hint for each replica that was down or did not answer \
+                caveat: "A write leaves one hint for each replica that was down or did not answer \
                      within the write timeout, whatever the SLO's limit is. This metric does not \
                      show when hints are delivered, and misses all writes for a node that has been \
                      down for longer than max_hint_window_in_ms.",
             },
-            Self::Riak => Proxy {
+            Self::Riak => ProxyMetrics {
                 name: "replicas-behind",
                 subject: "reads",
-                were_bad: "found a stale primary replica",
+                bad_predicate: "found a stale primary replica",
                 bad: &[
                     "riak_read_repairs_primary_outofdate_count",
                     "riak_read_repairs_primary_notfound_count",
                 ],
                 events: &["riak_node_gets_total"],
-                misses: "A write that has not converged is counted only when its key is read, and its \
+                caveat: "A write that has not converged is counted only when its key is read, and its \
                      age is not shown. This metric misses what active anti-entropy finds (riak \
                      admin aae-status).",
             },
@@ -196,8 +196,8 @@ mod tests {
                 Indicator::StalenessAge { quantile: 0.95 },
                 Indicator::Convergence { quantile: 0.999 },
             ] {
-                let sli = store.proxy(indicator).expect("it has one");
-                assert!(sli.misses.is_some_and(|misses| misses.contains("This metric ")));
+                let sli = store.proxy_sli(indicator).expect("it has one");
+                assert!(sli.proxy_caveat.is_some_and(|misses| misses.contains("This metric ")));
                 let metrics = sli.bad.counters.iter().chain(&sli.events.counters);
                 assert!(
                     metrics.map(|(_, metric)| metric).all(|metric| metric.starts_with(store.id()))

@@ -5,7 +5,7 @@ use ringside_staleness::slo::{AlertRule, Lasting, Severity, Slo, WindowParts};
 use ringside_store::Instant;
 
 use super::names::{bucket_label, duration};
-use super::plan::{Condition, Goal, RulesPlan, limits_ms};
+use super::plan::{AlertCondition, ExportedTarget, RulesPlan, bucket_limits_ms};
 use super::prometheus::{Alert, alert};
 use super::store::Store;
 use super::yaml::{Yaml, comment};
@@ -16,7 +16,7 @@ use ringside_lab::staleness::{AlertMetrics, COMPRESSION, SECOND_US};
 use ringside_staleness::slo::Timescale;
 
 /// The minimum number of equal steps that are abbreviated as `start+stepxcount`.
-const SHORTEST_RUN: usize = 4;
+const MIN_EQUAL_STEPS: usize = 4;
 
 /// A test of a scenario's Prometheus rules. It contains the metrics of a run, and expects each alert exactly when
 /// Ringside's own SLO monitor raised it.
@@ -32,9 +32,9 @@ const SHORTEST_RUN: usize = 4;
 ///
 /// let lab = Lab::open(BuiltIn::find("partition").unwrap().scenario().unwrap()).unwrap();
 /// let until = Instant::from_us(15_000_000);
-/// let mut test = RulesTest::of(&lab, until, Store::Cassandra, Timescale::Full);
+/// let mut test = RulesTest::new(&lab, until, Store::Cassandra, Timescale::Full);
 /// while !test.go_on(10_000) {}
-/// assert!(test.raised() > 0);
+/// assert!(test.alerts_raised() > 0);
 /// assert!(test.text("rules.yml").contains("alertname: RingsideStaleReadRatePage"));
 /// ```
 #[derive(Clone, Debug)]
@@ -42,75 +42,83 @@ pub struct RulesTest {
     lab: Lab,
     plan: RulesPlan,
     /// The histogram bucket limits for staleness age, and for convergence time.
-    limits_ms: [Vec<f64>; 2],
+    bucket_limits_ms: [Vec<f64>; 2],
     /// The length of the run in whole seconds.
     seconds: u64,
     /// The values of each series, at time zero and at the end of each second.
     samples: Vec<Vec<u64>>,
     /// Whether each condition's alert was active at the end of each second.
-    active: Vec<Vec<bool>>,
+    active_alerts: Vec<Vec<bool>>,
 }
 
 impl RulesTest {
-    /// Starts a test that replays a run, including the user's commands, up to `until`. Call [`Self::go_on`] until it
+    /// Starts a test that replays a run, including the user's commands, up to `until`. Call [`Self::advance`] until it
     /// returns `true`.
-    pub fn of(lab: &Lab, until: Instant, store: Store, timescale: Timescale) -> Self {
+    pub fn new(lab: &Lab, until: Instant, store: Store, timescale: Timescale) -> Self {
         let scenario = lab.scenario();
         let plan = in_english(|| RulesPlan::new(scenario, store, timescale));
-        let limits_ms = limits_ms(scenario);
-        let slo = in_seconds(&scenario.slo, plan.parts);
+        let limits_ms = bucket_limits_ms(scenario);
+        let slo = with_one_second_parts(&scenario.slo, plan.window_parts);
         // The SLO does not affect the run, and the rescaled SLO is as valid as the original.
-        let start = lab.restart_with_scenario(Scenario { slo, ..scenario.clone() });
-        let mut start = start.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
+        let replay = lab.restart_with_scenario(Scenario { slo, ..scenario.clone() });
+        let mut replay =
+            replay.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
         let [ages, convergence] = limits_ms.clone();
-        start.export_metrics(AlertMetrics::new(ages, convergence));
+        replay.export_metrics(AlertMetrics::new(ages, convergence));
         let seconds = until.as_us() / SECOND_US;
-        let mut test =
-            Self { lab: start, plan, limits_ms, seconds, samples: Vec::new(), active: Vec::new() };
-        test.samples.push(vec![0; test.series().len()]);
+        let mut test = Self {
+            lab: replay,
+            plan,
+            bucket_limits_ms: limits_ms,
+            seconds,
+            samples: Vec::new(),
+            active_alerts: Vec::new(),
+        };
+        test.samples.push(vec![0; test.series_names().len()]);
         test
     }
 
     /// Continues the replay for about `max_entries` journal entries, and at most one second. Returns whether the test is
     /// complete.
-    pub fn go_on(&mut self, max_entries: u64) -> bool {
-        let sampled = self.samples.len() as u64 - 1;
-        let end = Instant::from_us(sampled.saturating_add(1).min(self.seconds) * SECOND_US);
-        if sampled < self.seconds {
+    pub fn advance(&mut self, max_entries: u64) -> bool {
+        let sampled_seconds = self.samples.len() as u64 - 1;
+        let end = Instant::from_us(sampled_seconds.saturating_add(1).min(self.seconds) * SECOND_US);
+        if sampled_seconds < self.seconds {
             // Events exactly at the end of a second belong to the next second.
-            let last = Instant::from_us(end.as_us() - 1);
-            if !self.lab.advance(last, max_entries) {
+            let last_instant = Instant::from_us(end.as_us() - 1);
+            if !self.lab.advance(last_instant, max_entries) {
                 return false;
             }
-            if sampled > 0 {
-                self.note_alerts();
+            if sampled_seconds > 0 {
+                self.record_alerts();
             }
             self.samples.push(self.sample(end));
             return false;
         }
-        if (self.active.len() as u64) < self.seconds {
+        if (self.active_alerts.len() as u64) < self.seconds {
             if !self.lab.advance(end, max_entries) {
                 return false;
             }
-            self.note_alerts();
+            self.record_alerts();
         }
         true
     }
 
     /// Returns the share of the run that has been replayed, from 0 to 1.
-    pub fn part(&self) -> f64 {
-        if self.seconds == 0 { 1.0 } else { self.active.len() as f64 / self.seconds as f64 }
+    pub fn progress(&self) -> f64 {
+        if self.seconds == 0 { 1.0 } else { self.active_alerts.len() as f64 / self.seconds as f64 }
     }
 
     /// Returns the number of alerts that the SLO monitor has raised so far.
-    pub fn raised(&self) -> u64 {
-        let begins = |(index, active): (usize, &Vec<bool>)| {
-            let before = index.checked_sub(1).map(|before| &self.active[before]);
-            let is_new = |condition: usize| !before.is_some_and(|before| before[condition]);
+    pub fn alerts_raised(&self) -> u64 {
+        let count_new_alerts = |(index, active): (usize, &Vec<bool>)| {
+            let previous =
+                index.checked_sub(1).map(|previous_index| &self.active_alerts[previous_index]);
+            let is_new = |condition: usize| !previous.is_some_and(|previous| previous[condition]);
             let active = active.iter().enumerate();
             active.filter(|(condition, is_active)| **is_active && is_new(*condition)).count() as u64
         };
-        self.active.iter().enumerate().map(begins).sum()
+        self.active_alerts.iter().enumerate().map(count_new_alerts).sum()
     }
 
     /// Returns the text of the test. `rules_file` is the path of the rules, relative to the test's folder.
@@ -119,7 +127,7 @@ impl RulesTest {
     }
 
     fn write(&self, rules_file: &str) -> String {
-        let part = self.plan.part();
+        let interval = self.plan.part_text();
         let mut file = comment(
             0,
             &format!(
@@ -127,33 +135,33 @@ impl RulesTest {
                  file.\nGenerated by `ringside export prometheus --test` from a run of \
                  \"{}\".\n\nThe series are the metrics of that run, and each alert is expected \
                  exactly when Ringside's SLO monitor raised it. There is no tolerance, because \
-                 every sample is taken at an evaluation. {part} here is one second of the run.",
+                 every sample is taken at an evaluation. {interval} here is one second of the run.",
                 self.plan.title
             ),
         );
-        let series = self.series().into_iter().enumerate().map(|(index, series)| {
+        let series = self.series_names().into_iter().enumerate().map(|(index, series)| {
             let samples: Vec<u64> = self.samples.iter().map(|sample| sample[index]).collect();
             Yaml::Map(vec![
                 ("series", Yaml::text(series)),
-                ("values", Yaml::text(values(&samples))),
+                ("values", Yaml::text(promtool_values(&samples))),
             ])
         });
         let (mut alerts, mut totals) = (Vec::new(), Vec::new());
-        for (index, (goal, condition)) in self.conditions().enumerate() {
-            let alert = alert(&self.plan, goal, condition);
+        for (index, (target, condition)) in self.conditions().enumerate() {
+            let alert = alert(&self.plan, target, condition);
             alerts.extend(self.expected_changes(index, &alert));
             totals.push(self.expected_total(index, &alert));
         }
         let test = Yaml::Map(vec![
             ("name", Yaml::text(&*self.plan.title)),
-            ("interval", Yaml::Plain(part.clone())),
+            ("interval", Yaml::Plain(interval.clone())),
             ("input_series", Yaml::List(series.collect())),
             ("alert_rule_test", Yaml::List(alerts)),
             ("promql_expr_test", Yaml::List(totals)),
         ]);
         let document = Yaml::Map(vec![
             ("rule_files", Yaml::List(vec![Yaml::text(rules_file)])),
-            ("evaluation_interval", Yaml::Plain(part)),
+            ("evaluation_interval", Yaml::Plain(interval)),
             ("tests", Yaml::List(vec![test])),
         ]);
         file.push_str(&document.document());
@@ -165,7 +173,7 @@ impl RulesTest {
     fn expected_changes(&self, condition: usize, alert: &Alert) -> impl Iterator<Item = Yaml> {
         let is_active = move |second: u64| {
             let active_alerts =
-                second.checked_sub(1).and_then(|index| self.active.get(index as usize));
+                second.checked_sub(1).and_then(|index| self.active_alerts.get(index as usize));
             active_alerts.is_some_and(|active| active[condition])
         };
         let changes = move |second: u64| is_active(second) != is_active(second - 1);
@@ -179,7 +187,7 @@ impl RulesTest {
             ]);
             let expected = if is_active(second) { vec![expected] } else { Vec::new() };
             Yaml::Map(vec![
-                ("eval_time", Yaml::Plain(self.time(second))),
+                ("eval_time", Yaml::Plain(self.test_time(second))),
                 ("alertname", Yaml::text(&*alert.name)),
                 ("exp_alerts", Yaml::List(expected)),
             ])
@@ -189,7 +197,7 @@ impl RulesTest {
     /// Returns a test case that checks at how many evaluations an alert was active. This catches errors between the
     /// changes.
     fn expected_total(&self, condition: usize, alert: &Alert) -> Yaml {
-        let total = self.active.iter().filter(|active| active[condition]).count();
+        let total = self.active_alerts.iter().filter(|active| active[condition]).count();
         let sample = Yaml::Map(vec![
             ("labels", Yaml::text("{}")),
             ("value", Yaml::Plain(total.to_string())),
@@ -197,34 +205,36 @@ impl RulesTest {
         let expression = format!(
             "sum(count_over_time(ALERTS{{alertname=\"{}\", alertstate=\"firing\"}}[{}]))",
             alert.name,
-            self.time(self.seconds + 1)
+            self.test_time(self.seconds + 1)
         );
         Yaml::Map(vec![
             ("expr", Yaml::text(expression)),
-            ("eval_time", Yaml::Plain(self.time(self.seconds))),
+            ("eval_time", Yaml::Plain(self.test_time(self.seconds))),
             ("exp_samples", Yaml::List(if total > 0 { vec![sample] } else { Vec::new() })),
         ])
     }
 
     /// Converts the end of a second of the run into a time in the test.
-    fn time(&self, second: u64) -> String {
+    fn test_time(&self, second: u64) -> String {
         duration(second * self.plan.part_ms())
     }
 
-    fn conditions(&self) -> impl Iterator<Item = (&Goal, &Condition)> {
-        let goals = self.plan.measured.iter();
-        goals.flat_map(|goal| goal.conditions.iter().map(move |condition| (goal, condition)))
+    fn conditions(&self) -> impl Iterator<Item = (&ExportedTarget, &AlertCondition)> {
+        let targets = self.plan.template_targets.iter();
+        targets
+            .flat_map(|target| target.conditions.iter().map(move |condition| (target, condition)))
     }
 
     /// Lists the names of the series, in the order of [`RulesTest::sample`].
-    fn series(&self) -> Vec<String> {
-        let [ages, convergence] = &self.limits_ms;
+    fn series_names(&self) -> Vec<String> {
+        let [ages, convergence] = &self.bucket_limits_ms;
         let buckets = |metric: &'static str, limits: &[f64]| {
             let limits = limits.iter().map(|limit| bucket_label(*limit)).collect::<Vec<_>>();
             limits.into_iter().map(move |limit| format!("{metric}_bucket{{le=\"{limit}\"}}"))
         };
-        let (age, converged) = ("ringside_staleness_age_seconds", "ringside_convergence_seconds");
-        let pending = "ringside_writes_pending_age_seconds";
+        let (age_metric, convergence_metric) =
+            ("ringside_staleness_age_seconds", "ringside_convergence_seconds");
+        let pending_metric = "ringside_writes_pending_age_seconds";
         [
             "ringside_reads_total",
             "ringside_reads_stale_total",
@@ -233,12 +243,12 @@ impl RulesTest {
         ]
         .map(ToOwned::to_owned)
         .into_iter()
-        .chain(buckets(age, ages))
-        .chain([format!("{age}_count")])
-        .chain(buckets(converged, convergence))
-        .chain([format!("{converged}_count")])
-        .chain(buckets(pending, convergence))
-        .chain([format!("{pending}_bucket{{le=\"+Inf\"}}")])
+        .chain(buckets(age_metric, ages))
+        .chain([format!("{age_metric}_count")])
+        .chain(buckets(convergence_metric, convergence))
+        .chain([format!("{convergence_metric}_count")])
+        .chain(buckets(pending_metric, convergence))
+        .chain([format!("{pending_metric}_bucket{{le=\"+Inf\"}}")])
         .collect()
     }
 
@@ -251,14 +261,15 @@ impl RulesTest {
             sample.extend(&buckets.within);
             sample.push(buckets.count);
         }
-        let pending = self.limits_ms[1].iter().map(|limit| self.lab.pending_within(*limit, end));
+        let pending =
+            self.bucket_limits_ms[1].iter().map(|limit| self.lab.pending_within(*limit, end));
         sample.extend(pending);
         sample.push(self.lab.pending());
         sample
     }
 
     /// Records which alerts are active at the end of the last second that the SLO monitor has evaluated.
-    fn note_alerts(&mut self) {
+    fn record_alerts(&mut self) {
         let slo_status = self.lab.slo_status(Timescale::Compressed);
         let is_active = |target_index: usize, severity: Severity| {
             slo_status.alerts.iter().any(|alert| {
@@ -267,20 +278,20 @@ impl RulesTest {
                     && alert.severity == severity
             })
         };
-        let goals = self.plan.measured.iter().enumerate();
-        let active = goals.flat_map(|(target_index, goal)| {
-            let conditions = goal.conditions.iter();
+        let targets = self.plan.template_targets.iter().enumerate();
+        let active = targets.flat_map(|(target_index, target)| {
+            let conditions = target.conditions.iter();
             conditions.map(move |condition| (target_index, condition.severity))
         });
         let active =
             active.map(|(target_index, severity)| is_active(target_index, severity)).collect();
-        self.active.push(active);
+        self.active_alerts.push(active);
     }
 }
 
 /// Rescales an SLO so that each part of its window lasts one second on the compressed timescale. An SLO with a one-hour
 /// window is unchanged.
-fn in_seconds(slo: &Slo, parts: WindowParts) -> Slo {
+fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
     let scaled = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
     let rule = |rule: AlertRule| AlertRule {
         lasting: match rule.lasting {
@@ -299,23 +310,24 @@ fn in_seconds(slo: &Slo, parts: WindowParts) -> Slo {
 }
 
 /// Writes values in the notation of `promtool`: `0+2x3` is 0, 2, 4 and 6.
-fn values(samples: &[u64]) -> String {
-    let mut written: Vec<String> = Vec::new();
-    let mut left = samples;
-    while let [first, rest @ ..] = left {
+fn promtool_values(samples: &[u64]) -> String {
+    let mut terms: Vec<String> = Vec::new();
+    let mut remaining = samples;
+    while let [first, rest @ ..] = remaining {
         let step = rest.first().map_or(0, |second| i128::from(*second) - i128::from(*first));
-        let steps =
-            left.windows(2).take_while(|pair| i128::from(pair[1]) - i128::from(pair[0]) == step);
+        let steps = remaining
+            .windows(2)
+            .take_while(|pair| i128::from(pair[1]) - i128::from(pair[0]) == step);
         let steps = steps.count();
-        if steps < SHORTEST_RUN {
-            written.push(first.to_string());
-            left = rest;
+        if steps < MIN_EQUAL_STEPS {
+            terms.push(first.to_string());
+            remaining = rest;
         } else {
-            written.push(format!("{first}{step:+}x{steps}"));
-            left = &left[steps + 1..];
+            terms.push(format!("{first}{step:+}x{steps}"));
+            remaining = &remaining[steps + 1..];
         }
     }
-    written.join(" ")
+    terms.join(" ")
 }
 
 #[cfg(test)]
@@ -327,8 +339,8 @@ mod tests {
     #[test]
     fn the_default_slo_already_has_one_second_parts() {
         let slo = Slo::default();
-        assert_eq!(in_seconds(&slo, slo.parts(1.0)), slo);
-        assert_eq!(in_seconds(&slo, slo.parts(COMPRESSION)), slo);
+        assert_eq!(with_one_second_parts(&slo, slo.parts(1.0)), slo);
+        assert_eq!(with_one_second_parts(&slo, slo.parts(COMPRESSION)), slo);
     }
 
     /// Expands the notation as its documentation describes it.
@@ -355,7 +367,7 @@ mod tests {
                 .flat_map(|(first, step, length)| (0..length).map(move |index| first + step * index))
                 .collect();
             let expected: Vec<i64> = samples.iter().map(|value| value.cast_signed()).collect();
-            prop_assert_eq!(expanded(&values(&samples)), expected);
+            prop_assert_eq!(expanded(&promtool_values(&samples)), expected);
         }
 
         /// The original and the rescaled SLO have the same window parts, so a rule needs the same number of parts in
@@ -374,7 +386,7 @@ mod tests {
             slo.objectives[0].warning = rule(Lasting::Within { ms });
             slo.objectives[0].page = rule(Lasting::Running { ms });
             let of_rules = slo.parts(if is_compressed { COMPRESSION } else { 1.0 });
-            let scaled = in_seconds(&slo, of_rules);
+            let scaled = with_one_second_parts(&slo, of_rules);
             prop_assert!(scaled.check().is_ok());
             let of_run = scaled.parts(COMPRESSION);
             prop_assert_eq!((of_run.part_s, of_run.count), (1, of_rules.count));

@@ -28,32 +28,34 @@ impl Yaml {
     }
 
     /// Adds a comment above the value, which must not be the first value of a map in a list.
-    pub(super) fn under(self, comment: impl Into<String>) -> Self {
+    pub(super) fn with_comment(self, comment: impl Into<String>) -> Self {
         Self::Commented(comment.into(), Box::new(self))
     }
 
     /// Writes a document, which must be a map.
     pub(super) fn document(&self) -> String {
         let mut out = String::new();
-        self.entries(0, &mut out);
+        self.write_entries(0, &mut out);
         out
     }
 
     /// Writes the entries of a map.
-    fn entries(&self, indent: usize, out: &mut String) {
+    fn write_entries(&self, indent: usize, out: &mut String) {
         if let Self::Map(entries) = self {
-            entries.iter().for_each(|(key, value)| value.put(indent, &format!("{key}:"), out));
+            entries
+                .iter()
+                .for_each(|(key, value)| value.write_value(indent, &format!("{key}:"), out));
         }
     }
 
-    /// Writes a value after `lead`, which is its key or the dash of its list item.
-    fn put(&self, indent: usize, lead: &str, out: &mut String) {
+    /// Writes a value after `prefix`, which is its key or the dash of its list item.
+    fn write_value(&self, indent: usize, prefix: &str, out: &mut String) {
         if let Self::Commented(text, value) = self {
             out.push_str(&comment(indent, text));
-            return value.put(indent, lead, out);
+            return value.write_value(indent, prefix, out);
         }
         // Writing to a string can't fail.
-        let _ = write!(out, "{:indent$}{lead}", "");
+        let _ = write!(out, "{:indent$}{prefix}", "");
         match self {
             Self::Text(text) => _ = writeln!(out, " {}", scalar(text)),
             Self::Plain(text) => _ = writeln!(out, " {text}"),
@@ -65,17 +67,17 @@ impl Yaml {
             Self::Map(entries) if entries.is_empty() => out.push_str(" {}\n"),
             Self::List(items) => {
                 out.push('\n');
-                items.iter().for_each(|item| item.put(indent + 2, "-", out));
+                items.iter().for_each(|item| item.write_value(indent + 2, "-", out));
             }
-            Self::Map(_) if lead == "-" => {
+            Self::Map(_) if prefix == "-" => {
                 let mut entries = String::new();
-                self.entries(indent + 2, &mut entries);
+                self.write_entries(indent + 2, &mut entries);
                 // The first entry is on the line of the dash.
                 out.push_str(&entries[indent + 1..]);
             }
             Self::Map(_) => {
                 out.push('\n');
-                self.entries(indent + 2, out);
+                self.write_entries(indent + 2, out);
             }
             Self::Commented(..) => {}
         }
@@ -85,10 +87,10 @@ impl Yaml {
 /// Formats a comment, and wraps its long lines. A line that begins with a space is a table row, and is not wrapped.
 pub(super) fn comment(indent: usize, text: &str) -> String {
     let mut out = String::new();
-    let mut line = |text: &str| {
+    let mut write_line = |text: &str| {
         let text: String = text
             .chars()
-            .map(|character| if is_special(character) { ' ' } else { character })
+            .map(|character| if needs_escape(character) { ' ' } else { character })
             .collect();
         let space = if text.is_empty() { "" } else { " " };
         // Writing to a string can't fail.
@@ -96,14 +98,14 @@ pub(super) fn comment(indent: usize, text: &str) -> String {
     };
     for paragraph in text.split('\n') {
         if paragraph.starts_with(' ') {
-            line(paragraph);
+            write_line(paragraph);
             continue;
         }
         let mut current_line = String::new();
         for word in paragraph.split_whitespace() {
             let length = current_line.chars().count() + 1 + word.chars().count();
             if !current_line.is_empty() && indent + 2 + length > COMMENT_WIDTH {
-                line(&current_line);
+                write_line(&current_line);
                 current_line.clear();
             }
             if !current_line.is_empty() {
@@ -111,7 +113,7 @@ pub(super) fn comment(indent: usize, text: &str) -> String {
             }
             current_line.push_str(word);
         }
-        line(&current_line);
+        write_line(&current_line);
     }
     out
 }
@@ -119,28 +121,28 @@ pub(super) fn comment(indent: usize, text: &str) -> String {
 /// Formats a string as a scalar. It is left unquoted only if no parser could mistake it for another type. Single quotes
 /// are used for text with double quotes or backslashes, unless a character needs an escape.
 fn scalar(text: &str) -> String {
-    const NO_TEXTS: [&str; 9] = ["true", "false", "null", "yes", "no", "on", "off", "y", "n"];
+    const KEYWORDS: [&str; 9] = ["true", "false", "null", "yes", "no", "on", "off", "y", "n"];
     let is_plain = text.starts_with(|first: char| first.is_ascii_alphabetic())
         && text.chars().all(|character| {
             character.is_ascii_alphanumeric() || " _-./%,;:()".contains(character)
         })
         && !text.ends_with([' ', ':'])
         && !text.contains(": ")
-        && !NO_TEXTS.contains(&text.to_ascii_lowercase().as_str());
+        && !KEYWORDS.contains(&text.to_ascii_lowercase().as_str());
     if is_plain {
         return text.to_owned();
     }
-    if text.contains(['"', '\\']) && !text.chars().any(is_special) {
+    if text.contains(['"', '\\']) && !text.chars().any(needs_escape) {
         return format!("'{}'", text.replace('\'', "''"));
     }
     let mut quoted = String::from('"');
-    for letter in text.chars() {
-        match letter {
-            '"' | '\\' => quoted.extend(['\\', letter]),
+    for character in text.chars() {
+        match character {
+            '"' | '\\' => quoted.extend(['\\', character]),
             '\n' => quoted.push_str("\\n"),
             // Writing to a string can't fail.
-            _ if is_special(letter) => _ = write!(quoted, "\\u{:04x}", u32::from(letter)),
-            _ => quoted.push(letter),
+            _ if needs_escape(character) => _ = write!(quoted, "\\u{:04x}", u32::from(character)),
+            _ => quoted.push(character),
         }
     }
     quoted.push('"');
@@ -148,9 +150,9 @@ fn scalar(text: &str) -> String {
 }
 
 /// Whether YAML forbids this character, or some parsers treat it as a line break.
-const fn is_special(letter: char) -> bool {
+const fn needs_escape(character: char) -> bool {
     matches!(
-        letter,
+        character,
         '\0'..='\x1f' | '\x7f'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}'
     )
 }
@@ -169,7 +171,7 @@ mod tests {
         let group = Yaml::Map(vec![
             ("name", Yaml::text("one")),
             ("limit", Yaml::Plain("3".to_owned())),
-            ("rules", Yaml::List(vec![rule.under("Why.\n\n  a  table"), Yaml::text("no")])),
+            ("rules", Yaml::List(vec![rule.with_comment("Why.\n\n  a  table"), Yaml::text("no")])),
             ("none", Yaml::List(Vec::new())),
         ]);
         let document = Yaml::Map(vec![("groups", Yaml::List(vec![group]))]).document();

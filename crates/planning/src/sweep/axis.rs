@@ -52,14 +52,16 @@ impl FromStr for Axis {
             return error("the field name is missing before the =".into());
         }
         let mut values: Vec<String> = Vec::new();
-        for item in items_of(items)? {
-            let room = MAX_VALUES - values.len();
-            match range(item)? {
+        for item in split_items(items)? {
+            let remaining_capacity = MAX_VALUES - values.len();
+            match parse_range(item)? {
                 None => values.push(item.to_owned()),
                 Some((first, last, step)) => {
                     let numbers = (first..=last).step_by(step);
                     values.extend(
-                        numbers.take(room.saturating_add(1)).map(|number| number.to_string()),
+                        numbers
+                            .take(remaining_capacity.saturating_add(1))
+                            .map(|number| number.to_string()),
                     );
                 }
             }
@@ -69,28 +71,28 @@ impl FromStr for Axis {
         }
         let mut sorted: Vec<&String> = values.iter().collect();
         sorted.sort();
-        if let Some([twice, _]) = sorted.array_windows().find(|[one, next]| one == next) {
-            return error(format!("{twice} appears twice"));
+        if let Some([duplicate, _]) = sorted.array_windows().find(|[one, next]| one == next) {
+            return error(format!("{duplicate} appears twice"));
         }
         Ok(Self { field, values })
     }
 }
 
 /// Splits a list at the commas outside of brackets, braces and quotation marks.
-fn items_of(text: &str) -> Result<Vec<&str>, AxisError> {
-    let (mut depth, mut quoted, mut escaped, mut start) = (0_u32, false, false, 0);
+fn split_items(text: &str) -> Result<Vec<&str>, AxisError> {
+    let (mut depth, mut in_quotes, mut escaped, mut start) = (0_u32, false, false, 0);
     let mut items = Vec::new();
-    for (at, letter) in text.char_indices() {
-        match letter {
+    for (index, character) in text.char_indices() {
+        match character {
             _ if escaped => escaped = false,
-            '\\' if quoted => escaped = true,
-            '"' => quoted = !quoted,
-            _ if quoted => {}
+            '\\' if in_quotes => escaped = true,
+            '"' => in_quotes = !in_quotes,
+            _ if in_quotes => {}
             '[' | '{' => depth += 1,
             ']' | '}' => depth = depth.saturating_sub(1),
             ',' if depth == 0 => {
-                items.push(text[start..at].trim());
-                start = at + 1;
+                items.push(text[start..index].trim());
+                start = index + 1;
             }
             _ => {}
         }
@@ -104,7 +106,7 @@ fn items_of(text: &str) -> Result<Vec<&str>, AxisError> {
 
 /// Parses a range of whole numbers into its first and last number and its step, or returns `None` if the item
 /// is a single value.
-fn range(item: &str) -> Result<Option<(i64, i64, usize)>, AxisError> {
+fn parse_range(item: &str) -> Result<Option<(i64, i64, usize)>, AxisError> {
     if !item.contains("..") || item.starts_with(['"', '{', '[']) {
         return Ok(None);
     }

@@ -11,7 +11,7 @@ use ringside_lab::Lab;
 use ringside_lab::ScenarioError;
 
 /// The approximate number of journal entries between two calls of `stop`.
-const SLICE: u64 = 20_000;
+const ENTRIES_PER_SLICE: u64 = 20_000;
 
 /// The results of one run of a sweep.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -59,15 +59,15 @@ impl Sweep {
         scenario.seed = seed;
         let until = Instant::ZERO + self.header.until.unwrap_or(scenario.duration);
         let mut lab = Lab::open(scenario)?.for_interest(Interest::Operations);
-        let predicted = if self.predicts(cell) {
-            let Some(predicted) = SweepPrediction::of(&lab, self.header.trials, stop) else {
+        let predicted = if self.has_prediction(cell) {
+            let Some(predicted) = SweepPrediction::run(&lab, self.header.trials, stop) else {
                 return Ok(None);
             };
             Some(predicted)
         } else {
             None
         };
-        while !lab.advance(until, SLICE) {
+        while !lab.advance(until, ENTRIES_PER_SLICE) {
             if stop() {
                 return Ok(None);
             }

@@ -17,15 +17,15 @@
 mod axis;
 mod cell;
 mod grid;
-mod part;
 mod plan;
 mod predicted;
+mod shard;
 mod table;
 
 pub use axis::{Axis, AxisError};
 pub use cell::Cell;
 pub use grid::{Grid, GridError};
-pub use part::{FinishedCells, PartError, Shard};
-pub use plan::{FORMAT, Impossible, PlanError, Sweep, SweepPlan, SweepRow};
+pub use plan::{FORMAT, ImpossibleCombination, PlanError, Sweep, SweepPlan, SweepRow};
 pub use predicted::{SweepFigures, SweepPrediction};
-pub use table::{Field, Rows, SweepTable};
+pub use shard::{FinishedCells, Shard, ShardFileError};
+pub use table::{Field, RowMode, SweepTable};

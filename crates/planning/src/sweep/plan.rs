@@ -14,9 +14,9 @@ use ringside_lab::ScenarioError;
 /// The version of the shard file format that this program reads and writes.
 pub const FORMAT: u32 = 1;
 /// The beginning of a header line.
-const HEADER: &str = "{\"sweep_format\"";
+const HEADER_PREFIX: &str = "{\"sweep_format\"";
 /// How error messages refer to the inputs that define a sweep's scenario.
-const SCENARIO: &str = "the scenario or its --set";
+const SCENARIO_INPUTS: &str = "the scenario or its --set";
 /// The maximum number of cells in a sweep.
 const MAX_CELLS: u64 = 1_000_000;
 
@@ -46,10 +46,10 @@ pub struct SweepPlan {
 pub struct Sweep {
     pub(super) header: SweepHeader,
     /// The header, serialised as one line.
-    line: String,
+    header_line: String,
     grid: Grid,
     rows: Vec<SweepRow>,
-    skipped: Vec<Impossible>,
+    skipped: Vec<ImpossibleCombination>,
 }
 
 /// The line of a shard file that precedes the cells of one program version. It has every input that the runs depend on.
@@ -81,7 +81,7 @@ pub struct SweepRow {
 
 /// An impossible combination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Impossible {
+pub struct ImpossibleCombination {
     /// The combination, such as `cluster.r=3 cluster.n=2`.
     pub combination: String,
     /// The invalid field, and the reason.
@@ -96,7 +96,7 @@ pub enum PlanError {
     /// A combination is impossible.
     Impossible {
         /// The first impossible combination.
-        first: Impossible,
+        first: ImpossibleCombination,
         /// The number of impossible combinations.
         count: u32,
         /// Whether all combinations are impossible.
@@ -142,8 +142,8 @@ impl std::error::Error for PlanError {}
 
 impl SweepHeader {
     fn check_seeds(&self) -> Result<(), PlanError> {
-        let more = u64::from(self.seeds).checked_sub(1);
-        let last = more.and_then(|more| self.first_seed.checked_add(more));
+        let extra_seeds = u64::from(self.seeds).checked_sub(1);
+        let last = extra_seeds.and_then(|extra_seeds| self.first_seed.checked_add(extra_seeds));
         last.map(|_| ()).ok_or(PlanError::Seeds)
     }
 }
@@ -176,22 +176,22 @@ impl Sweep {
             trials,
             skip_impossible,
         };
-        let mut sweep = Self::of_header(header, String::new())?;
+        let mut sweep = Self::from_parsed_header(header, String::new())?;
         if first_seed.is_none() {
-            let first = sweep.rows.first().map(|row| sweep.scenario(row.combination));
+            let first_scenario = sweep.rows.first().map(|row| sweep.scenario(row.combination));
             sweep.header.first_seed =
-                first.and_then(Result::ok).map_or(0, |scenario| scenario.seed);
+                first_scenario.and_then(Result::ok).map_or(0, |scenario| scenario.seed);
         }
         sweep.header.check_seeds()?;
         // Every field of a header has a JSON form.
-        sweep.line = serde_json::to_string(&sweep.header).unwrap_or_default();
+        sweep.header_line = serde_json::to_string(&sweep.header).unwrap_or_default();
         Ok(sweep)
     }
 
     /// Whether a line of a shard file is a header. The cells after a header were run by the program version that it
     /// names.
     pub fn is_header(line: &str) -> bool {
-        line.starts_with(HEADER)
+        line.starts_with(HEADER_PREFIX)
     }
 
     /// Reads a sweep from the header line of a shard file.
@@ -217,15 +217,16 @@ impl Sweep {
             Some(_) => {}
         }
         let header = serde_json::from_str(line).map_err(|error| error.to_string())?;
-        Self::of_header(header, line.to_owned()).map_err(|error| error.to_string())
+        Self::from_parsed_header(header, line.to_owned()).map_err(|error| error.to_string())
     }
 
-    fn of_header(header: SweepHeader, line: String) -> Result<Self, PlanError> {
+    fn from_parsed_header(header: SweepHeader, line: String) -> Result<Self, PlanError> {
         let grid = Grid::new(header.vary.clone()).map_err(PlanError::Grid)?;
-        let all = grid.combinations();
+        let combination_count = grid.combinations();
         header.check_seeds()?;
-        let mut sweep = Self { header, line, grid, rows: Vec::new(), skipped: Vec::new() };
-        for combination in 0..all {
+        let mut sweep =
+            Self { header, header_line: line, grid, rows: Vec::new(), skipped: Vec::new() };
+        for combination in 0..combination_count {
             match sweep.scenario(combination) {
                 Ok(Scenario { title, cluster, .. }) => {
                     let sizes = cluster.quorum_in_force();
@@ -239,7 +240,9 @@ impl Sweep {
                 }
                 Err(error) => {
                     let combination = sweep.grid.describe(combination);
-                    sweep.skipped.push(Impossible { combination, reason: error.to_string() });
+                    sweep
+                        .skipped
+                        .push(ImpossibleCombination { combination, reason: error.to_string() });
                 }
             }
         }
@@ -264,7 +267,7 @@ impl Sweep {
 
     /// Returns the header line of this sweep's shard files, without a line feed.
     pub fn header(&self) -> &str {
-        &self.line
+        &self.header_line
     }
 
     /// Returns the version of the program that runs the sweep.
@@ -277,23 +280,23 @@ impl Sweep {
     ///
     /// The program's version, the scenario's title and description, and the formatting of its JSON are ignored.
     pub fn difference(&self, other: &Self) -> Option<&'static str> {
-        let (one, two) = (&self.header, &other.header);
+        let (ours, theirs) = (&self.header, &other.header);
         let combinations =
             |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.combination).collect() };
         let has_other_rows = combinations(self) != combinations(other);
-        let skips_others = one.skip_impossible != two.skip_impossible;
-        let found = [
-            (one.vary != two.vary, "--vary"),
-            (one.first_seed != two.first_seed, "--seed"),
-            (one.seeds != two.seeds, "--seeds"),
-            (one.trials != two.trials, "--trials"),
-            (has_other_rows && skips_others, "--skip-impossible"),
-            (has_other_rows, SCENARIO),
+        let differs_in_skipping = ours.skip_impossible != theirs.skip_impossible;
+        let comparisons = [
+            (ours.vary != theirs.vary, "--vary"),
+            (ours.first_seed != theirs.first_seed, "--seed"),
+            (ours.seeds != theirs.seeds, "--seeds"),
+            (ours.trials != theirs.trials, "--trials"),
+            (has_other_rows && differs_in_skipping, "--skip-impossible"),
+            (has_other_rows, SCENARIO_INPUTS),
         ];
-        if let Some((_, what)) = found.into_iter().find(|(differs, _)| *differs) {
-            return Some(what);
+        if let Some((_, input)) = comparisons.into_iter().find(|(differs, _)| *differs) {
+            return Some(input);
         }
-        if (&one.scenario, one.until) == (&two.scenario, two.until) {
+        if (&ours.scenario, ours.until) == (&theirs.scenario, theirs.until) {
             return None;
         }
         self.rows.iter().find_map(|row| self.difference_in(other, row.combination))
@@ -301,15 +304,17 @@ impl Sweep {
 
     /// Returns the name of the input that makes the runs of one combination differ, if they do.
     fn difference_in(&self, other: &Self, combination: u32) -> Option<&'static str> {
-        let (mut one, two) = (self.scenario(combination).ok()?, other.scenario(combination).ok()?);
+        let (mut ours, theirs) =
+            (self.scenario(combination).ok()?, other.scenario(combination).ok()?);
         // The scenarios' own seeds do not matter, because the sweep replaces them.
-        one.seed = two.seed;
+        ours.seed = theirs.seed;
         let [until, other_until] = [self, other].map(|sweep| sweep.header.until);
-        let lasts_as_long = until.unwrap_or(one.duration) == other_until.unwrap_or(two.duration);
-        match one.has_same_run(&two) {
+        let lasts_as_long =
+            until.unwrap_or(ours.duration) == other_until.unwrap_or(theirs.duration);
+        match ours.has_same_run(&theirs) {
             true if lasts_as_long => None,
             true if until != other_until => Some("--until"),
-            _ => Some(SCENARIO),
+            _ => Some(SCENARIO_INPUTS),
         }
     }
 
@@ -324,7 +329,7 @@ impl Sweep {
     }
 
     /// Lists the impossible combinations, which are left out.
-    pub fn skipped(&self) -> &[Impossible] {
+    pub fn skipped(&self) -> &[ImpossibleCombination] {
         &self.skipped
     }
 
@@ -350,16 +355,16 @@ impl Sweep {
     }
 
     /// Returns the number of the cell of a combination and a seed, or `None` if the sweep has no such cell.
-    pub(super) fn number(&self, combination: u32, seed: u64) -> Option<u64> {
+    pub(super) fn cell_number(&self, combination: u32, seed: u64) -> Option<u64> {
         let row = self.rows.binary_search_by_key(&combination, |row| row.combination).ok()?;
-        let ordinal = seed.checked_sub(self.header.first_seed)?;
+        let seed_index = seed.checked_sub(self.header.first_seed)?;
         let seeds = u64::from(self.header.seeds);
-        (ordinal < seeds).then_some(row as u64 * seeds + ordinal)
+        (seed_index < seeds).then_some(row as u64 * seeds + seed_index)
     }
 
     /// Whether a cell includes the prediction for its row. Exactly one cell in each row does. Its seed varies from row
     /// to row, so that predictions are spread over the shards.
-    pub(super) fn predicts(&self, cell: u64) -> bool {
+    pub(super) fn has_prediction(&self, cell: u64) -> bool {
         let seeds = u64::from(self.header.seeds);
         cell % seeds == (cell / seeds) % seeds
     }

@@ -6,7 +6,7 @@ use ringside_lab::Lab;
 use ringside_staleness::pbs::{Prediction, Quantile};
 
 /// The number of trials between two calls of `stop`.
-const SLICE: u32 = 20_000;
+const TRIALS_PER_SLICE: u32 = 20_000;
 
 /// The PBS prediction for a combination, from its settings alone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ pub struct SweepFigures {
 
 impl SweepPrediction {
     /// Makes the prediction for a run's current settings. Returns `None` if `stop` returns `true`.
-    pub(super) fn of(lab: &Lab, trials: u32, stop: &dyn Fn() -> bool) -> Option<Self> {
+    pub(super) fn run(lab: &Lab, trials: u32, stop: &dyn Fn() -> bool) -> Option<Self> {
         let model_parameters = match lab.model_parameters() {
             Ok(model_parameters) => model_parameters,
             Err(reason) => return Some(Self { figures: None, caveats: vec![reason] }),
@@ -52,19 +52,19 @@ impl SweepPrediction {
         let Ok(mut prediction) = Prediction::new(model_parameters.wars, &[], 1) else {
             return Some(Self { figures: None, caveats });
         };
-        for start in (0..trials).step_by(SLICE as usize) {
+        for start in (0..trials).step_by(TRIALS_PER_SLICE as usize) {
             if stop() {
                 return None;
             }
-            prediction.run(start..start.saturating_add(SLICE).min(trials));
+            prediction.run(start..start.saturating_add(TRIALS_PER_SLICE).min(trials));
         }
-        Some(Self { figures: SweepFigures::of(&prediction), caveats })
+        Some(Self { figures: SweepFigures::from_prediction(&prediction), caveats })
     }
 }
 
 impl SweepFigures {
     /// Returns the figures of a prediction, or `None` before its first trial.
-    fn of(prediction: &Prediction) -> Option<Self> {
+    fn from_prediction(prediction: &Prediction) -> Option<Self> {
         let trials = prediction.trials();
         let ns = |quantile: Quantile| (quantile.value_ms * 1e6).round() as u64;
         Some(Self {

@@ -8,15 +8,15 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 use super::cell::Cell;
-use super::part::FinishedCells;
 use super::plan::{Sweep, SweepRow};
 use super::predicted::{SweepFigures, SweepPrediction};
+use super::shard::FinishedCells;
 
 /// The names of the columns, and rows with one field per column.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SweepTable {
     /// The number of columns of varied fields, which come first.
-    pub varied: usize,
+    pub varied_count: usize,
     /// The names of the columns.
     pub columns: Vec<String>,
     /// The rows, in the order of the grid.
@@ -29,7 +29,7 @@ pub enum Field {
     /// No value: nothing was measured or predicted.
     None,
     /// A whole number.
-    Whole(i128),
+    Integer(i128),
     /// A number, to six significant digits.
     Number(f64),
     /// A text.
@@ -42,7 +42,7 @@ impl fmt::Display for Field {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::None => Ok(()),
-            Self::Whole(number) => number.fmt(f),
+            Self::Integer(number) => number.fmt(f),
             Self::Number(number) => number.fmt(f),
             Self::Text(text) | Self::Setting(text) => f.write_str(text),
         }
@@ -53,7 +53,7 @@ impl Serialize for Field {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::None => serializer.serialize_none(),
-            Self::Whole(number) => serializer.serialize_i128(*number),
+            Self::Integer(number) => serializer.serialize_i128(*number),
             Self::Number(number) => serializer.serialize_f64(*number),
             Self::Text(text) => serializer.serialize_str(text),
             Self::Setting(text) => match serde_json::from_str::<Value>(text) {
@@ -66,7 +66,7 @@ impl Serialize for Field {
 
 impl From<u64> for Field {
     fn from(count: u64) -> Self {
-        Self::Whole(count.into())
+        Self::Integer(count.into())
     }
 }
 
@@ -79,12 +79,12 @@ impl From<Option<f64>> for Field {
 }
 
 /// A row as a JSON object with the names of the columns.
-struct Object<'a> {
+struct RowAsObject<'a> {
     columns: &'a [String],
     fields: &'a [Field],
 }
 
-impl Serialize for Object<'_> {
+impl Serialize for RowAsObject<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(Some(self.columns.len()))?;
         for (column, field) in self.columns.iter().zip(self.fields) {
@@ -97,7 +97,7 @@ impl Serialize for Object<'_> {
 impl Serialize for SweepTable {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let columns = &self.columns[..];
-        serializer.collect_seq(self.rows.iter().map(|fields| Object { columns, fields }))
+        serializer.collect_seq(self.rows.iter().map(|fields| RowAsObject { columns, fields }))
     }
 }
 
@@ -111,13 +111,13 @@ impl SweepTable {
 
 /// The combined results of the runs in one row of the table.
 #[derive(Default)]
-struct Runs {
+struct CombinedRuns {
     seeds: u32,
     virtual_us: u64,
     tallies: Tallies,
 }
 
-impl Runs {
+impl CombinedRuns {
     fn add(&mut self, cell: &Cell) {
         self.seeds += 1;
         self.virtual_us = self.virtual_us.saturating_add(cell.virtual_us);
@@ -127,7 +127,7 @@ impl Runs {
 
 /// Selects which rows a table has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rows {
+pub enum RowMode {
     /// One row for each combination whose cells are all finished.
     Finished,
     /// One row for each combination with at least one finished cell. The column `seeds` counts the finished cells.
@@ -138,78 +138,86 @@ pub enum Rows {
 
 impl Sweep {
     /// Makes the table of the finished cells.
-    pub fn table(&self, cells: &FinishedCells, of: Rows) -> SweepTable {
+    pub fn table(&self, cells: &FinishedCells, mode: RowMode) -> SweepTable {
         let seeds = u64::from(self.seeds());
         let axes = self.grid().axes();
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
-        let varied = columns.len();
-        if of == Rows::EachSeed {
+        let varied_count = columns.len();
+        if mode == RowMode::EachSeed {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
         for (index, row) in self.rows().iter().enumerate() {
-            let first = index as u64 * seeds;
-            let present: Vec<Cell> =
-                (first..first + seeds).filter_map(|number| cells.get(number)).collect();
-            let predicted = present.iter().find_map(|cell| cell.predicted.as_ref());
-            let runs: Vec<(Option<u64>, Runs)> = match of {
-                Rows::EachSeed => {
-                    present.iter().map(|cell| (Some(cell.seed), of_cells([cell]))).collect()
+            let first_cell = index as u64 * seeds;
+            let finished: Vec<Cell> =
+                (first_cell..first_cell + seeds).filter_map(|number| cells.get(number)).collect();
+            let predicted = finished.iter().find_map(|cell| cell.predicted.as_ref());
+            let runs: Vec<(Option<u64>, CombinedRuns)> = match mode {
+                RowMode::EachSeed => {
+                    finished.iter().map(|cell| (Some(cell.seed), combine([cell]))).collect()
                 }
-                Rows::Finished if (present.len() as u64) < seeds => Vec::new(),
-                Rows::Begun if present.is_empty() => Vec::new(),
-                Rows::Finished | Rows::Begun => vec![(None, of_cells(&present))],
+                RowMode::Finished if (finished.len() as u64) < seeds => Vec::new(),
+                RowMode::Begun if finished.is_empty() => Vec::new(),
+                RowMode::Finished | RowMode::Begun => vec![(None, combine(&finished))],
             };
             for (seed, runs) in runs {
                 let settings = self.grid().values(row.combination);
                 let mut fields: Vec<Field> =
                     settings.into_iter().map(|value| Field::Setting(value.into())).collect();
                 fields.extend(seed.map(Field::from));
-                fields.extend(figures(row, &runs, predicted).into_iter().map(|(_, field)| field));
+                fields.extend(
+                    result_fields(row, &runs, predicted).into_iter().map(|(_, field)| field),
+                );
                 rows.push(fields);
             }
         }
-        let none = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
-        let names = figures(&none, &Runs::default(), None).into_iter().map(|(name, _)| name.into());
+        let empty_row = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
+        let names = result_fields(&empty_row, &CombinedRuns::default(), None)
+            .into_iter()
+            .map(|(name, _)| name.into());
         columns.extend(names);
-        SweepTable { varied, columns, rows }
+        SweepTable { varied_count, columns, rows }
     }
 }
 
-fn of_cells<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> Runs {
-    let mut runs = Runs::default();
+fn combine<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> CombinedRuns {
+    let mut runs = CombinedRuns::default();
     cells.into_iter().for_each(|cell| runs.add(cell));
     runs
 }
 
 /// A field with the name of its column.
-type Named = (&'static str, Field);
+type NamedField = (&'static str, Field);
 
 /// Returns the fields of a row after its settings and its seed.
-fn figures(row: &SweepRow, runs: &Runs, predicted: Option<&SweepPrediction>) -> Vec<Named> {
+fn result_fields(
+    row: &SweepRow,
+    runs: &CombinedRuns,
+    predicted: Option<&SweepPrediction>,
+) -> Vec<NamedField> {
     let [n, r, w] = row.quorum;
     let overlap = i128::from(r) + i128::from(w) - i128::from(n);
-    let mut named = vec![
+    let mut fields = vec![
         ("n", u64::from(n).into()),
         ("r", u64::from(r).into()),
         ("w", u64::from(w).into()),
-        ("overlap", Field::Whole(overlap)),
+        ("overlap", Field::Integer(overlap)),
         ("seeds", u64::from(runs.seeds).into()),
         ("virtual_s", Some(runs.virtual_us as f64 / 1e6).into()),
     ];
-    named.extend(operations(&runs.tallies));
-    named.extend(staleness(&runs.tallies));
-    named.extend(background(&runs.tallies));
-    named.extend(prediction(predicted));
-    named
+    fields.extend(operation_fields(&runs.tallies));
+    fields.extend(staleness_fields(&runs.tallies));
+    fields.extend(convergence_fields(&runs.tallies));
+    fields.extend(prediction_fields(predicted));
+    fields
 }
 
 /// Returns a quantile of a histogram of microseconds, in milliseconds.
-fn ms(histogram: &Histogram, share: f64) -> Field {
+fn quantile_ms(histogram: &Histogram, share: f64) -> Field {
     histogram.quantile(share).map(|us| us as f64 / 1e3).into()
 }
 
-fn operations(tallies: &Tallies) -> Vec<Named> {
+fn operation_fields(tallies: &Tallies) -> Vec<NamedField> {
     let (reads, writes) = (&tallies.reads, &tallies.writes);
     vec![
         ("reads_ok", reads.ok.into()),
@@ -218,25 +226,25 @@ fn operations(tallies: &Tallies) -> Vec<Named> {
         ("writes_ok", writes.ok.into()),
         ("writes_failed", writes.failed.into()),
         ("write_availability", writes.availability().into()),
-        ("read_p50_ms", ms(&reads.latency_us, 0.5)),
-        ("read_p99_ms", ms(&reads.latency_us, 0.99)),
-        ("read_p99.9_ms", ms(&reads.latency_us, 0.999)),
-        ("write_p50_ms", ms(&writes.latency_us, 0.5)),
-        ("write_p99_ms", ms(&writes.latency_us, 0.99)),
-        ("write_p99.9_ms", ms(&writes.latency_us, 0.999)),
+        ("read_p50_ms", quantile_ms(&reads.latency_us, 0.5)),
+        ("read_p99_ms", quantile_ms(&reads.latency_us, 0.99)),
+        ("read_p99.9_ms", quantile_ms(&reads.latency_us, 0.999)),
+        ("write_p50_ms", quantile_ms(&writes.latency_us, 0.5)),
+        ("write_p99_ms", quantile_ms(&writes.latency_us, 0.99)),
+        ("write_p99.9_ms", quantile_ms(&writes.latency_us, 0.999)),
     ]
 }
 
-fn staleness(tallies: &Tallies) -> Vec<Named> {
+fn staleness_fields(tallies: &Tallies) -> Vec<NamedField> {
     let rate = tallies.stale_rate();
     vec![
         ("stale_reads", tallies.stale.into()),
         ("stale_rate", rate.map(|rate| rate.value).into()),
         ("stale_rate_low", rate.map(|rate| rate.low).into()),
         ("stale_rate_high", rate.map(|rate| rate.high).into()),
-        ("age_p50_ms", ms(&tallies.age_us, 0.5)),
-        ("age_p95_ms", ms(&tallies.age_us, 0.95)),
-        ("age_p99_ms", ms(&tallies.age_us, 0.99)),
+        ("age_p50_ms", quantile_ms(&tallies.age_us, 0.5)),
+        ("age_p95_ms", quantile_ms(&tallies.age_us, 0.95)),
+        ("age_p99_ms", quantile_ms(&tallies.age_us, 0.99)),
         ("lag_mean", tallies.lag.mean().into()),
         ("lag_max", tallies.lag.max().map_or(Field::None, Field::from)),
         ("monotonic_reads_violations", tallies.monotonic_reads.into()),
@@ -244,12 +252,12 @@ fn staleness(tallies: &Tallies) -> Vec<Named> {
     ]
 }
 
-fn background(tallies: &Tallies) -> Vec<Named> {
+fn convergence_fields(tallies: &Tallies) -> Vec<NamedField> {
     vec![
         ("converged", tallies.convergence_us.count().into()),
-        ("convergence_p50_ms", ms(&tallies.convergence_us, 0.5)),
-        ("convergence_p99_ms", ms(&tallies.convergence_us, 0.99)),
-        ("convergence_p99.9_ms", ms(&tallies.convergence_us, 0.999)),
+        ("convergence_p50_ms", quantile_ms(&tallies.convergence_us, 0.5)),
+        ("convergence_p99_ms", quantile_ms(&tallies.convergence_us, 0.99)),
+        ("convergence_p99.9_ms", quantile_ms(&tallies.convergence_us, 0.999)),
         ("pending", tallies.pending.into()),
         ("lost", tallies.lost.into()),
         ("given_up", tallies.given_up.into()),
@@ -261,15 +269,15 @@ fn background(tallies: &Tallies) -> Vec<Named> {
     ]
 }
 
-fn prediction(predicted: Option<&SweepPrediction>) -> Vec<Named> {
+fn prediction_fields(predicted: Option<&SweepPrediction>) -> Vec<NamedField> {
     let figures = predicted.and_then(|predicted| predicted.figures);
-    let share =
+    let fresh_share =
         |figures: SweepFigures| f64::from(figures.fresh_at_once) / f64::from(figures.trials);
     let ms = |ns: fn(SweepFigures) -> u64| figures.map(|figures| ns(figures) as f64 / 1e6).into();
     let caveats =
         predicted.map(|predicted| predicted.caveats.join(" ")).filter(|text| !text.is_empty());
     vec![
-        ("predicted_fresh_at_0_ms", figures.map(share).into()),
+        ("predicted_fresh_at_0_ms", figures.map(fresh_share).into()),
         ("predicted_t_visibility_p99.9_ms", ms(|figures| figures.t_visibility_ns)),
         ("predicted_read_p99.9_ms", ms(|figures| figures.read_ns)),
         ("predicted_write_p99.9_ms", ms(|figures| figures.write_ns)),

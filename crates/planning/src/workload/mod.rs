@@ -25,20 +25,20 @@ pub use stress::profile_of;
 
 /// A benchmark's workload, converted into the workload settings of a scenario.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Workload {
+pub struct ImportedWorkload {
     /// The name of the preset or the file.
     pub name: String,
-    /// The settings. Anything that the benchmark does not specify has its default value; see [`Workload::over`].
+    /// The settings. Anything that the benchmark does not specify has its default value; see [`ImportedWorkload::apply_to`].
     pub settings: Workload,
     /// Sentences about properties that are ignored here, or that have a different meaning.
     pub notes: Vec<String>,
     /// The optional settings that the benchmark specifies.
-    given: Given,
+    specified: SpecifiedFields,
 }
 
 /// Whether a benchmark specifies each of the optional settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Given {
+struct SpecifiedFields {
     rate: bool,
     clients: bool,
     keys: bool,
@@ -101,7 +101,7 @@ impl Preset {
     /// # Errors
     ///
     /// None in practice: a test reads every preset.
-    pub fn workload(&self) -> Result<Workload, WorkloadError> {
+    pub fn workload(&self) -> Result<ImportedWorkload, WorkloadError> {
         let text = format!("{}\nrecordcount=1000", self.properties);
         let title = self.title.english();
         let name = title.split_once(':').map_or(title, |(name, _)| name);
@@ -109,15 +109,15 @@ impl Preset {
     }
 }
 
-/// Finds a built-in workload by its name, such as `ycsb-f` or `YCSB F`. Returns `None` for an unknown name.
+/// Finds a built-in workload by its name, such as `ycsb-f` or `YCSB_COMMENT F`. Returns `None` for an unknown name.
 ///
 /// # Errors
 ///
 /// Refuses YCSB E, which reads ranges of keys.
-pub fn preset(name: &str) -> Option<Result<Workload, WorkloadError>> {
+pub fn preset(name: &str) -> Option<Result<ImportedWorkload, WorkloadError>> {
     let name = name.trim().to_lowercase().replace(' ', "-");
     if name == "ycsb-e" {
-        return Some(Err(ycsb::no_scans(None)));
+        return Some(Err(ycsb::scans_error(None)));
     }
     PRESETS.iter().find(|preset| preset.name == name).map(Preset::workload)
 }
@@ -128,7 +128,7 @@ pub fn preset(name: &str) -> Option<Result<Workload, WorkloadError>> {
 /// # Errors
 ///
 /// Names the line that cannot be parsed, or that needs a feature that this store lacks.
-pub fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
+pub fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
     read_with(name, text, None)
 }
 
@@ -137,7 +137,11 @@ pub fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
 /// # Errors
 ///
 /// The errors of [`read`].
-pub fn read_with(name: &str, text: &str, profile: Option<&str>) -> Result<Workload, WorkloadError> {
+pub fn read_with(
+    name: &str,
+    text: &str,
+    profile: Option<&str>,
+) -> Result<ImportedWorkload, WorkloadError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let workload = if stress::is_stress(text) && !ycsb::has_property(text) {
         stress::read(name, text, profile)
@@ -151,15 +155,15 @@ pub fn read_with(name: &str, text: &str, profile: Option<&str>) -> Result<Worklo
     Ok(workload)
 }
 
-impl Workload {
-    /// Returns the settings to use for a run whose current workload is `present`. The run keeps its rate, its number of
+impl ImportedWorkload {
+    /// Returns the settings to use for a run whose current workload is `current`. The run keeps its rate, its number of
     /// clients and its number of keys, unless the benchmark specifies them.
-    pub fn over(&self, present: &Workload) -> Workload {
-        let Given { rate, clients, keys } = self.given;
+    pub fn apply_to(&self, current: &Workload) -> Workload {
+        let SpecifiedFields { rate, clients, keys } = self.specified;
         let mut settings = self.settings.clone();
-        settings.rate = if rate { settings.rate } else { present.rate };
-        settings.clients = if clients { settings.clients } else { present.clients };
-        settings.keys = if keys { settings.keys } else { present.keys };
+        settings.rate = if rate { settings.rate } else { current.rate };
+        settings.clients = if clients { settings.clients } else { current.clients };
+        settings.keys = if keys { settings.keys } else { current.keys };
         settings
     }
 }
@@ -176,7 +180,7 @@ impl WorkloadError {
 }
 
 /// Limits a value to `most`, and adds a note if it was larger.
-fn limited(name: &str, value: f64, most: f64, notes: &mut Vec<String>) -> f64 {
+fn clamp_with_note(name: &str, value: f64, most: f64, notes: &mut Vec<String>) -> f64 {
     if value > most {
         notes.push(text!("{name} is {value}, but the maximum here is {most}."));
     }

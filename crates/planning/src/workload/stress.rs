@@ -8,7 +8,7 @@ use ringside_language::text;
 use ringside_random::Popularity;
 use ringside_sorted::SortedMap;
 
-use super::{Given, Workload, WorkloadError, limited};
+use super::{ImportedWorkload, SpecifiedFields, WorkloadError, clamp_with_note};
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
 /// The beginning of a command.
@@ -30,7 +30,7 @@ struct Query<'text> {
 }
 
 /// A command that gives the mix of operations, with its continuation lines joined.
-struct Mix {
+struct MixCommand {
     line: u32,
     command: String,
 }
@@ -57,11 +57,13 @@ pub(super) fn read(
     name: &str,
     text: &str,
     profile: Option<&str>,
-) -> Result<Workload, WorkloadError> {
+) -> Result<ImportedWorkload, WorkloadError> {
     let in_profile = |error| WorkloadError { line: None, reason: text!("its profile: {error}") };
-    let queries =
-        profile.map_or_else(|| queries(text), |profile| queries(profile).map_err(in_profile))?;
-    let Some(Mix { line, command }) = last_mix(text) else {
+    let queries = profile.map_or_else(
+        || parse_queries(text),
+        |profile| parse_queries(profile).map_err(in_profile),
+    )?;
+    let Some(MixCommand { line, command }) = last_mix(text) else {
         let reason = text!(
             "the profile does not say how often each query runs: give its command line, or add it \
              as a comment, such as # cassandra-stress user profile=this.yaml \
@@ -70,7 +72,7 @@ pub(super) fn read(
         return Err(WorkloadError { line: None, reason: reason.to_owned() });
     };
     let error = |reason: String| WorkloadError::at(line, reason);
-    let (ops, rest) = ratios(&command).ok_or_else(|| {
+    let (ops, other_options) = split_ratios(&command).ok_or_else(|| {
         error(text!("the list of ratios in this command is not closed").to_owned())
     })?;
     let [mut reads, mut writes, mut deletes] = [0.0; 3];
@@ -81,31 +83,31 @@ pub(super) fn read(
         let weight = weight.ok_or_else(|| {
             error(text!("{part} is not a ratio, such as insert=1", part = part.trim()))
         })?;
-        match statement(operation, &queries, line)? {
+        match classify_operation(operation, &queries, line)? {
             Statement::Read => reads += weight,
             Statement::Write => writes += weight,
             Statement::Delete => deletes += weight,
         }
     }
-    let all = reads + writes + deletes;
-    if all == 0.0 {
+    let total = reads + writes + deletes;
+    if total == 0.0 {
         return Err(error(text!("no operation has a share above 0").to_owned()));
     }
     let mut notes = vec![text!("The mix comes from line {line}: {ops}.")];
     let mut workload = Workload {
         on: true,
-        read_share: reads / all,
-        delete_share: if reads < all { deletes / (writes + deletes) } else { 0.0 },
+        read_share: reads / total,
+        delete_share: if reads < total { deletes / (writes + deletes) } else { 0.0 },
         distribution: Distribution::Uniform,
         shared_keys: true,
         ..Workload::default()
     };
-    let given = options(&rest, &mut workload, &mut notes).map_err(error)?;
-    Ok(Workload { name: name.to_owned(), settings: workload, notes, given })
+    let specified = apply_options(&other_options, &mut workload, &mut notes).map_err(error)?;
+    Ok(ImportedWorkload { name: name.to_owned(), settings: workload, notes, specified })
 }
 
 /// Returns the kind of statement for an operation that is named in the ratios.
-fn statement(
+fn classify_operation(
     operation: &str,
     queries: &SortedMap<&str, Query<'_>>,
     line: u32,
@@ -136,13 +138,13 @@ fn statement(
 }
 
 /// Reads the section `queries` of a profile: each query is a name with its CQL below.
-fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
+fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
     let mut queries: SortedMap<&str, Query<'_>> = SortedMap::new();
-    let mut is_inside = false;
+    let mut in_queries = false;
     // The indentation of the query names, and the name of the current query.
-    let (mut column, mut latest) = (None, "");
+    let (mut name_indent, mut current_name) = (None, "");
     // Whether the CQL begins on the next line.
-    let mut is_below = false;
+    let mut cql_on_next_line = false;
     for (line, text) in (1..).zip(text.lines()) {
         let content = text.trim_start();
         if content.is_empty() || content.starts_with('#') {
@@ -150,38 +152,38 @@ fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
         }
         let indent = text.len() - content.len();
         if indent == 0 {
-            is_inside = text.starts_with("queries:");
+            in_queries = text.starts_with("queries:");
             let rest = text.split_once(':').map_or("", |(_, rest)| rest).trim();
-            if is_inside && !rest.is_empty() && !rest.starts_with('#') {
+            if in_queries && !rest.is_empty() && !rest.starts_with('#') {
                 let reason = text!("write each query name on its own line");
                 return Err(WorkloadError::at(line, reason));
             }
             continue;
         }
-        if !is_inside {
+        if !in_queries {
             continue;
         }
-        let column = *column.get_or_insert(indent);
+        let name_indent = *name_indent.get_or_insert(indent);
         let value = content.split_once(':').map(|(name, value)| (name.trim(), value.trim()));
         match value {
             Some((name, value))
-                if indent == column && (value.is_empty() || value.starts_with('#')) =>
+                if indent == name_indent && (value.is_empty() || value.starts_with('#')) =>
             {
-                (latest, is_below) = (name, false);
+                (current_name, cql_on_next_line) = (name, false);
                 queries.insert(name, Query { line, cql: None });
             }
-            _ if indent == column => {
+            _ if indent == name_indent => {
                 let reason = text!("write each query name on its own line");
                 return Err(WorkloadError::at(line, reason));
             }
             _ => {
                 let cql = match value {
-                    _ if is_below => content,
+                    _ if cql_on_next_line => content,
                     Some(("cql", value)) => value,
                     _ => continue,
                 };
-                is_below = cql.is_empty() || cql.starts_with(['|', '>']);
-                if let (false, Some(query)) = (is_below, queries.get_mut(latest)) {
+                cql_on_next_line = cql.is_empty() || cql.starts_with(['|', '>']);
+                if let (false, Some(query)) = (cql_on_next_line, queries.get_mut(current_name)) {
                     query.cql = Some(cql.trim_matches(['"', '\'']));
                 }
             }
@@ -193,28 +195,28 @@ fn queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
 /// Finds the last command with explicit ratios, or else the last command that implies them. Explicit ratios win because
 /// a plain `write` often only fills the table. A command may continue over several lines. A command in a comment is
 /// used only if there is no other.
-fn last_mix(text: &str) -> Option<Mix> {
+fn last_mix(text: &str) -> Option<MixCommand> {
     last_mix_among(text, |line| !line.trim_start().starts_with('#'))
         .or_else(|| last_mix_among(text, |_| true))
 }
 
-fn last_mix_among(text: &str, counts: fn(&str) -> bool) -> Option<Mix> {
+fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
     let mut lines = (1..).zip(text.lines());
-    let (mut stated, mut implied) = (None, None);
+    let (mut with_ratios, mut with_implied_ratios) = (None, None);
     while let Some((line, text)) = lines.next() {
-        if !text.contains(COMMAND) || !counts(text) {
+        if !text.contains(COMMAND) || !is_eligible(text) {
             continue;
         }
         let mut command = text.trim_end().to_owned();
         while command.ends_with('\\') {
             command.pop();
-            let Some((_, more)) = lines.next() else { break };
-            command += more.trim_start_matches(['#', ' ', '\t']).trim_end();
+            let Some((_, next_line)) = lines.next() else { break };
+            command += next_line.trim_start_matches(['#', ' ', '\t']).trim_end();
         }
         // Remove the backslashes and quotes that protect parentheses from the shell.
         command.retain(|letter| !matches!(letter, '\\' | '"' | '\''));
         if command.contains("ops(") || command.contains("ratio(") {
-            stated = Some(Mix { line, command });
+            with_ratios = Some(MixCommand { line, command });
             continue;
         }
         let verb =
@@ -225,68 +227,69 @@ fn last_mix_among(text: &str, counts: fn(&str) -> bool) -> Option<Mix> {
             Some("mixed") => " ratio(read=1,write=1)",
             _ => continue,
         };
-        implied = Some(Mix { line, command });
+        with_implied_ratios = Some(MixCommand { line, command });
     }
-    stated.or(implied)
+    with_ratios.or(with_implied_ratios)
 }
 
 /// Splits a command into its ratios and everything else.
-fn ratios(command: &str) -> Option<(&str, String)> {
+fn split_ratios(command: &str) -> Option<(&str, String)> {
     let (before, after) = command.split_once("ops(").or_else(|| command.split_once("ratio("))?;
     let (ratios, rest) = after.split_once(')')?;
     Some((ratios, format!("{before} {rest}")))
 }
 
 /// Applies a command's options to `workload`, and adds a note that lists the ignored options.
-fn options(
+fn apply_options(
     command: &str,
     workload: &mut Workload,
     notes: &mut Vec<String>,
-) -> Result<Given, String> {
-    let mut given = Given::default();
-    let mut without_effect = Vec::new();
+) -> Result<SpecifiedFields, String> {
+    let mut specified = SpecifiedFields::default();
+    let mut ignored = Vec::new();
     let words = command.split_once(COMMAND).map_or("", |(_, options)| options).split_whitespace();
     for word in words {
         let (name, value) = word.split_once('=').unwrap_or((word, ""));
-        let number = |value: &str| count(value).ok_or_else(|| text!("{word} has no number"));
+        let number = |value: &str| parse_count(value).ok_or_else(|| text!("{word} has no number"));
         match name {
             "threads" => {
                 let clients = number(value)?.max(1.0);
-                workload.clients = limited(name, clients, MAX_CLIENTS.into(), notes) as u16;
-                given.clients = true;
+                workload.clients = clamp_with_note(name, clients, MAX_CLIENTS.into(), notes) as u16;
+                specified.clients = true;
             }
             "throttle" | "fixed" => {
                 let rate = number(value.trim_end_matches("/s"))?;
                 if rate > 0.0 {
-                    workload.rate = limited(name, rate, MAX_RATE, notes);
-                    given.rate = true;
+                    workload.rate = clamp_with_note(name, rate, MAX_RATE, notes);
+                    specified.rate = true;
                 }
             }
             // A range, as in seq=1..10M and dist=gaussian(1..10M,5), or a single key, as in dist=fixed(7).
             "seq" | "dist" => {
                 let range = value.rsplit('(').next().unwrap_or_default();
                 let range = range.split([',', ')']).next().unwrap_or_default();
-                let only = if name == "seq" { "1" } else { range };
-                let (first, last) = range.split_once("..").unwrap_or((only, range));
+                let default_first = if name == "seq" { "1" } else { range };
+                let (first, last) = range.split_once("..").unwrap_or((default_first, range));
                 let keys = (number(last)? - number(first)? + 1.0).max(1.0);
-                workload.keys = limited(name, keys, Popularity::MAX_KEYS.into(), notes) as u32;
-                given.keys = true;
+                workload.keys =
+                    clamp_with_note(name, keys, Popularity::MAX_KEYS.into(), notes) as u32;
+                specified.keys = true;
                 if name == "dist" && keys > 1.0 && !value.to_lowercase().starts_with("uniform") {
                     notes.push(text!("All keys are equally popular here, instead of {value}."));
                 }
             }
             "user" | "mixed" | "read" | "write" | "profile" | "-rate" | "-pop" => {}
-            _ => without_effect.push(word),
+            _ => ignored.push(word),
         }
     }
-    if !without_effect.is_empty() {
-        notes.push(text!("Ignored here: {names}.", names = without_effect.join(", ")));
+    if !ignored.is_empty() {
+        notes.push(text!("Ignored here: {names}.", names = ignored.join(", ")));
     }
-    Ok(given)
+    Ok(specified)
 }
 
 /// Reads a number that may end with K, M or B, for thousands, millions and billions.
-fn count(text: &str) -> Option<f64> {
+fn parse_count(text: &str) -> Option<f64> {
     let text = text.trim().to_lowercase();
     let factor = match text.chars().last()? {
         'k' => 1e3,

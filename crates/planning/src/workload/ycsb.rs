@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use ringside_language::text;
 use ringside_random::Popularity;
 
-use super::{Given, Workload, WorkloadError, limited};
+use super::{ImportedWorkload, SpecifiedFields, WorkloadError, clamp_with_note};
 use ringside_lab::format::percent;
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
 /// The exponent of YCSB's Zipf distributions.
-const ZIPF: f64 = 0.99;
+const ZIPF_EXPONENT: f64 = 0.99;
 
 /// The share of operations that go to YCSB's most popular item. YCSB draws from a Zipf distribution over ten billion
 /// items, and then scatters the items over the keys (`ScrambledZipfianGenerator`).
-const FIRST_OF_TEN_BILLION: f64 = 1.0 / 26.469_028;
+const TOP_ITEM_SHARE: f64 = 1.0 / 26.469_028;
 
 /// The properties that have a meaning here. YCSB and its bindings have many others.
-const READ: [&str; 11] = [
+const SUPPORTED_PROPERTIES: [&str; 11] = [
     "hotspotdatafraction",
     "hotspotopnfraction",
     "insertproportion",
@@ -58,9 +58,9 @@ impl<'text> Properties<'text> {
         Ok(Self(properties))
     }
 
-    /// Returns a number that is zero or greater, or `missing` if the file does not have it.
-    fn number(&self, name: &str, missing: f64) -> Result<f64, WorkloadError> {
-        let Some(&(line, value)) = self.0.get(name) else { return Ok(missing) };
+    /// Returns a number that is zero or greater, or `default` if the file does not have it.
+    fn number(&self, name: &str, default: f64) -> Result<f64, WorkloadError> {
+        let Some(&(line, value)) = self.0.get(name) else { return Ok(default) };
         let number = value.parse().ok().filter(|number: &f64| number.is_finite() && *number >= 0.0);
         number.ok_or_else(|| {
             let reason = text!("{name} must be a number of 0 or more, not {value}");
@@ -68,8 +68,8 @@ impl<'text> Properties<'text> {
         })
     }
 
-    fn share(&self, name: &str, missing: f64) -> Result<f64, WorkloadError> {
-        let share = self.number(name, missing)?;
+    fn share(&self, name: &str, default: f64) -> Result<f64, WorkloadError> {
+        let share = self.number(name, default)?;
         match self.0.get(name) {
             Some((line, _)) if share > 1.0 => {
                 let reason = text!("{name} must be from 0 to 1, not {share}");
@@ -81,7 +81,7 @@ impl<'text> Properties<'text> {
 
     /// Lists the properties that are ignored here. Fails for another workload class, for scans, and for a name that
     /// looks like a misspelling of a supported property.
-    fn without_effect(&self) -> Result<Vec<&'text str>, WorkloadError> {
+    fn ignored_names(&self) -> Result<Vec<&'text str>, WorkloadError> {
         if let Some((line, value)) = self
             .0
             .get("workload")
@@ -90,18 +90,18 @@ impl<'text> Properties<'text> {
             return Err(WorkloadError::at(*line, text!("{value} is not a YCSB core workload")));
         }
         if self.number("scanproportion", 0.0)? > 0.0 {
-            return Err(no_scans(self.0.get("scanproportion").map(|property| property.0)));
+            return Err(scans_error(self.0.get("scanproportion").map(|property| property.0)));
         }
         let mut names = Vec::new();
-        for (&name, &(line, _)) in
-            self.0.iter().filter(|property| !READ.contains(property.0) && *property.0 != "workload")
-        {
+        for (&name, &(line, _)) in self.0.iter().filter(|property| {
+            !SUPPORTED_PROPERTIES.contains(property.0) && *property.0 != "workload"
+        }) {
             let lower = name.to_lowercase();
-            let is_near = |known: &&str| {
+            let is_similar = |known: &&str| {
                 known.len().abs_diff(lower.len()) < 3
                     && strsim::osa_distance(known, &lower) <= known.len() / 6
             };
-            let meant = READ.into_iter().find(is_near);
+            let meant = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
             // Forks of YCSB add other operations, which are harmless as long as their share is zero.
             let is_share = lower.ends_with("proportion") && !lower.contains('.');
             if meant.is_some() || (is_share && self.number(name, 0.0) != Ok(0.0)) {
@@ -128,8 +128,8 @@ impl<'text> Properties<'text> {
         };
         Ok(match name {
             "uniform" => Distribution::Uniform,
-            "zipfian" => Distribution::Zipf { exponent: ZIPF },
-            "latest" => Distribution::Latest { exponent: ZIPF },
+            "zipfian" => Distribution::Zipf { exponent: ZIPF_EXPONENT },
+            "latest" => Distribution::Latest { exponent: ZIPF_EXPONENT },
             "hotspot" => Distribution::Hotspot {
                 keys: self.share("hotspotdatafraction", 0.2)?,
                 operations: self.share("hotspotopnfraction", 0.8)?,
@@ -148,11 +148,11 @@ impl<'text> Properties<'text> {
 pub(super) fn has_property(text: &str) -> bool {
     let mut names =
         text.lines().filter_map(|line| line.trim_start().split(['=', ' ', '\t']).next());
-    names.any(|name| READ.contains(&name))
+    names.any(|name| SUPPORTED_PROPERTIES.contains(&name))
 }
 
 /// Returns the error for a workload with scans. `line` is `None` for a preset.
-pub(super) fn no_scans(line: Option<u32>) -> WorkloadError {
+pub(super) fn scans_error(line: Option<u32>) -> WorkloadError {
     let reason = text!(
         "scans are not supported, because this store hashes its keys and can only read single keys"
     );
@@ -160,9 +160,9 @@ pub(super) fn no_scans(line: Option<u32>) -> WorkloadError {
 }
 
 /// Reads a YCSB workload. Missing properties get YCSB's defaults.
-pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
+pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
     let properties = Properties::read(text)?;
-    let without_effect = properties.without_effect()?;
+    let ignored = properties.ignored_names()?;
     let reads = properties.number("readproportion", 0.95)?;
     let updates = properties.number("updateproportion", 0.05)?;
     let inserts = properties.number("insertproportion", 0.0)?;
@@ -172,59 +172,61 @@ pub(super) fn read(name: &str, text: &str) -> Result<Workload, WorkloadError> {
         let reason = text!("no operation has a share above 0").to_owned();
         return Err(WorkloadError { line: None, reason });
     }
-    let of_puts = |share: f64| if puts > 0.0 { share / puts } else { 0.0 };
+    let share_of_puts = |share: f64| if puts > 0.0 { share / puts } else { 0.0 };
     let [keys, rate, clients] = [
         properties.number("recordcount", 0.0)?,
         properties.number("target", 0.0)?,
         properties.number("threadcount", 0.0)?,
     ];
     let mut notes = Vec::new();
-    let given = Given { rate: rate > 0.0, clients: clients >= 1.0, keys: keys >= 1.0 };
+    let specified =
+        SpecifiedFields { rate: rate > 0.0, clients: clients >= 1.0, keys: keys >= 1.0 };
     let mut workload = Workload {
         on: true,
         read_share: reads / (reads + puts),
-        modify_share: of_puts(modifies),
+        modify_share: share_of_puts(modifies),
         // Rounding could otherwise push the sum of the two shares above 1.
-        insert_share: of_puts(inserts).min(1.0 - of_puts(modifies)),
+        insert_share: share_of_puts(inserts).min(1.0 - share_of_puts(modifies)),
         distribution: properties.distribution()?,
         // In YCSB, all clients share all keys.
         shared_keys: true,
         ..Workload::default()
     };
-    if given.keys {
+    if specified.keys {
         workload.keys =
-            limited("recordcount", keys, Popularity::MAX_KEYS.into(), &mut notes) as u32;
+            clamp_with_note("recordcount", keys, Popularity::MAX_KEYS.into(), &mut notes) as u32;
     }
-    if given.rate {
-        workload.rate = limited("target", rate, MAX_RATE, &mut notes);
+    if specified.rate {
+        workload.rate = clamp_with_note("target", rate, MAX_RATE, &mut notes);
     }
-    if given.clients {
-        workload.clients = limited("threadcount", clients, MAX_CLIENTS.into(), &mut notes) as u16;
+    if specified.clients {
+        workload.clients =
+            clamp_with_note("threadcount", clients, MAX_CLIENTS.into(), &mut notes) as u16;
     }
-    notes.extend(differences(&workload, given));
-    if !without_effect.is_empty() {
-        notes.push(text!("Ignored here: {names}.", names = without_effect.join(", ")));
+    notes.extend(describe_differences(&workload, specified));
+    if !ignored.is_empty() {
+        notes.push(text!("Ignored here: {names}.", names = ignored.join(", ")));
     }
-    Ok(Workload { name: name.to_owned(), settings: workload, notes, given })
+    Ok(ImportedWorkload { name: name.to_owned(), settings: workload, notes, specified })
 }
 
 /// Describes how the workload behaves differently here than in YCSB.
-fn differences(workload: &Workload, given: Given) -> Vec<String> {
-    let empty = if workload.read_share < 1.0 {
+fn describe_differences(workload: &Workload, specified: SpecifiedFields) -> Vec<String> {
+    let empty_keys_note = if workload.read_share < 1.0 {
         text!("All keys are empty at first: a read finds nothing until its key is written.")
     } else {
         text!("The workload has no writes, so all keys stay empty and every read finds nothing.")
     };
-    let mut notes = vec![empty.to_owned()];
-    if let (true, Distribution::Zipf { exponent }) = (given.keys, workload.distribution)
+    let mut notes = vec![empty_keys_note.to_owned()];
+    if let (true, Distribution::Zipf { exponent }) = (specified.keys, workload.distribution)
         && let Ok(popularity) = Popularity::zipf(workload.keys, exponent)
     {
-        let theirs = FIRST_OF_TEN_BILLION + (1.0 - FIRST_OF_TEN_BILLION) / f64::from(workload.keys);
+        let ycsb_share = TOP_ITEM_SHARE + (1.0 - TOP_ITEM_SHARE) / f64::from(workload.keys);
         notes.push(text!(
             "The most popular key gets {here} of the operations here, but {there} in YCSB, which \
              draws from ten billion items and scatters them over the keys.",
             here = percent(popularity.share(0)),
-            there = percent(theirs)
+            there = percent(ycsb_share)
         ));
     }
     notes

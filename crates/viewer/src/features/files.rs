@@ -59,7 +59,7 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
         Ok(text) => text,
         Err(error) => return session.refuse_file(&name, &error.to_string()),
     };
-    match FileKind::of(&text) {
+    match FileKind::detect(&text) {
         FileKind::Scenario => open_scenario(session, &name, &text),
         FileKind::Workload | FileKind::Latencies if looks_like_example(&text) => {
             session.post(ExampleMessage::OpenFile(name, text));
@@ -94,7 +94,7 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
         Err(error) => return session.refuse_file(name, &error.to_string()),
     };
     session.complete_seek();
-    let run_workload = workload.over(session.lab().workload());
+    let run_workload = workload.apply_to(session.lab().workload());
     if session.act(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");
         session.notify(Notice::done(text!("{name} is now the workload. {notes}")));

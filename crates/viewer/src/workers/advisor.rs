@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_planning::advisor::{Advice, Advisor, AdvisorSlo, Deployment};
 use ringside_planning::latencies;
 use ringside_planning::latencies::{
-    Format, LatencyData, Models, Note, Options, Setting, Setup, Unit, Unread,
+    Format, LatencyData, LatencyFileError, Models, Note, Options, Setting, Setup, Unit,
 };
 use serde::{Deserialize, Serialize};
 
@@ -83,12 +83,12 @@ pub struct FileContent {
     /// Whether the times are round trips or parts of round trips, so that it matters how they were measured.
     pub has_round_trips: bool,
     /// The latency models, or the error that says which information is still missing.
-    pub models: Result<Models, Unread>,
+    pub models: Result<Models, LatencyFileError>,
 }
 
 impl FileContent {
     /// Returns empty content for a file that cannot be read until the user answers a question.
-    pub fn with_question(question: Unread) -> Self {
+    pub fn with_question(question: LatencyFileError) -> Self {
         let tags = if question.setting == Some(Setting::Tag) {
             question.choices.clone()
         } else {
@@ -126,7 +126,7 @@ impl FileJob {
                 tags: latencies.tags(),
                 has_round_trips: matches!(latencies.content, LatencyData::Measured(_)),
                 models: latencies.models(&self.setup),
-                found: latencies.found,
+                found: latencies.summary,
                 notes: latencies.notes,
             }),
             // If a setting may have caused the error, keep the file, so that the user can change the setting.

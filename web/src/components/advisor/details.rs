@@ -94,7 +94,7 @@ fn percentiles(advice: &Advice, row: &AdviceRow) -> Html {
                     </tr>
                 </thead>
                 <tbody>
-                    { lines(&row.whole, "") }
+                    { lines(&row.all_up, "") }
                     if let Some(degraded) = &row.degraded {
                         { lines(degraded, &down) }
                     }

@@ -36,7 +36,7 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
 
 fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let point = |(row, ms): (&AdviceRow, f64)| {
-        let value = row.whole.p_stale.high;
+        let value = row.all_up.p_stale.high;
         let label =
             quorum_of(row).filter(|quorum| row.is_on_front || Some(*quorum) == selected).map(sizes);
         let at = ms.max(LEAST_MS);
@@ -44,7 +44,7 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     };
     // The selected one is first, so that it keeps its label.
     let rows = |is_selected| {
-        advice.slowness().filter(move |(row, _)| (quorum_of(row) == selected) == is_selected)
+        advice.total_latencies().filter(move |(row, _)| (quorum_of(row) == selected) == is_selected)
     };
     let points: Vec<Point> = rows(true).chain(rows(false)).map(point).collect();
     let latencies = || points.iter().map(|point| point.at);

@@ -133,7 +133,7 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
         .filter(|assumption| !assumption.is_empty());
     let notes = || content.notes.iter().chain(models.iter().flat_map(|models| &models.notes));
     let question = content.models.as_ref().err().map(|error| &error.reason);
-    let problems = notes().filter(|note| note.is_doubt).map(|note| &note.message).chain(question);
+    let problems = notes().filter(|note| note.is_warning).map(|note| &note.message).chain(question);
     let problem = |message: &String| {
         let end = if message.ends_with('?') { "" } else { "." };
         html! { <p class="advisor-problem" role="alert">{ shortened_message(&format!("{}: {message}{end}", job.name)) }</p> }
@@ -149,7 +149,7 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
             <details>
                 <summary>{ text!("Assumptions") }</summary>
                 <ul class="advisor-notes">
-                    { for notes().filter(|note| !note.is_doubt).map(item) }
+                    { for notes().filter(|note| !note.is_warning).map(item) }
                     { for assumed.map(|assumption| html! { <li>{ assumption }</li> }) }
                 </ul>
                 if splittings.len() > 1 {

@@ -50,7 +50,7 @@ fn unmeasured(cell: &mut Cell) {
 
 /// Lists the shares of fresh reads at the times after a write that the SLO names.
 fn later(row: &AdviceRow) -> impl Iterator<Item = &FreshAfter> {
-    row.whole.p_fresh.iter().filter(|fresh| fresh.t_ms > 0.0)
+    row.all_up.p_fresh.iter().filter(|fresh| fresh.t_ms > 0.0)
 }
 
 fn heads(advice: &Advice) -> Vec<Head> {
@@ -71,7 +71,7 @@ fn heads(advice: &Advice) -> Vec<Head> {
 }
 
 fn cells(row: &AdviceRow, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cell> {
-    let whole = &row.whole;
+    let whole = &row.all_up;
     let at_once = whole.p_fresh.iter().find(|fresh| fresh.t_ms <= 0.0);
     let old = at_once.map(|fresh| (1.0 - fresh.share.high, 1.0 - fresh.share.low));
     let p99_ms = [whole.read_ms, whole.write_ms].map(|percentiles| percentiles.p99.map(span));

@@ -129,7 +129,7 @@ fn summary(advice: &Advice) -> String {
     };
     let (n, r, w) = (best.facts.n, best.facts.r, best.facts.w);
     count!(
-        advice.met() as u64,
+        advice.passing_count() as u64,
         "# choice meets the SLO: N = {n}, R = {r}, W = {w}.",
         "# choices meet the SLO. The cheapest is N = {n}, R = {r}, W = {w}."
     )

@@ -92,7 +92,7 @@ fn workloads(runtime: &Runtime, workload: &Workload) -> Html {
     let choices: Vec<Choice> = other.into_iter().chain(presets).collect();
     let on_choose = Callback::from(change(runtime, workload, |workload, name: String| {
         if let Some(Ok(preset_workload)) = workload::preset(&name) {
-            *workload = preset_workload.over(workload);
+            *workload = preset_workload.apply_to(workload);
         }
     }));
     html! {
@@ -104,7 +104,7 @@ fn workloads(runtime: &Runtime, workload: &Workload) -> Html {
 fn preset_of(workload: &Workload) -> Option<&'static Preset> {
     PRESETS.iter().find(|preset| {
         preset.workload().is_ok_and(|preset_workload| {
-            Workload { on: workload.on, keys: workload.keys, ..preset_workload.over(workload) }
+            Workload { on: workload.on, keys: workload.keys, ..preset_workload.apply_to(workload) }
                 == *workload
         })
     })
@@ -134,7 +134,7 @@ mod tests {
         for preset in &PRESETS {
             let workload = preset.workload().expect("it can be read");
             let applied =
-                workload.over(&Workload { rate: 500.0, clients: 9, ..Workload::default() });
+                workload.apply_to(&Workload { rate: 500.0, clients: 9, ..Workload::default() });
             let other = Workload { on: false, keys: 5, ..applied.clone() };
             assert_eq!(
                 [&applied, &other].map(|workload| preset_of(workload).map(|preset| preset.name)),

@@ -19,7 +19,7 @@ fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
     let other_run = twins::other_run(viewer);
     let answers = other_run.map(Companion::compared_in_english);
     let other = other_run.map(|companion| companion.timeline().lab()).zip(answers.as_ref());
-    let subject = Subject { run: viewer.lab(), other, base: Some(&url::without_parameters()) };
+    let subject = Subject { run: viewer.lab(), other, base_url: Some(&url::without_parameters()) };
     ringside_planning::report::report(&subject, format)
 }
 

@@ -3,7 +3,7 @@
 use ringside_language::text;
 
 use crate::latencies::Unit;
-use crate::latencies::series::{has_word, words};
+use crate::latencies::series::{has_word, split_words};
 use crate::latencies::sheet::{SheetRow, quoted};
 
 /// The names of the four legs, in the order of a table without a header.
@@ -43,27 +43,28 @@ impl Column {
 }
 
 /// Returns the columns that a header names. Columns with other names are left out if every leg has its own.
-pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
+pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, String> {
     let mut columns: Vec<Column> = Vec::new();
     for cell in row {
-        let column = match column(cell) {
+        let column = match parse_column_name(cell) {
             Some(column) => column,
-            None if SUMMARIES.contains(&&*cell.to_lowercase()) => return Err(of_summary(cell)),
+            None if SUMMARIES.contains(&&*cell.to_lowercase()) => return Err(summary_error(cell)),
             None => Column { left_out: Some(quoted(cell)), ..Column::new(&[], None) },
         };
-        let twice =
+        let duplicate_leg =
             column.legs.iter().find(|leg| columns.iter().any(|other| other.legs.contains(leg)));
-        if let Some(leg) = twice {
+        if let Some(leg) = duplicate_leg {
             return Err(text!("leg {leg} has a second column"));
         }
         columns.push(column);
     }
-    let without = LEGS.iter().find(|leg| !columns.iter().any(|column| column.legs.contains(leg)));
-    match (without, columns.iter().find_map(|column| column.left_out.as_ref())) {
+    let missing_leg =
+        LEGS.iter().find(|leg| !columns.iter().any(|column| column.legs.contains(leg)));
+    match (missing_leg, columns.iter().find_map(|column| column.left_out.as_ref())) {
         (None, _) => Ok(columns),
         (Some(leg), None) => Err(text!("leg {leg} has no column")),
         (Some(_), Some(name)) => Err(match row.iter().find(|cell| is_summary(cell)) {
-            Some(cell) => of_summary(cell),
+            Some(cell) => summary_error(cell),
             None => text!(
                 "{name} is not a time or a known column name: use w, a, r and s (or w and ars) for \
                  one-way delays; latency_ms (or read_ms and write_ms) for operations; or add a \
@@ -74,7 +75,7 @@ pub(super) fn named(row: &[String]) -> Result<Vec<Column>, String> {
 }
 
 /// Returns the error message for a summary column.
-fn of_summary(cell: &str) -> String {
+fn summary_error(cell: &str) -> String {
     text!(
         "{cell} is a summary column, but a prediction needs each measured delay, one per line",
         cell = quoted(cell)
@@ -94,16 +95,17 @@ pub(in crate::latencies) fn is_one_way(name: &str) -> bool {
 /// Whether a column's name says "one way", or names specific legs. A bare unit does not count.
 pub(in crate::latencies) fn is_leg(name: &str) -> bool {
     is_one_way(name)
-        || column(name).is_some_and(|column| (1..LEGS.len()).contains(&column.legs.len()))
+        || parse_column_name(name)
+            .is_some_and(|column| (1..LEGS.len()).contains(&column.legs.len()))
 }
 
 /// Reads the name of a column, such as `w`, `ars_ms`, `R (s)`, `us` or `one_way_ms`.
-fn column(cell: &str) -> Option<Column> {
+fn parse_column_name(cell: &str) -> Option<Column> {
     let name = cell.trim().to_lowercase();
     if is_one_way(&name) {
         return Some(Column::new(&LEGS, Unit::in_name(&name)));
     }
-    let mut words = words(&name);
+    let mut words = split_words(&name);
     let Some(first) = words.next() else { return name.is_empty().then(|| Column::new(&[], None)) };
     let legs: &[char] = match first {
         "w" => &['w'],
@@ -121,9 +123,9 @@ fn column(cell: &str) -> Option<Column> {
 }
 
 /// Infers the columns of a table without a header from its first row.
-pub(super) fn headless(row: &SheetRow) -> Result<Vec<Column>, String> {
-    let filled = row.filled().last().map_or(0, |(last, _)| last + 1);
-    match (row.width(), filled) {
+pub(super) fn without_header(row: &SheetRow) -> Result<Vec<Column>, String> {
+    let filled_width = row.non_empty_cells().last().map_or(0, |(last, _)| last + 1);
+    match (row.width(), filled_width) {
         (1, _) | (_, 1) => Ok(vec![Column::new(&LEGS, None)]),
         (4, _) | (_, 4) => {
             Ok([&['w'], &['a'], &['r'], &['s']].map(|legs| Column::new(legs, None)).into())

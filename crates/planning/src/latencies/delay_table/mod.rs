@@ -17,10 +17,10 @@ use ringside_lab::format::joined;
 use ringside_language::{count, text};
 use ringside_staleness::pbs::{Delay, Legs};
 
-use super::reading::{Reading, UnitSource};
+use super::parse_log::{ParseLog, UnitSource};
 use super::sheet::{self, DecimalMark, Sheet, SheetRow, quoted};
-use super::{Format, Latencies, Note, Options, Setting, Unit, Unread};
-use columns::{Column, LEGS, headless, named};
+use super::{Format, Latencies, LatencyFileError, Note, Options, Setting, Unit};
+use columns::{Column, LEGS, from_header, without_header};
 pub(super) use columns::{is_leg, is_one_way, is_summary};
 
 /// The maximum number of delays in a table, over all of its columns.
@@ -28,7 +28,7 @@ const DELAYS_MAX: u32 = 4_000_000;
 
 /// Whether these column names are the header of a table of delays.
 pub(super) fn is_header(names: &[String]) -> bool {
-    named(names).is_ok()
+    from_header(names).is_ok()
 }
 
 /// Reads the delays of the four legs.
@@ -36,43 +36,46 @@ pub(super) fn is_header(names: &[String]) -> bool {
 /// # Errors
 ///
 /// Names the first invalid line and its problem, or the last line if something is missing.
-pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread> {
-    let (mut columns, above) = columns(sheet)?;
-    let body = || sheet.rows().skip(above);
+pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, LatencyFileError> {
+    let (mut columns, header_rows) = columns(sheet)?;
+    let body = || sheet.rows().skip(header_rows);
     let is_used =
         |column: usize| columns.get(column).is_none_or(|column| column.left_out.is_none());
     let mark = sheet::decimal_mark(body(), is_used)?;
-    let mut reading = Reading::default();
+    let mut parse_log = ParseLog::default();
     let mut count = 0;
     for row in body() {
-        for (index, cell) in row.filled() {
-            let Some(column) =
-                column(&mut columns, index, cell).map_err(|error| Unread::at(row.line, &error))?
+        for (index, cell) in row.non_empty_cells() {
+            let Some(column) = column(&mut columns, index, cell)
+                .map_err(|error| LatencyFileError::at_line(row.line, &error))?
             else {
                 continue;
             };
             let (unit, source) = match (sheet::unit_of(cell), column.unit.or(options.unit)) {
-                (Some(own), _) => (own, UnitSource::Cells),
+                (Some(cell_unit), _) => (cell_unit, UnitSource::Cells),
                 (None, Some(unit)) => (unit, UnitSource::Header),
                 (None, None) => (Unit::Milliseconds, UnitSource::Assumed),
             };
-            reading.lacks_unit |= source == UnitSource::Assumed;
+            parse_log.lacks_unit |= source == UnitSource::Assumed;
             column.values_ms.push(row.time_ms(
                 cell,
                 mark,
-                Some(reading.unit(unit, source, options)),
+                Some(parse_log.record_unit(unit, source, options)),
             )?);
             count += 1;
         }
         if count > DELAYS_MAX {
-            return Err(Unread::at(row.line, &text!("there are more than {DELAYS_MAX} delays")));
+            return Err(LatencyFileError::at_line(
+                row.line,
+                &text!("there are more than {DELAYS_MAX} delays"),
+            ));
         }
     }
     let left_out = columns.iter().filter_map(|column| column.left_out.as_ref());
-    reading.left_out.extend(left_out.map(|name| text!("column {name}")));
+    parse_log.left_out.extend(left_out.map(|name| text!("column {name}")));
     let mut notes: Vec<Note> = Vec::new();
-    if reading.lacks_unit {
-        notes.push(Note::on(
+    if parse_log.lacks_unit {
+        notes.push(Note::about(
             Setting::Unit,
             text!("it names no unit, so its times are read as milliseconds"),
         ));
@@ -81,50 +84,60 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Unread
     {
         notes.push(text!("its times are read in the units that they give").to_owned().into());
     }
-    if above == 0 || columns.iter().any(|column| column.legs == LEGS) {
+    if header_rows == 0 || columns.iter().any(|column| column.legs == LEGS) {
         let message =
             text!("its times are read as one-way delays, and an operation takes two of them");
-        notes.push(Note::on(Setting::Format, message));
+        notes.push(Note::about(Setting::Format, message));
     }
-    if above == 0 && columns.len() == 4 {
-        notes.extend(doubt(sheet, mark));
+    if header_rows == 0 && columns.len() == 4 {
+        notes.extend(decimal_comma_warning(sheet, mark));
     }
-    let of_legs = (1..).zip(&columns).filter(|(_, column)| !column.legs.is_empty());
-    let uses = of_legs.map(|(number, column): (usize, _)| {
+    let leg_columns = (1..).zip(&columns).filter(|(_, column)| !column.legs.is_empty());
+    let uses = leg_columns.map(|(number, column): (usize, _)| {
         text!("{legs} from column {number}", legs = joined(column.legs).to_uppercase())
     });
-    let found = reading.line(Format::Delays.name(), uses.collect());
-    let legs = legs(columns).map_err(|error| Unread::at(sheet.last, &error))?;
-    Ok(Latencies::of_legs(found, legs, notes))
+    let found = parse_log.summary(Format::Delays.name(), uses.collect());
+    let legs = legs(columns).map_err(|error| LatencyFileError::at_line(sheet.last_line, &error))?;
+    Ok(Latencies::from_legs(found, legs, notes))
 }
 
 /// Returns a warning if each row has four integers, because two numbers with decimal commas look the same.
-fn doubt(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
-    let is_whole = |row: SheetRow| row.filled().all(|(_, cell)| !cell.contains('.'));
-    let is_unclear =
-        sheet.separator == b',' && mark == DecimalMark::Point && sheet.rows().all(is_whole);
+fn decimal_comma_warning(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
+    let has_only_integers =
+        |row: SheetRow| row.non_empty_cells().all(|(_, cell)| !cell.contains('.'));
+    let is_unclear = sheet.separator == b','
+        && mark == DecimalMark::Point
+        && sheet.rows().all(has_only_integers);
     let first = sheet.rows().next().filter(|_| is_unclear)?;
-    let cells: Vec<&str> = first.filled().map(|(_, cell)| cell).collect();
+    let cells: Vec<&str> = first.non_empty_cells().map(|(_, cell)| cell).collect();
     let message = text!(
         "{cells} are read as the delays of w, a, r and s; if they are two numbers with a decimal comma, \
          write them with a point",
         cells = quoted(&cells.join(","))
     );
-    Some(Note { is_doubt: true, ..Unread::at(first.line, &message).reason.into() })
+    Some(Note { is_warning: true, ..LatencyFileError::at_line(first.line, &message).reason.into() })
 }
 
 /// Returns the columns of a table and the number of rows above its delays.
-fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), Unread> {
+fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
     let Some(first) = sheet.rows().next() else {
-        return Err(Unread::new(text!(
+        return Err(LatencyFileError::new(text!(
             "it contains no delays: write one per line, in milliseconds"
         )));
     };
-    if first.is_numbers() {
-        return Ok((headless(&first).map_err(|error| Unread::at(first.line, &error))?, 0));
+    if first.has_only_numbers() {
+        return Ok((
+            without_header(&first)
+                .map_err(|error| LatencyFileError::at_line(first.line, &error))?,
+            0,
+        ));
     }
     let header = sheet.best_header(is_header).unwrap_or_else(|| first.to_header(1));
-    Ok((named(&header.names).map_err(|error| Unread::at(header.line, &error))?, header.rows))
+    Ok((
+        from_header(&header.names)
+            .map_err(|error| LatencyFileError::at_line(header.line, &error))?,
+        header.rows_before_data,
+    ))
 }
 
 /// Returns the column of a cell, or `None` if it is left out.
@@ -143,25 +156,25 @@ fn column<'a>(
             column = index + 1
         )),
         Some(column) if column.left_out.is_some() => Ok(None),
-        Some(column) if column.legs.is_empty() => Err(sheet::unnamed(cell)),
+        Some(column) if column.legs.is_empty() => Err(sheet::unnamed_column_error(cell)),
         column => Ok(column),
     }
 }
 
 /// Builds the four legs from the delays in the columns.
 fn legs(columns: Vec<Column>) -> Result<Legs, String> {
-    let mut tables = LEGS.map(|_| Vec::new());
+    let mut delays_by_leg = LEGS.map(|_| Vec::new());
     for column in columns {
         for leg in column.legs {
             if let Some(index) = LEGS.iter().position(|name| name == leg) {
-                tables[index].clone_from(&column.values_ms);
+                delays_by_leg[index].clone_from(&column.values_ms);
             }
         }
     }
-    if let Some(index) = tables.iter().position(Vec::is_empty) {
+    if let Some(index) = delays_by_leg.iter().position(Vec::is_empty) {
         return Err(text!("leg {leg} has no delays in this table", leg = LEGS[index]));
     }
-    let [w, a, r, s] = tables.map(Delay::Table);
+    let [w, a, r, s] = delays_by_leg.map(Delay::Table);
     Ok(Legs { w, a, r, s, remote_ms: 0.0, layouts: Vec::new() })
 }
 

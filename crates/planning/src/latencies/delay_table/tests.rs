@@ -63,7 +63,7 @@ fn whole_delays_without_a_header_are_read_with_a_doubt() {
             .expect("a table")
             .notes
             .pop()
-            .filter(|note| note.is_doubt)
+            .filter(|note| note.is_warning)
             .map(|note| note.message)
     };
     let message = doubt("# two, or four?\n1,5,2,5\n1,7,2,2").expect("it has two meanings");
@@ -82,7 +82,11 @@ fn columns_for_no_leg_are_left_out_with_a_note() {
         parse("host;w ms;Remarks;ars ms\nx1,5;1,5;slow, again;2\n;2,5;;1").expect("a table");
     let expected = Legs::slow_writes(Delay::Table(vec![1.5, 2.5]), Delay::Table(vec![2.0, 1.0]));
     assert_eq!(table.content, LatencyData::Legs(expected));
-    assert!(table.found.ends_with("left out: column `host`, column `Remarks`"), "{}", table.found);
+    assert!(
+        table.summary.ends_with("left out: column `host`, column `Remarks`"),
+        "{}",
+        table.summary
+    );
 }
 
 #[test]

@@ -6,7 +6,7 @@
 //! Tag=READ,0.127,1.007,2.769,HISTFAAAAEV42pNpmSz...
 //! ```
 
-mod part;
+mod batch;
 
 use std::collections::BTreeMap;
 
@@ -14,42 +14,49 @@ use ringside_language::{count, text};
 
 use super::distribution::Distribution;
 use super::hdr_histogram::Counts;
-use super::reading::{Reading, UnitSource};
+use super::parse_log::{ParseLog, UnitSource};
 use super::selection::Selection;
-use super::series::{self, Series, What};
-use super::{Format, Latencies, Options, Unit, Unread};
+use super::series::{self, Series, SeriesKind};
+use super::{Format, Latencies, LatencyFileError, Options, Unit};
 
 /// A year in seconds. As in the Java reader, a timestamp more than a year before the log's start is an offset.
 const YEAR_S: f64 = 365.0 * 86_400.0;
 /// The comment with which YCSB names a log's operation. YCSB records microseconds.
-const YCSB: &str = "[Logging for: ";
+const YCSB_COMMENT: &str = "[Logging for: ";
 /// The comment that cassandra-stress writes. It records nanoseconds. scylla-bench writes the same comment, with any
 /// unit.
-const STRESS: &str = "Logging op latencies for Cassandra Stress";
+const STRESS_COMMENT: &str = "Logging op latencies for Cassandra Stress";
 /// The comment that jHiccup writes. It records nanoseconds.
-const JHICCUP: &str = "[Logged with jHiccup";
+const JHICCUP_COMMENT: &str = "[Logged with jHiccup";
 /// The tag that selects the intervals that have no tag.
 const UNTAGGED: &str = "untagged";
 /// The separators between an interval's fields, including those that a spreadsheet may have saved.
 const SEPARATORS: [char; 4] = [',', ' ', ';', '\t'];
 
 /// Whether a line belongs to an `HdrHistogram` log.
-pub(super) fn is_line(line: &str) -> bool {
-    let known = ["[StartTime:", "[BaseTime:", "[Histogram log format", YCSB, STRESS, JHICCUP];
-    let is_known = |comment: &str| known.iter().any(|prefix| comment.starts_with(prefix));
+pub(super) fn is_log_line(line: &str) -> bool {
+    let known_comments = [
+        "[StartTime:",
+        "[BaseTime:",
+        "[Histogram log format",
+        YCSB_COMMENT,
+        STRESS_COMMENT,
+        JHICCUP_COMMENT,
+    ];
+    let is_known = |comment: &str| known_comments.iter().any(|prefix| comment.starts_with(prefix));
     let is_legend = line.trim_start_matches('"').starts_with("StartTimestamp");
     let is_interval =
         Interval::read(line).is_some_and(|interval| interval.histogram.contains("HIST"));
-    comment(line).is_some_and(is_known) || is_legend || is_interval
+    strip_comment_mark(line).is_some_and(is_known) || is_legend || is_interval
 }
 
-fn comment(line: &str) -> Option<&str> {
+fn strip_comment_mark(line: &str) -> Option<&str> {
     line.trim_start_matches([' ', '"']).strip_prefix('#')
 }
 
 /// Returns the operation that a comment of YCSB names.
-fn operation(comment: &str) -> Option<&str> {
-    comment.strip_prefix(YCSB)?.split(']').next()
+fn ycsb_operation(comment: &str) -> Option<&str> {
+    comment.strip_prefix(YCSB_COMMENT)?.split(']').next()
 }
 
 /// The fields of an interval.
@@ -66,44 +73,49 @@ impl<'text> Interval<'text> {
         // If the separator is a semicolon or a tab, a comma is a decimal mark.
         let head = rest.find("HIST").map_or(rest, |end| &rest[..end]);
         let separator = [';', '\t'].into_iter().find(|separator| head.contains(*separator));
-        let mut field = || {
-            let (field, others) = match separator {
+        let mut next_field = || {
+            let (field, remaining) = match separator {
                 Some(separator) => rest.split_once(separator),
                 None => rest.split_once(',').or_else(|| rest.split_once(' ')),
             }?;
-            rest = others;
+            rest = remaining;
             Some(field.trim().trim_matches('"'))
         };
-        let first = field()?;
+        let first = next_field()?;
         let tag = first.strip_prefix("Tag=");
-        let number = |field: &str| {
+        let parse_number = |field: &str| {
             let number = field.parse().or_else(|_| field.replace(',', ".").parse());
             number.ok().filter(|number: &f64| number.is_finite())
         };
-        let time_s = number(if tag.is_some() { field()? } else { first })?;
-        let (length_s, _max) = (number(field()?)?, number(field()?)?);
+        let time_s = parse_number(if tag.is_some() { next_field()? } else { first })?;
+        let (length_s, _max) = (parse_number(next_field()?)?, parse_number(next_field()?)?);
         let histogram = rest.trim().trim_matches('"');
         Some(Self { tag: tag.unwrap_or(UNTAGGED), time_s, length_s, histogram })
     }
 }
 
 /// Reads the intervals of a log, and adds them up for each tag.
-pub(super) fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
+pub(super) fn read(
+    name: &str,
+    text: &str,
+    options: &Options,
+) -> Result<Latencies, LatencyFileError> {
     let tags = text.lines().filter_map(Interval::read).map(|interval| interval.tag);
-    let operations = text.lines().filter_map(comment).filter_map(operation);
+    let operations = text.lines().filter_map(strip_comment_mark).filter_map(ycsb_operation);
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
     let mut log = Log::new(options, selection);
-    for (number, line) in (1..).zip(text.lines()) {
-        log.read(number, line).map_err(|error| Unread::at(number, &error))?;
+    for (line_number, line) in (1..).zip(text.lines()) {
+        log.read(line_number, line)
+            .map_err(|error| LatencyFileError::at_line(line_number, &error))?;
     }
     // Histograms of tags that are left out need no decoding.
     let histograms = log
-        .tagged
+        .by_tag
         .iter()
-        .map(|tagged| if log.is_repeated(tagged.tag) { &[][..] } else { &tagged.histograms[..] });
-    let decoded = part::decode(&part::parts(histograms));
-    let sums = part::sums(log.tagged.len(), decoded);
-    log.latencies(name, &sums.map_err(|(line, error)| Unread::at(line, &error))?)
+        .map(|tagged| if log.is_redundant(tagged.tag) { &[][..] } else { &tagged.histograms[..] });
+    let decoded = batch::decode(&batch::batches(histograms));
+    let sums = batch::sums(log.by_tag.len(), decoded);
+    log.latencies(name, &sums.map_err(|(line, error)| LatencyFileError::at_line(line, &error))?)
 }
 
 /// The intervals of a log, and the comments that explain them.
@@ -120,14 +132,14 @@ struct Log<'text> {
     program: Option<&'static str>,
     /// The operation of the intervals without a tag. If a file contains several logs, each log names its own operation.
     operation: Option<&'text str>,
-    tagged: Vec<Tagged<'text>>,
+    by_tag: Vec<TagHistograms<'text>>,
     /// The index of each tag in `tagged`.
     tag_indices: BTreeMap<&'text str, usize>,
     has_tags: bool,
 }
 
 /// The histograms of one tag, or of all intervals without a tag.
-struct Tagged<'text> {
+struct TagHistograms<'text> {
     tag: &'text str,
     /// Each encoded histogram with its line number.
     histograms: Vec<(u32, &'text str)>,
@@ -143,24 +155,24 @@ impl<'text> Log<'text> {
             end_s: 0.0,
             program: None,
             operation: None,
-            tagged: Vec::new(),
+            by_tag: Vec::new(),
             tag_indices: BTreeMap::new(),
             has_tags: false,
         }
     }
 
     /// Parses a line, and stores its histogram without decoding it.
-    fn read(&mut self, number: u32, line: &'text str) -> Result<(), String> {
-        if let Some(comment) = comment(line) {
+    fn read(&mut self, line_number: u32, line: &'text str) -> Result<(), String> {
+        if let Some(comment) = strip_comment_mark(line) {
             self.read_comment(comment);
             return Ok(());
         }
         let Some(Interval { tag, time_s, length_s, histogram }) = Interval::read(line) else {
             // A log may be surrounded by other text, which is skipped.
             let start = line.trim_start_matches([' ', '"']);
-            let is_begun = start.starts_with("Tag=")
+            let looks_like_interval = start.starts_with("Tag=")
                 || start.starts_with(|character: char| character.is_ascii_digit());
-            if !is_begun && !line.contains("HIST") {
+            if !looks_like_interval && !line.contains("HIST") {
                 return Ok(());
             }
             let reason = text!(
@@ -169,17 +181,17 @@ impl<'text> Log<'text> {
             return Err(reason.to_owned());
         };
         let name = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
-        if !self.is_chosen(time_s, length_s)
-            || !(self.selection.has(tag) || self.selection.has(name))
+        if !self.is_in_time_range(time_s, length_s)
+            || !(self.selection.contains(tag) || self.selection.contains(name))
         {
             return Ok(());
         }
         self.has_tags |= tag != UNTAGGED;
-        let index = *self.tag_indices.entry(name).or_insert(self.tagged.len());
-        if index == self.tagged.len() {
-            self.tagged.push(Tagged { tag: name, histograms: Vec::new() });
+        let index = *self.tag_indices.entry(name).or_insert(self.by_tag.len());
+        if index == self.by_tag.len() {
+            self.by_tag.push(TagHistograms { tag: name, histograms: Vec::new() });
         }
-        self.tagged[index].histograms.push((number, histogram));
+        self.by_tag[index].histograms.push((line_number, histogram));
         Ok(())
     }
 
@@ -188,10 +200,11 @@ impl<'text> Log<'text> {
             |name: &str| comment.strip_prefix(name)?.split_whitespace().next()?.parse::<f64>().ok();
         self.start_s = seconds("[StartTime:").or(self.start_s);
         self.base_s = seconds("[BaseTime:").or(self.base_s);
-        let program =
-            [YCSB, STRESS, JHICCUP].into_iter().find(|prefix| comment.starts_with(prefix));
+        let program = [YCSB_COMMENT, STRESS_COMMENT, JHICCUP_COMMENT]
+            .into_iter()
+            .find(|prefix| comment.starts_with(prefix));
         self.program = program.or(self.program);
-        if let Some(operation) = operation(comment)
+        if let Some(operation) = ycsb_operation(comment)
             && self.operation.replace(operation).is_some()
         {
             // Another log begins here, with its own start time.
@@ -201,22 +214,22 @@ impl<'text> Log<'text> {
     }
 
     /// Whether an interval begins in the time range that the user selected. Also updates the log's start and end.
-    fn is_chosen(&mut self, time_s: f64, length_s: f64) -> bool {
+    fn is_in_time_range(&mut self, time_s: f64, length_s: f64) -> bool {
         let start_s = *self.start_s.get_or_insert(time_s);
         let is_offset = time_s < start_s - YEAR_S;
         let base_s = *self.base_s.get_or_insert(if is_offset { start_s } else { 0.0 });
         // Round to the log's resolution of milliseconds, because adding such large numbers loses precision.
         let offset_s = ((time_s + base_s - start_s) * 1e3).round() / 1e3;
         self.end_s = self.end_s.max(offset_s + length_s);
-        self.options.has(offset_s)
+        self.options.includes_time(offset_s)
     }
 
     /// Builds the latencies of all tags. `sums` has the summed histograms of each tag.
-    fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, Unread> {
-        let Some(intervals) = self.tagged.iter().map(|tagged| tagged.histograms.len() as u64).max()
+    fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, LatencyFileError> {
+        let Some(intervals) = self.by_tag.iter().map(|tagged| tagged.histograms.len() as u64).max()
         else {
             let end_s = self.end_s;
-            return Err(Unread::new(if end_s > 0.0 {
+            return Err(LatencyFileError::new(if end_s > 0.0 {
                 text!(
                     "no interval begins in this part of the log, which is {end_s:.0} seconds long"
                 )
@@ -224,23 +237,25 @@ impl<'text> Log<'text> {
                 text!("the log has no intervals").to_owned()
             }));
         };
-        let raw = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
-        let raw = Distribution::new(raw.collect(), true);
+        let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
+        let unscaled = Distribution::new(raw_buckets.collect(), true);
         let unit = match self.program {
-            Some(YCSB) => self.options.unit(Some(Unit::Microseconds), None),
-            Some(STRESS) => self.options.unit_or(Unit::Nanoseconds, raw.as_ref()),
-            Some(_) => self.options.unit_or(Unit::Nanoseconds, None),
-            None => self.options.unit(None, raw.as_ref()),
+            Some(YCSB_COMMENT) => self.options.resolve_unit(Some(Unit::Microseconds), None),
+            Some(STRESS_COMMENT) => {
+                self.options.resolve_unit_or(Unit::Nanoseconds, unscaled.as_ref())
+            }
+            Some(_) => self.options.resolve_unit_or(Unit::Nanoseconds, None),
+            None => self.options.resolve_unit(None, unscaled.as_ref()),
         }?;
-        let mut reading = Reading::default();
-        reading.unit(unit, UnitSource::Format, self.options);
-        let tags =
-            self.tagged.iter().filter(|tagged| self.has_tags && tagged.tag != UNTAGGED).count()
+        let mut parse_log = ParseLog::default();
+        parse_log.record_unit(unit, UnitSource::Format, self.options);
+        let tag_count =
+            self.by_tag.iter().filter(|tagged| self.has_tags && tagged.tag != UNTAGGED).count()
                 as u64;
         let mut series = Vec::new();
-        for (&Tagged { tag: name, .. }, sums) in self.tagged.iter().zip(sums) {
-            if self.is_repeated(name) {
-                reading
+        for (&TagHistograms { tag: name, .. }, sums) in self.by_tag.iter().zip(sums) {
+            if self.is_redundant(name) {
+                parse_log
                     .left_out
                     .push(text!("{name} (it includes the time before a request was sent)"));
                 continue;
@@ -248,28 +263,32 @@ impl<'text> Log<'text> {
             let buckets = sums.iter().flat_map(|sum| sum.buckets(unit.ms())).collect();
             series.extend(Distribution::new(buckets, true).map(|distribution| Series {
                 name: name.to_owned(),
-                what: What::of(name),
+                kind: SeriesKind::from_name(name),
                 distribution,
             }));
         }
-        let found = [
+        let summary_parts = [
             Some(Format::Hdr.name().to_owned()),
-            (tags > 0).then(|| count!(tags, "# tag", "# tags")),
+            (tag_count > 0).then(|| count!(tag_count, "# tag", "# tags")),
             Some(count!(intervals, "# interval", "# intervals")),
         ];
-        let found = found.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        let summary = summary_parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
         series::check_names(&series)?;
-        let is_cassandra = self.program == Some(STRESS);
-        Ok(Latencies { is_cassandra, ..reading.measured(&found, file, series, self.options)? })
+        let is_cassandra = self.program == Some(STRESS_COMMENT);
+        Ok(Latencies {
+            is_cassandra,
+            ..parse_log.into_latencies(&summary, file, series, self.options)?
+        })
     }
 
     /// Whether a tag has the response times (`-rt`) or waiting times (`-wt`) of a cassandra-stress operation whose
     /// service times (`-st`) are also in the log. In scylla-bench, the corresponding tags are `co-fixed` and `raw`.
-    fn is_repeated(&self, tag: &str) -> bool {
+    fn is_redundant(&self, tag: &str) -> bool {
         let stem = tag.strip_suffix("-rt").or_else(|| tag.strip_suffix("-wt"));
-        let service = stem.map(|stem| format!("{stem}-st"));
-        let service = service.or_else(|| Some(format!("raw{}", tag.strip_prefix("co-fixed")?)));
-        service.is_some_and(|service| self.tag_indices.contains_key(&*service))
+        let service_tag = stem.map(|stem| format!("{stem}-st"));
+        let service_tag =
+            service_tag.or_else(|| Some(format!("raw{}", tag.strip_prefix("co-fixed")?)));
+        service_tag.is_some_and(|service_tag| self.tag_indices.contains_key(&*service_tag))
     }
 }
 

@@ -6,11 +6,11 @@ use hdrhistogram::serialization::interval_log::{IntervalLogWriterBuilder, Tag};
 
 use super::*;
 use crate::latencies::hdr_histogram::Counts;
-use crate::latencies::hdr_log::part::Batch;
+use crate::latencies::hdr_log::batch::Batch;
 use crate::latencies::{Bucket, LatencyData, Setting};
 
 /// Reads a log as its file.
-fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, Unread> {
+fn read(name: &str, text: &str, options: &Options) -> Result<Latencies, LatencyFileError> {
     crate::latencies::read(name, text.as_bytes(), options)
 }
 
@@ -52,7 +52,7 @@ fn stress() -> String {
 fn series(text: &str, options: &Options) -> (String, Vec<Series>) {
     let latencies = read("x.hlog", text, options).expect("a log");
     let LatencyData::Measured(series) = latencies.content else { panic!("they were measured") };
-    (latencies.found, series)
+    (latencies.summary, series)
 }
 
 fn error(text: &str, options: &Options) -> String {
@@ -68,9 +68,9 @@ fn the_intervals_of_a_tag_have_the_quantiles_that_were_recorded() {
          reads: READ-st; writes: WRITE-st; left out: READ-rt (it includes the time before a \
          request was sent)"
     );
-    let names: Vec<(&str, What)> =
-        series.iter().map(|series| (series.name.as_str(), series.what)).collect();
-    assert_eq!(names, [("READ-st", What::Read), ("WRITE-st", What::Write)]);
+    let names: Vec<(&str, SeriesKind)> =
+        series.iter().map(|series| (series.name.as_str(), series.kind)).collect();
+    assert_eq!(names, [("READ-st", SeriesKind::Read), ("WRITE-st", SeriesKind::Write)]);
     for (series, slowness) in series.iter().zip([1, 2]) {
         let mut all = interval(0, slowness);
         (1..20).for_each(|number| all.add(interval(number, slowness)).expect("it grows"));
@@ -143,11 +143,11 @@ fn a_log_of_ycsb_names_its_operation_and_other_logs_have_that_of_their_file() {
         found,
         "HdrHistogram log, 20 intervals, microseconds (the default for this tool); writes: UPDATE; nothing is left out"
     );
-    assert_eq!((ycsb[0].name.as_str(), ycsb[0].what), ("UPDATE", What::Write));
+    assert_eq!((ycsb[0].name.as_str(), ycsb[0].kind), ("UPDATE", SeriesKind::Write));
     let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
     let other = read("READ.hdr", &write("a log"), &options).expect("a log");
     let LatencyData::Measured(series) = other.content else { panic!("they were measured") };
-    assert_eq!(series[0].what, What::Read);
+    assert_eq!(series[0].kind, SeriesKind::Read);
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn tags_are_chosen_by_name_or_by_a_part_of_it() {
         found,
         "HdrHistogram log, 1 tag, 20 intervals, nanoseconds (the default for this tool); reads: READ-rt; nothing is left out"
     );
-    assert_eq!((of_part[0].name.as_str(), of_part[0].what), ("READ-rt", What::Read));
+    assert_eq!((of_part[0].name.as_str(), of_part[0].kind), ("READ-rt", SeriesKind::Read));
     assert_eq!(
         error(&stress(), &tag("scan")),
         "there is no tag scan; the file has READ-st, READ-rt, WRITE-st"
@@ -173,14 +173,14 @@ fn the_parts_of_a_long_log_may_be_decoded_in_any_order() {
         .filter_map(|(number, line)| Some((number, &line[line.find("HIST")?..])))
         .collect();
     let histograms = histograms.repeat(60);
-    let parts = part::parts([&histograms[..]].into_iter());
+    let parts = batch::batches([&histograms[..]].into_iter());
     assert!(parts.len() > 2, "there are several");
-    let sums = |decoded| part::sums(1, decoded).expect("they are whole");
+    let sums = |decoded| batch::sums(1, decoded).expect("they are whole");
     let backwards = parts.iter().rev().map(Batch::decode).collect();
     let shown = |sums: Vec<Vec<Counts>>| -> Vec<Bucket> {
         sums.iter().flatten().flat_map(|counts| counts.buckets(1.0)).collect()
     };
-    assert_eq!(shown(sums(backwards)), shown(sums(part::decode(&parts))));
+    assert_eq!(shown(sums(backwards)), shown(sums(batch::decode(&parts))));
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn a_given_unit_is_before_the_usual_one_and_impossible_times_ask_for_it() {
     let (mut bytes, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
     let mut builder = IntervalLogWriterBuilder::new();
     let mut writer = builder
-        .add_comment(STRESS)
+        .add_comment(STRESS_COMMENT)
         .begin_log_with(&mut bytes, &mut serializer)
         .expect("it is written");
     let mut histogram = Histogram::<u64>::new(3).expect("three digits");

@@ -10,11 +10,13 @@
 use ringside_language::text;
 use serde_json::Value;
 
-use super::{Histogram, Histograms, Latencies, Options, Reading, Unread, latencies, take_quantile};
+use super::{
+    Histogram, Histograms, Latencies, LatencyFileError, Options, ParseLog, latencies, take_quantile,
+};
 use crate::latencies::Bucket;
 
 /// Whether a JSON value is an API response, its `data` object, or its list of results.
-pub(in crate::latencies) fn is_answer(json: &Value) -> bool {
+pub(in crate::latencies) fn is_response(json: &Value) -> bool {
     json.get("status").is_some() || results(json).is_some_and(|results| !results.is_empty())
 }
 
@@ -30,42 +32,42 @@ pub(in crate::latencies) fn read(
     file: &str,
     json: &Value,
     options: &Options,
-) -> Result<Latencies, Unread> {
+) -> Result<Latencies, LatencyFileError> {
     if let Some(error) = json["error"].as_str() {
-        return Err(Unread::new(text!("Prometheus answered with an error: {error}")));
+        return Err(LatencyFileError::new(text!("Prometheus answered with an error: {error}")));
     }
     let Some(results) = results(json).filter(|results| !results.is_empty()) else {
         let error =
             text!("Prometheus found nothing: query for buckets, such as latency_seconds_bucket");
-        return Err(Unread::new(error.to_owned()));
+        return Err(LatencyFileError::new(error.to_owned()));
     };
     let mut histograms = Histograms::new();
-    let mut is_counted = true;
+    let mut has_counts = true;
     let mut has_steps = false;
-    let mut is_last_only = false;
+    let mut uses_only_last_step = false;
     for (number, result) in results.iter().enumerate() {
         let mut labels = labels(&result["metric"]);
-        let mut label = |name: &str| {
-            let at = labels.iter().position(|(label, _)| label == name)?;
-            Some(labels.remove(at).1)
+        let mut take_label = |name: &str| {
+            let index = labels.iter().position(|(label, _)| label == name)?;
+            Some(labels.remove(index).1)
         };
         // The result of a function has no name. It is a rate, or a sum of rates.
-        let metric = label("__name__");
+        let metric = take_label("__name__");
         // The name of a recording rule has a colon, and ends with its operations.
         let is_rate = metric.as_ref().is_none_or(|name| {
             name.rsplit_once(':').is_some_and(|(_, last)| last.contains("rate"))
         });
-        is_counted &= !is_rate;
-        let all = samples(result);
-        let last = &all[all.len().saturating_sub(1)..];
-        has_steps |= all.len() > 1;
-        let bound = label("le");
+        has_counts &= !is_rate;
+        let all_samples = samples(result);
+        let last_sample = &all_samples[all_samples.len().saturating_sub(1)..];
+        has_steps |= all_samples.len() > 1;
+        let bound = take_label("le");
         let metric = metric.unwrap_or_default();
         if bound.is_none()
             && let Some((summary, share)) = take_quantile(&metric, &mut labels)
         {
-            is_last_only = true;
-            let time = last.first().copied().and_then(self::number);
+            uses_only_last_step = true;
+            let time = last_sample.first().copied().and_then(self::number);
             histograms
                 .entry((summary, labels))
                 .or_default()
@@ -76,20 +78,20 @@ pub(in crate::latencies) fn read(
         }
         let metric = metric.strip_suffix("_bucket").unwrap_or(&metric).to_owned();
         let histogram = histograms.entry((metric, labels)).or_default();
-        is_last_only |= !is_rate;
-        add(histogram, bound.as_deref(), if is_rate { &all } else { last }).ok_or_else(|| {
-            Unread::new(text!(
+        uses_only_last_step |= !is_rate;
+        add(histogram, bound.as_deref(), if is_rate { &all_samples } else { last_sample }).ok_or_else(|| {
+            LatencyFileError::new(text!(
                 "data.result[{number}] is not a bucket (with a label le and a value) or a native histogram: query for the buckets themselves, without histogram_quantile"
             ))
         })?;
     }
-    let mut reading = Reading::default();
-    if has_steps && is_last_only {
-        reading.left_out.push(text!("all but the last step of the range").to_owned());
+    let mut parse_log = ParseLog::default();
+    if has_steps && uses_only_last_step {
+        parse_log.left_out.push(text!("all but the last step of the range").to_owned());
     } else if has_steps {
-        reading.summed.push(text!("the range’s time steps").to_owned());
+        parse_log.summed_labels.push(text!("the range’s time steps").to_owned());
     }
-    latencies(file, &histograms, is_counted, reading, options)
+    latencies(file, &histograms, has_counts, parse_log, options)
 }
 
 fn labels(metric: &Value) -> Vec<(String, String)> {

@@ -10,14 +10,15 @@
 use ringside_language::text;
 
 use super::{
-    Histograms, Labels, Latencies, Options, Reading, Unit, Unread, latencies, take_quantile,
+    Histograms, Labels, Latencies, LatencyFileError, Options, ParseLog, Unit, latencies,
+    take_quantile,
 };
 
 /// The suffix of a bucket's metric name.
-const BUCKET: &str = "_bucket";
+const BUCKET_SUFFIX: &str = "_bucket";
 
 /// Whether a line is one of this format.
-pub(in crate::latencies) fn is_line(line: &str) -> bool {
+pub(in crate::latencies) fn is_exposition_line(line: &str) -> bool {
     let is_sample =
         ["_bucket{", "quantile=\"", "thpercentile"].iter().any(|marker| line.contains(marker));
     line.starts_with("# TYPE ") || line.starts_with("# HELP ") || is_sample
@@ -28,7 +29,7 @@ pub(in crate::latencies) fn read(
     file: &str,
     text: &str,
     options: &Options,
-) -> Result<Latencies, Unread> {
+) -> Result<Latencies, LatencyFileError> {
     let mut histograms = Histograms::new();
     let mut units = std::collections::BTreeMap::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim_start)) {
@@ -38,15 +39,16 @@ pub(in crate::latencies) fn read(
             units.insert(metric, Unit::find(unit.trim()));
         }
         let name = line.split(['{', ' ', '\t']).next().unwrap_or_default();
-        let Some(metric) = name.strip_suffix(BUCKET) else {
+        let Some(metric) = name.strip_suffix(BUCKET_SUFFIX) else {
             if let Some((summary, quantile)) = quantile(name, &line[name.len()..]) {
                 histograms.entry(summary).or_default().quantiles.0.push(quantile);
             }
             continue;
         };
         let bucket = labels(&line[name.len()..]).and_then(|(mut labels, rest)| {
-            let at = labels.iter().position(|(label, _)| label == "le")?;
-            let bound = labels.remove(at).1.parse::<f64>().ok().filter(|bound| !bound.is_nan())?;
+            let index = labels.iter().position(|(label, _)| label == "le")?;
+            let bound =
+                labels.remove(index).1.parse::<f64>().ok().filter(|bound| !bound.is_nan())?;
             let count = rest.split_whitespace().next()?.parse::<f64>().ok()?;
             (count >= 0.0 && count.is_finite()).then_some((labels, (bound, count)))
         });
@@ -54,19 +56,19 @@ pub(in crate::latencies) fn read(
             let error = text!(
                 "this is not a bucket, such as latency_seconds_bucket with le=\"0.005\" and a count"
             );
-            return Err(Unread::at(number, error));
+            return Err(LatencyFileError::at_line(number, error));
         };
         histograms.entry((metric.to_owned(), labels)).or_default().classic.push(bucket);
     }
     if histograms.is_empty() {
-        return Err(Unread::new(text!(
+        return Err(LatencyFileError::new(text!(
             "it contains no histogram: give metrics whose names end in _bucket, or that have a quantile label"
         )));
     }
     for ((metric, _), histogram) in &mut histograms {
         histogram.unit = units.get(metric.as_str()).copied().flatten();
     }
-    latencies(file, &histograms, true, Reading::default(), options)
+    latencies(file, &histograms, true, ParseLog::default(), options)
 }
 
 /// Parses the part of a sample's line after the metric name. Returns the summary's name and labels, and the quantile's

@@ -3,22 +3,22 @@
 mod api;
 mod exposition;
 
-pub(super) use api::{is_answer, read as read_api};
-pub(super) use exposition::{is_line, read as read_exposition};
+pub(super) use api::{is_response, read as read_api};
+pub(super) use exposition::{is_exposition_line, read as read_exposition};
 
 use std::collections::BTreeMap;
 
 use ringside_language::{count, text};
 
 use super::distribution::{Bucket, Distribution};
-use super::percentiles::{self, CASSANDRA_WIDTH, Percentiles};
-use super::reading::{Reading, UnitSource};
+use super::parse_log::{ParseLog, UnitSource};
+use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
 use super::selection::{self, Selection};
-use super::series::{Series, What, has_word, words};
-use super::{Format, Latencies, Options, Unit, Unread, columns};
+use super::series::{Series, SeriesKind, has_word, split_words};
+use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
 
 /// The labels whose values name operations.
-const OPERATIONS: [&str; 11] = [
+const OPERATION_LABELS: [&str; 11] = [
     "scope",
     "clientrequest",
     "operation",
@@ -32,15 +32,15 @@ const OPERATIONS: [&str; 11] = [
     "verb",
 ];
 /// Words in the name of a metric that does not measure the latency of operations.
-const NO_TIMES: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
+const NON_LATENCY_WORDS: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
 
 /// The label by which `ScyllaDB` distinguishes client requests from its own background work.
-const GROUP: &str = "scheduling_group_name";
+const SCYLLA_GROUP_LABEL: &str = "scheduling_group_name";
 /// The prefixes of that label's values for client requests.
-const CLIENT_GROUPS: [&str; 3] = ["statement", "sl:", "service_level"];
+const SCYLLA_CLIENT_GROUPS: [&str; 3] = ["statement", "sl:", "service_level"];
 
 /// The tolerance for rounding errors in a sum of rates.
-const ROUNDING: f64 = 1e-9;
+const EPSILON: f64 = 1e-9;
 
 /// The labels of a metric, each with its value.
 type Labels = Vec<(String, String)>;
@@ -64,27 +64,31 @@ impl Histogram {
     /// Returns the buckets, with bounds in the unit of the file.
     fn buckets(&self) -> Result<Vec<Bucket>, String> {
         let mut classic = self.classic.clone();
-        ringside_sorted::sort_by(&mut classic, |one, other| one.0.total_cmp(&other.0));
-        let is_cut = classic.last().is_some_and(|(bound, _)| bound.is_finite());
-        if is_cut {
+        ringside_sorted::sort_by(&mut classic, |candidate, other| candidate.0.total_cmp(&other.0));
+        let lacks_infinite_bucket = classic.last().is_some_and(|(bound, _)| bound.is_finite());
+        if lacks_infinite_bucket {
             return Err(text!("the bucket le=\"+Inf\" is missing").to_owned());
         }
         let mut buckets = self.native.clone();
-        let (mut from_ms, mut before) = (0.0, 0.0);
-        for (at, &(bound, up_to)) in classic.iter().enumerate() {
-            if at > 0 && classic[at - 1].0.total_cmp(&bound).is_eq() {
+        let (mut from_ms, mut previous_count) = (0.0, 0.0);
+        for (index, &(bound, cumulative_count)) in classic.iter().enumerate() {
+            if index > 0 && classic[index - 1].0.total_cmp(&bound).is_eq() {
                 return Err(text!("the bucket le=\"{bound}\" appears twice"));
             }
-            if up_to < before * (1.0 - ROUNDING) {
+            if cumulative_count < previous_count * (1.0 - EPSILON) {
                 return Err(text!(
                     "the bucket le=\"{bound}\" has a lower count than the bucket below it, but \
                      buckets are cumulative"
                 ));
             }
             let to_ms = f64::max(bound, 0.0);
-            let up_to = if up_to > before * (1.0 + ROUNDING) { up_to } else { before };
-            buckets.push(Bucket { from_ms, to_ms, weight: up_to - before });
-            (from_ms, before) = (to_ms, up_to);
+            let cumulative_count = if cumulative_count > previous_count * (1.0 + EPSILON) {
+                cumulative_count
+            } else {
+                previous_count
+            };
+            buckets.push(Bucket { from_ms, to_ms, weight: cumulative_count - previous_count });
+            (from_ms, previous_count) = (to_ms, cumulative_count);
         }
         Ok(buckets)
     }
@@ -93,147 +97,161 @@ impl Histogram {
 /// Extracts a sample's quantile from its `quantile` label, or from the end of its name or `name` label, where JMX
 /// exporters write `99thpercentile`. Removes that label, and returns the summary's name and the quantile from 0 to 1.
 fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
-    if let Some(at) = labels.iter().position(|(label, _)| label == "quantile") {
-        let share = labels.remove(at).1.parse().ok().filter(|share| (0.0..=1.0).contains(share))?;
+    if let Some(index) = labels.iter().position(|(label, _)| label == "quantile") {
+        let share =
+            labels.remove(index).1.parse().ok().filter(|share| (0.0..=1.0).contains(share))?;
         return Some((metric.to_owned(), share));
     }
     let split = |name: &str| {
         let (summary, last) = name.rsplit_once(['_', ':'])?;
         Some((summary.to_owned(), percentiles::share(last)?))
     };
-    let named = labels.iter().position(|(label, value)| label == "name" && split(value).is_some());
-    named.map_or_else(|| split(metric), |at| split(&labels.remove(at).1))
+    let name_label =
+        labels.iter().position(|(label, value)| label == "name" && split(value).is_some());
+    name_label.map_or_else(|| split(metric), |index| split(&labels.remove(index).1))
 }
 
 /// A histogram that may be used, with the kind of operation that it measures.
-struct Found<'a> {
+struct Candidate<'a> {
     metric: &'a str,
     labels: &'a Labels,
     histogram: &'a Histogram,
-    what: What,
+    kind: SeriesKind,
     /// Whether the histogram covers only one consistency level, such as `Read-QUORUM`.
-    is_of_level: bool,
+    is_per_level: bool,
 }
 
-impl<'a> Found<'a> {
+impl<'a> Candidate<'a> {
     fn new(((metric, labels), histogram): (&'a (String, Labels), &'a Histogram)) -> Self {
-        let operations = labels.iter().filter(|(label, _)| OPERATIONS.contains(&label.as_str()));
+        let operations =
+            labels.iter().filter(|(label, _)| OPERATION_LABELS.contains(&label.as_str()));
         let names: Vec<&str> = [metric.as_str()]
             .into_iter()
             .chain(operations.map(|(_, value)| value.as_str()))
             .collect();
         let names = names.join(" ").to_lowercase();
-        let is_of_level = names.contains("read-") || names.contains("write-");
-        Self { metric, labels, histogram, what: What::of_metric(&names), is_of_level }
+        let is_per_level = names.contains("read-") || names.contains("write-");
+        Self { metric, labels, histogram, kind: SeriesKind::from_metric(&names), is_per_level }
     }
 
     const fn is_summary(&self) -> bool {
         self.histogram.classic.is_empty() && self.histogram.native.is_empty()
     }
 
-    fn is_of_clients(&self) -> bool {
-        let group = self.labels.iter().find(|(label, _)| label == GROUP);
-        group.is_none_or(|(_, group)| CLIENT_GROUPS.iter().any(|start| group.starts_with(start)))
+    fn measures_client_requests(&self) -> bool {
+        let group = self.labels.iter().find(|(label, _)| label == SCYLLA_GROUP_LABEL);
+        group.is_none_or(|(_, group)| {
+            SCYLLA_CLIENT_GROUPS.iter().any(|prefix| group.starts_with(prefix))
+        })
     }
 
-    fn is_of_failures(&self) -> bool {
+    fn measures_failures(&self) -> bool {
         self.labels.iter().any(|(label, value)| columns::is_failure(label, value))
     }
 
-    fn is_of_times(&self) -> bool {
+    fn measures_latency(&self) -> bool {
         // The JMX exporter may put a metric's name in a label.
-        let in_labels =
+        let label_names =
             self.labels.iter().filter(|(label, _)| label == "name").map(|(_, value)| &**value);
-        let mut names = in_labels.chain([self.metric]).map(str::to_lowercase);
-        let is_named = names
+        let mut names = label_names.chain([self.metric]).map(str::to_lowercase);
+        let has_latency_name = names
             .any(|name| ["latency", "duration", "time"].iter().any(|word| name.contains(word)))
             || self.metric.is_empty()
             || Unit::in_name(self.metric).is_some();
         let has_quantiles =
             self.histogram.quantiles.0.iter().any(|quantile| quantile.0 > 0.0 && quantile.0 < 1.0);
-        !has_word(self.metric, &NO_TIMES) && (!self.is_summary() || (has_quantiles && is_named))
+        !has_word(self.metric, &NON_LATENCY_WORDS)
+            && (!self.is_summary() || (has_quantiles && has_latency_name))
     }
 }
 
-/// Adds up the histograms of each metric and kind of operation. `is_counted` is false for rates.
+/// Adds up the histograms of each metric and kind of operation. `has_counts` is false for rates.
 fn latencies(
     file: &str,
     histograms: &Histograms,
-    is_counted: bool,
-    mut reading: Reading,
+    has_counts: bool,
+    mut parse_log: ParseLog,
     options: &Options,
-) -> Result<Latencies, Unread> {
+) -> Result<Latencies, LatencyFileError> {
     let names: Vec<String> =
-        histograms.keys().map(|(metric, labels)| full(metric, labels)).collect();
+        histograms.keys().map(|(metric, labels)| promql_name(metric, labels)).collect();
     let selection = Selection::new(options.tag.as_deref(), names.iter().map(String::as_str))?;
-    let selected = histograms.iter().zip(&names).filter(|(_, name)| selection.has(name));
-    let mut found: Vec<Found<'_>> =
-        selected.map(|(entry, _)| Found::new(entry)).filter(Found::is_of_times).collect();
-    let count = count!(found.len() as u64, "# histogram", "# histograms");
+    let selected = histograms.iter().zip(&names).filter(|(_, name)| selection.contains(name));
+    let mut candidates: Vec<Candidate<'_>> = selected
+        .map(|(entry, _)| Candidate::new(entry))
+        .filter(Candidate::measures_latency)
+        .collect();
+    let count = count!(candidates.len() as u64, "# histogram", "# histograms");
     // Several histograms may cover the same operations. Drop those with each drawback in turn, unless all have it.
-    let worse: [fn(&Found<'_>) -> bool; 5] = [
-        |one| one.what == What::Unknown,
-        |one| one.is_summary(),
-        |one| one.is_of_level,
-        |one| one.is_of_failures(),
-        |one| !one.is_of_clients(),
+    let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
+        |candidate| candidate.kind == SeriesKind::Unknown,
+        |candidate| candidate.is_summary(),
+        |candidate| candidate.is_per_level,
+        |candidate| candidate.measures_failures(),
+        |candidate| !candidate.measures_client_requests(),
     ];
     let mut left_out = Vec::new();
-    for is_worse in worse {
-        if !found.iter().all(is_worse) {
-            left_out.extend(found.extract_if(.., |one| is_worse(one)));
+    for has_drawback in drawbacks {
+        if !candidates.iter().all(has_drawback) {
+            left_out.extend(candidates.extract_if(.., |candidate| has_drawback(candidate)));
         }
     }
     // List first the histograms that were dropped last, because they came closest to being used.
-    reading.left_out.extend(left_out.iter().rev().map(|one| distinguished(one, &found)));
-    let is_cassandra =
-        found.iter().any(|one| has_word(one.metric, &["cassandra", "scylla", "mcac"]));
-    let mut groups: BTreeMap<What, Vec<Found<'_>>> = BTreeMap::new();
-    for one in found {
-        groups.entry(one.what).or_default().push(one);
+    parse_log
+        .left_out
+        .extend(left_out.iter().rev().map(|candidate| describe_left_out(candidate, &candidates)));
+    let is_cassandra = candidates
+        .iter()
+        .any(|candidate| has_word(candidate.metric, &["cassandra", "scylla", "mcac"]));
+    let mut groups: BTreeMap<SeriesKind, Vec<Candidate<'_>>> = BTreeMap::new();
+    for candidate in candidates {
+        groups.entry(candidate.kind).or_default().push(candidate);
     }
     let mut series = Vec::new();
-    for (what, group) in groups {
+    for (kind, group) in groups {
         // Two metrics of the same kind may count the same operations at different points, so they cannot be summed.
         if group.iter().any(|candidate| candidate.metric != group[0].metric) {
-            return Err(selection::choose(group.iter().map(|candidate| candidate.metric)));
+            return Err(selection::ambiguity_error(group.iter().map(|candidate| candidate.metric)));
         }
-        let Some(raw) = distribution(&group, 1.0, is_counted)? else { continue };
-        let Found { metric, histogram, .. } = group[0];
-        let stated = histogram.unit.or_else(|| Unit::in_name(metric));
-        let unit = match stated {
-            None if metric.starts_with("scylla_") => options.unit_or(Unit::Microseconds, None)?,
-            // A suffix such as `us` may be a region, so the user's unit takes precedence.
-            Some(unit) if words(metric).last() == Some(unit.symbol()) => {
-                options.unit_or(unit, None)?
+        let Some(unscaled) = combined_distribution(&group, 1.0, has_counts)? else { continue };
+        let Candidate { metric, histogram, .. } = group[0];
+        let stated_unit = histogram.unit.or_else(|| Unit::in_name(metric));
+        let unit = match stated_unit {
+            None if metric.starts_with("scylla_") => {
+                options.resolve_unit_or(Unit::Microseconds, None)?
             }
-            stated => options.unit(stated, Some(&raw))?,
+            // A suffix such as `us` may be a region, so the user's unit takes precedence.
+            Some(unit) if split_words(metric).last() == Some(unit.symbol()) => {
+                options.resolve_unit_or(unit, None)?
+            }
+            stated_unit => options.resolve_unit(stated_unit, Some(&unscaled))?,
         };
-        reading.unit(
+        parse_log.record_unit(
             unit,
-            if stated.is_some() { UnitSource::Metric } else { UnitSource::Format },
+            if stated_unit.is_some() { UnitSource::Metric } else { UnitSource::Format },
             options,
         );
         if !group[0].is_summary() {
-            reading.summed.extend(differing_labels(&group));
+            parse_log.summed_labels.extend(differing_labels(&group));
         }
         let name = if metric.is_empty() { file } else { metric };
-        let distribution = distribution(&group, unit.ms(), is_counted)?;
+        let distribution = combined_distribution(&group, unit.ms(), has_counts)?;
         series.extend(distribution.map(|distribution| Series {
             name: name.to_owned(),
-            what,
+            kind,
             distribution,
         }));
     }
-    reading.summed = selection::distinct(reading.summed.iter().map(String::as_str));
+    parse_log.summed_labels =
+        selection::distinct(parse_log.summed_labels.iter().map(String::as_str));
     let format = format!("{}, {count}", Format::Prometheus.name());
-    Ok(Latencies { is_cassandra, ..reading.measured(&format, file, series, options)? })
+    Ok(Latencies { is_cassandra, ..parse_log.into_latencies(&format, file, series, options)? })
 }
 
 /// Lists the labels whose values differ within a group of histograms.
-fn differing_labels(group: &[Found<'_>]) -> Vec<String> {
+fn differing_labels(group: &[Candidate<'_>]) -> Vec<String> {
     let mut counts: BTreeMap<&(String, String), usize> = BTreeMap::new();
-    for label in group.iter().flat_map(|one| one.labels) {
+    for label in group.iter().flat_map(|candidate| candidate.labels) {
         *counts.entry(label).or_default() += 1;
     }
     let differing = counts.iter().filter(|(_, count)| **count < group.len());
@@ -241,60 +259,74 @@ fn differing_labels(group: &[Found<'_>]) -> Vec<String> {
 }
 
 /// Names a histogram that is left out: by its metric, or by its distinguishing labels if that metric is also used.
-fn distinguished(left_out: &Found<'_>, used: &[Found<'_>]) -> String {
-    let Some(near) = used.iter().find(|one| one.metric == left_out.metric) else {
+fn describe_left_out(left_out: &Candidate<'_>, used: &[Candidate<'_>]) -> String {
+    let Some(same_metric) = used.iter().find(|candidate| candidate.metric == left_out.metric)
+    else {
         return left_out.metric.to_owned();
     };
     let is_significant = |(label, value): &&(String, String)| {
-        label == GROUP || OPERATIONS.contains(&&**label) || columns::is_failure(label, value)
+        label == SCYLLA_GROUP_LABEL
+            || OPERATION_LABELS.contains(&&**label)
+            || columns::is_failure(label, value)
     };
-    let own =
-        left_out.labels.iter().filter(is_significant).filter(|label| !near.labels.contains(label));
-    full("", &own.cloned().collect::<Vec<_>>())
+    let distinguishing_labels = left_out
+        .labels
+        .iter()
+        .filter(is_significant)
+        .filter(|label| !same_metric.labels.contains(label));
+    promql_name("", &distinguishing_labels.cloned().collect::<Vec<_>>())
 }
 
 /// Sums a group of histograms of one metric. Summaries cannot be summed, so at most one summary may have data.
-fn distribution(
-    group: &[Found<'_>],
+fn combined_distribution(
+    group: &[Candidate<'_>],
     unit_ms: f64,
-    is_counted: bool,
-) -> Result<Option<Distribution>, Unread> {
+    has_counts: bool,
+) -> Result<Option<Distribution>, LatencyFileError> {
     let (mut buckets, mut summaries) = (Vec::new(), Vec::new());
-    for found in group {
-        let name = full(found.metric, found.labels);
-        let more =
-            found.histogram.buckets().map_err(|error| Unread::new(format!("{name}: {error}")))?;
-        buckets.extend(more.into_iter().map(|bucket| Bucket {
+    for candidate in group {
+        let name = promql_name(candidate.metric, candidate.labels);
+        let unscaled_buckets = candidate
+            .histogram
+            .buckets()
+            .map_err(|error| LatencyFileError::new(format!("{name}: {error}")))?;
+        buckets.extend(unscaled_buckets.into_iter().map(|bucket| Bucket {
             from_ms: bucket.from_ms * unit_ms,
             to_ms: bucket.to_ms * unit_ms,
             ..bucket
         }));
-        let width =
-            if has_word(found.metric, &["cassandra", "scylla"]) { CASSANDRA_WIDTH } else { 1.0 };
-        let quantiles = Some(&found.histogram.quantiles).filter(|_| found.is_summary());
-        let summary =
-            quantiles.map_or(Ok(None), |quantiles| quantiles.distribution(&name, unit_ms, width));
-        summaries
-            .extend(summary.map_err(Unread::new)?.map(|distribution| (found.labels, distribution)));
+        let bucket_ratio = if has_word(candidate.metric, &["cassandra", "scylla"]) {
+            CASSANDRA_BUCKET_RATIO
+        } else {
+            1.0
+        };
+        let quantiles = Some(&candidate.histogram.quantiles).filter(|_| candidate.is_summary());
+        let summary = quantiles
+            .map_or(Ok(None), |quantiles| quantiles.distribution(&name, unit_ms, bucket_ratio));
+        summaries.extend(
+            summary
+                .map_err(LatencyFileError::new)?
+                .map(|distribution| (candidate.labels, distribution)),
+        );
     }
     if summaries.len() > 1 {
         // Quantiles cannot be added, so ask the user to choose. Name each summary by the labels that differ.
-        let differs = differing_labels(group);
+        let differing = differing_labels(group);
         let name = |labels: &Labels| {
-            let labels = labels.iter().filter(|label| differs.contains(&label.0));
+            let labels = labels.iter().filter(|label| differing.contains(&label.0));
             labels
                 .map(|(label, value)| format!("{label}=\"{value}\""))
                 .collect::<Vec<_>>()
                 .join(",")
         };
         let names: Vec<String> = summaries.iter().map(|summary| name(summary.0)).collect();
-        return Err(selection::choose(names.iter().map(String::as_str)));
+        return Err(selection::ambiguity_error(names.iter().map(String::as_str)));
     }
-    Ok(summaries.pop().map(|summary| summary.1).or_else(|| Distribution::new(buckets, is_counted)))
+    Ok(summaries.pop().map(|summary| summary.1).or_else(|| Distribution::new(buckets, has_counts)))
 }
 
 /// Returns the name of a histogram as `PromQL` writes it.
-fn full(metric: &str, labels: &[(String, String)]) -> String {
+fn promql_name(metric: &str, labels: &[(String, String)]) -> String {
     let labels: Vec<String> =
         labels.iter().map(|(label, value)| format!("{label}=\"{value}\"")).collect();
     if labels.is_empty() { metric.to_owned() } else { format!("{metric}{{{}}}", labels.join(",")) }

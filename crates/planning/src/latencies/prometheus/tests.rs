@@ -3,7 +3,7 @@ use serde_json::{Value, json};
 use super::*;
 use crate::latencies::{LatencyData, Setting};
 
-fn series(latencies: Result<Latencies, Unread>) -> Vec<Series> {
+fn series(latencies: Result<Latencies, LatencyFileError>) -> Vec<Series> {
     match latencies.expect("histograms").content {
         LatencyData::Measured(series) => series,
         LatencyData::Legs(_) => panic!("they were measured"),
@@ -31,7 +31,7 @@ fn the_shards_of_a_node_add_up() {
     let found = latencies
         .as_ref()
         .expect("histograms")
-        .found
+        .summary
         .replace("scylla_storage_proxy_coordinator_", "");
     assert_eq!(
         found,
@@ -40,7 +40,7 @@ fn the_shards_of_a_node_add_up() {
          cas_read_latency"
     );
     let series = series(latencies);
-    assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
+    assert_eq!([series[0].kind, series[1].kind], [SeriesKind::Read, SeriesKind::Write]);
     let reads = &series[0].distribution;
     assert_eq!(reads.quantile(0.54), Some((0.0, 0.64)));
     assert_eq!(reads.quantile(0.95), Some((0.64, 0.768)));
@@ -49,8 +49,8 @@ fn the_shards_of_a_node_add_up() {
     let options = Options { tag: Some("1".to_owned()), ..Options::default() };
     let of_one = read_exposition("x", SCYLLA, &options).expect("histograms");
     assert!(
-        of_one.found.starts_with("Prometheus metrics, 1 histogram,")
-            && !of_one.found.contains("summed")
+        of_one.summary.starts_with("Prometheus metrics, 1 histogram,")
+            && !of_one.summary.contains("summed")
     );
 }
 
@@ -68,9 +68,9 @@ fn an_answer_of_the_api_has_classic_or_native_buckets() {
     });
     let results = json!([result("0.01", "600"), result("+Inf", "1000"), native]);
     let answer = json!({"status": "success", "data": {"resultType": "vector", "result": results}});
-    assert!(is_answer(&answer) && is_answer(&results));
+    assert!(is_response(&answer) && is_response(&results));
     let series = series(read_api("x", &answer, &Options::default()));
-    assert_eq!([series[0].what, series[1].what], [What::Read, What::Write]);
+    assert_eq!([series[0].kind, series[1].kind], [SeriesKind::Read, SeriesKind::Write]);
     assert_eq!(series[0].distribution.quantile(0.6), Some((0.0, 10.0)));
     assert_eq!(series[1].distribution.quantile(0.4), Some((0.0, 1.0)));
     assert_eq!(series[1].distribution.quantile(0.999), Some((1.0, 2.0)));
@@ -85,7 +85,7 @@ fn rates_have_no_number_of_operations() {
     assert_eq!(error.setting, Some(Setting::Unit), "{error}");
     let options = Options { unit: Some(Unit::Seconds), ..Options::default() };
     let series = series(read_api("read.json", &results, &options));
-    assert_eq!((series[0].what, series[0].distribution.count()), (What::Read, None));
+    assert_eq!((series[0].kind, series[0].distribution.count()), (SeriesKind::Read, None));
     assert_eq!(series[0].distribution.quantile(0.999), Some((0.0, 10.0)));
 }
 
@@ -114,7 +114,7 @@ fn quantiles_are_read_as_exporters_write_them() {
             .map(|(share, time)| form.replace('Q', share).replace('T', time));
         let series = series(read_exposition("x", &lines.join("\n"), &options));
         let reads = &series[0].distribution;
-        assert_eq!((series.len(), series[0].what), (1, What::Read), "{form}");
+        assert_eq!((series.len(), series[0].kind), (1, SeriesKind::Read), "{form}");
         assert_eq!(
             [reads.quantile(0.99), reads.quantile(0.999)],
             [Some((9.0, 9.0)), None],

@@ -7,12 +7,12 @@ use csv::{ReaderBuilder, StringRecord};
 use ringside_lab::format::shortened;
 use ringside_language::text;
 
-use super::{Unit, Unread};
+use super::{LatencyFileError, Unit};
 pub(super) use number::DecimalMark;
-use number::{delay_ms, own_unit};
+use number::{delay_ms, split_unit};
 
 /// The number of rows at the top of a table that are searched for its header.
-const HEAD: usize = 30;
+const HEADER_SEARCH_ROWS: usize = 30;
 /// Spreadsheet error values. They begin with `#`, but are not comments.
 const SHEET_ERRORS: [&str; 7] =
     ["#DIV/0!", "#N/A", "#NAME?", "#NULL!", "#NUM!", "#REF!", "#VALUE!"];
@@ -21,10 +21,10 @@ const SHEET_ERRORS: [&str; 7] =
 pub(super) struct Sheet {
     table: String,
     /// For each line of `table`, its line number in the file.
-    lines: Vec<u32>,
+    line_numbers: Vec<u32>,
     pub(super) separator: u8,
     /// The number of the file's last line.
-    pub(super) last: u32,
+    pub(super) last_line: u32,
 }
 
 /// A row that is not empty.
@@ -39,13 +39,13 @@ pub(super) struct SheetHeader {
     pub(super) line: u32,
     pub(super) names: Vec<String>,
     /// The number of rows above the first data row.
-    pub(super) rows: usize,
+    pub(super) rows_before_data: usize,
 }
 
 impl Sheet {
     /// Prepares up to `max_lines` lines of a text. Cells may be separated by commas, semicolons, tabs, bars or spaces.
     pub(super) fn new(text: &str, max_lines: usize) -> Self {
-        let mut filled = (1..)
+        let mut content_lines = (1..)
             .zip(text.lines())
             .take(max_lines)
             .filter_map(|(number, line)| {
@@ -56,22 +56,29 @@ impl Sheet {
             })
             .peekable();
         // Excel may declare the separator in a line such as `sep=;` above the table.
-        let named = filled.next_if(|(_, line)| line.len() == 5 && line.starts_with("sep="));
-        let head: Vec<&str> = filled.clone().take(HEAD).map(|(_, line)| line).collect();
+        let separator_line =
+            content_lines.next_if(|(_, line)| line.len() == 5 && line.starts_with("sep="));
+        let head: Vec<&str> =
+            content_lines.clone().take(HEADER_SEARCH_ROWS).map(|(_, line)| line).collect();
         let separator =
-            named.map_or_else(|| separator::find(&head), |(_, line)| line.as_bytes()[4]);
-        let (mut table, mut lines) = (String::new(), Vec::new());
-        for (number, line) in filled {
+            separator_line.map_or_else(|| separator::find(&head), |(_, line)| line.as_bytes()[4]);
+        let (mut table, mut line_numbers) = (String::new(), Vec::new());
+        for (number, line) in content_lines {
             match separator {
                 b' ' => table += &separator::cells(line).join("\t"),
                 b'|' => table += line.trim_matches('|'),
                 _ => table += line,
             }
             table.push('\n');
-            lines.push(number);
+            line_numbers.push(number);
         }
         let separator = if separator == b' ' { b'\t' } else { separator };
-        Self { table, lines, separator, last: text.lines().take(max_lines).count().max(1) as u32 }
+        Self {
+            table,
+            line_numbers,
+            separator,
+            last_line: text.lines().take(max_lines).count().max(1) as u32,
+        }
     }
 
     /// Reads the rows one by one.
@@ -82,49 +89,58 @@ impl Sheet {
         let records = reader.from_reader(self.table.as_bytes()).into_records().flatten();
         let row = |cells: StringRecord| {
             let index = cells.position().map_or(0, |position| position.line() - 1);
-            SheetRow { line: self.lines.get(index as usize).copied().unwrap_or(1), cells }
+            SheetRow { line: self.line_numbers.get(index as usize).copied().unwrap_or(1), cells }
         };
-        records.map(row).filter(|row| row.filled().next().is_some())
+        records.map(row).filter(|row| row.non_empty_cells().next().is_some())
     }
 
     /// Finds a header that `is_known` accepts. A header is a row of words above a row with numbers. It may have titles
     /// above it, and a row of units below it.
     pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
-        let head: Vec<SheetRow> = self.rows().take(HEAD).collect();
-        let above = head.iter().take_while(|row| !row.is_numbers()).count();
-        let has_number =
-            |at: usize| head.get(at).is_some_and(|row| row.filled().any(|cell| is_number(cell.1)));
-        let lasts = (0..above).filter(|at| !has_number(*at) && has_number(at + 1));
-        let headers = lasts.flat_map(|at| {
+        let head: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
+        let leading_rows = head.iter().take_while(|row| !row.has_only_numbers()).count();
+        let has_number = |index: usize| {
+            head.get(index).is_some_and(|row| row.non_empty_cells().any(|cell| is_number(cell.1)))
+        };
+        let candidate_rows =
+            (0..leading_rows).filter(|index| !has_number(*index) && has_number(index + 1));
+        let headers = candidate_rows.flat_map(|index| {
             let is_unit = |cell: &str| {
                 ["%", "-"].contains(&cell)
                     || Unit::find(&cell.trim_matches(['(', ')', '[', ']']).to_lowercase()).is_some()
             };
-            let names = at.checked_sub(1).filter(|_| head[at].filled().all(|cell| is_unit(cell.1)));
-            let with_units = names.map(|names| {
+            let names_row = index
+                .checked_sub(1)
+                .filter(|_| head[index].non_empty_cells().all(|cell| is_unit(cell.1)));
+            let with_units = names_row.map(|names_row| {
                 let name =
-                    |(column, name): (usize, &str)| format!("{name} {}", head[at].cell(column));
-                let all = head[names].cells.iter().map(bare).enumerate().map(name);
-                SheetHeader { line: head[names].line, names: all.collect(), rows: at + 1 }
+                    |(column, name): (usize, &str)| format!("{name} {}", head[index].cell(column));
+                let names = head[names_row].cells.iter().map(trim_cell).enumerate().map(name);
+                SheetHeader {
+                    line: head[names_row].line,
+                    names: names.collect(),
+                    rows_before_data: index + 1,
+                }
             });
             // The first data rows may have empty times and so look like text. The real header is then further up.
-            let width = head[at + 1].width();
-            let run = (0..at).rev().take_while(|above| !has_number(*above));
-            let is_header = |above: &usize| {
-                head[*above].width() == width && head[*above].filled().count() == width
+            let width = head[index + 1].width();
+            let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
+            let is_header = |earlier: &usize| {
+                head[*earlier].width() == width && head[*earlier].non_empty_cells().count() == width
             };
-            let has_gap = head[at].filled().count() < head[at + 1].filled().count();
-            let above = run
+            let has_gap =
+                head[index].non_empty_cells().count() < head[index + 1].non_empty_cells().count();
+            let earlier_header = earlier_rows
                 .filter(|_| has_gap)
                 .find(is_header)
-                .map(|above| head[above].to_header(above + 1));
-            with_units.into_iter().chain(above).chain([head[at].to_header(at + 1)])
+                .map(|earlier| head[earlier].to_header(earlier + 1));
+            with_units.into_iter().chain(earlier_header).chain([head[index].to_header(index + 1)])
         });
         // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
-        let is_first = |row: &&SheetRow| {
+        let could_be_header = |row: &&SheetRow| {
             !has_number(0) && head.get(1).is_none_or(|next_row| next_row.width() == row.width())
         };
-        let first = head.first().filter(is_first).map(|row| row.to_header(1));
+        let first = head.first().filter(could_be_header).map(|row| row.to_header(1));
         headers.chain(first).find(|header| is_known(&header.names))
     }
 
@@ -137,7 +153,7 @@ impl Sheet {
 impl SheetRow {
     /// Returns a cell, or an empty string if the row has no such column.
     pub(super) fn cell(&self, column: usize) -> &str {
-        self.cells.get(column).map_or("", bare)
+        self.cells.get(column).map_or("", trim_cell)
     }
 
     /// Returns the number of cells, including empty cells.
@@ -146,20 +162,20 @@ impl SheetRow {
     }
 
     /// Returns the non-empty cells, each with its column index.
-    pub(super) fn filled(&self) -> impl Iterator<Item = (usize, &str)> {
-        self.cells.iter().map(bare).enumerate().filter(|(_, cell)| !cell.is_empty())
+    pub(super) fn non_empty_cells(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.cells.iter().map(trim_cell).enumerate().filter(|(_, cell)| !cell.is_empty())
     }
 
     /// Whether every non-empty cell is a time.
-    pub(super) fn is_numbers(&self) -> bool {
-        self.filled().all(|(_, cell)| is_number(cell))
+    pub(super) fn has_only_numbers(&self) -> bool {
+        self.non_empty_cells().all(|(_, cell)| is_number(cell))
     }
 
-    pub(super) fn to_header(&self, rows: usize) -> SheetHeader {
+    pub(super) fn to_header(&self, rows_before_data: usize) -> SheetHeader {
         SheetHeader {
             line: self.line,
-            names: self.cells.iter().map(|cell| bare(cell).to_owned()).collect(),
-            rows,
+            names: self.cells.iter().map(|cell| trim_cell(cell).to_owned()).collect(),
+            rows_before_data,
         }
     }
 
@@ -170,9 +186,9 @@ impl SheetRow {
         cell: &str,
         mark: DecimalMark,
         unit: Option<Unit>,
-    ) -> Result<f64, Unread> {
+    ) -> Result<f64, LatencyFileError> {
         let ms = delay_ms(cell, mark, unit.map_or(1.0, Unit::ms));
-        ms.map_err(|no| Unread::at(self.line, &no.describe(&quoted(cell))))
+        ms.map_err(|error| LatencyFileError::at_line(self.line, &error.describe(&quoted(cell))))
     }
 }
 
@@ -190,48 +206,50 @@ pub(super) fn is_number(cell: &str) -> bool {
 
 /// Returns the unit that follows the number in a cell.
 pub(super) fn unit_of(cell: &str) -> Option<Unit> {
-    own_unit(cell).map(|(_, unit)| unit)
+    split_unit(cell).map(|(_, unit)| unit)
 }
 
 /// Detects a table's decimal mark: the mark with which every cell in the latency columns can be parsed.
 pub(super) fn decimal_mark(
     rows: impl Iterator<Item = SheetRow>,
     has_times: impl Fn(usize) -> bool,
-) -> Result<DecimalMark, Unread> {
+) -> Result<DecimalMark, LatencyFileError> {
     // The first cell that parses only with a comma, only with a point, and differently with each.
-    let [mut no_point, mut no_comma, mut either] = [const { None }; 3];
+    let [mut needs_comma, mut needs_point, mut ambiguous] = [const { None }; 3];
     for row in rows {
-        for (_, cell) in row.filled().filter(|(column, _)| has_times(*column)) {
+        for (_, cell) in row.non_empty_cells().filter(|(column, _)| has_times(*column)) {
             // Skip cells that cannot change the result. In most tables, that is nearly every cell.
             if !cell.contains(',')
-                && (no_comma.is_some() && cell.matches('.').count() < 2 || !cell.contains('.'))
+                && (needs_point.is_some() && cell.matches('.').count() < 2 || !cell.contains('.'))
             {
                 continue;
             }
-            let first = match [DecimalMark::Point, DecimalMark::Comma]
+            let first_example = match [DecimalMark::Point, DecimalMark::Comma]
                 .map(|mark| delay_ms(cell, mark, 1e-6))
             {
-                [Err(_), Ok(_)] => &mut no_point,
-                [Ok(_), Err(_)] => &mut no_comma,
-                [Ok(one), Ok(other)] if one.total_cmp(&other).is_ne() && cell.contains(',') => {
-                    &mut either
+                [Err(_), Ok(_)] => &mut needs_comma,
+                [Ok(_), Err(_)] => &mut needs_point,
+                [Ok(with_point), Ok(with_comma)]
+                    if with_point.total_cmp(&with_comma).is_ne() && cell.contains(',') =>
+                {
+                    &mut ambiguous
                 }
                 // A cell that parses with neither mark is reported later, with its line.
                 _ => continue,
             };
-            first.get_or_insert_with(|| (row.line, quoted(cell)));
+            first_example.get_or_insert_with(|| (row.line, quoted(cell)));
         }
     }
-    match (no_point, no_comma, either) {
-        (Some((at, cell)), Some((line, dotted)), _) => Err(Unread::at(
-            at,
+    match (needs_comma, needs_point, ambiguous) {
+        (Some((comma_line, cell)), Some((line, dotted)), _) => Err(LatencyFileError::at_line(
+            comma_line,
             &text!(
                 "{cell} has a decimal comma, but {dotted} on line {line} has a decimal point: write \
                  all numbers with a point"
             ),
         )),
-        (None, None, Some((at, cell))) => Err(Unread::at(
-            at,
+        (None, None, Some((line, cell))) => Err(LatencyFileError::at_line(
+            line,
             &text!(
                 "the comma in {cell} may separate decimals or thousands: write it with a decimal \
                  point, or without a comma"
@@ -243,14 +261,14 @@ pub(super) fn decimal_mark(
 }
 
 /// Trims spaces from a cell, and any quotes that the CSV reader kept because a space came before them.
-fn bare(cell: &str) -> &str {
+fn trim_cell(cell: &str) -> &str {
     let cell = cell.trim();
     let quoted = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     quoted.unwrap_or(cell).trim()
 }
 
 /// Returns the error message for a cell in a column without a name.
-pub(super) fn unnamed(cell: &str) -> String {
+pub(super) fn unnamed_column_error(cell: &str) -> String {
     text!("{cell} is in a column without a name: name or remove the column", cell = quoted(cell))
 }
 

@@ -21,17 +21,17 @@ impl DecimalMark {
 
 /// The reason why a cell is not a valid delay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NoDelay {
-    NoNumber,
+pub(super) enum CellError {
+    NotANumber,
     Negative,
     TooLong,
 }
 
-impl NoDelay {
+impl CellError {
     /// Describes the error in `cell`, and how to fix it.
     pub(super) fn describe(self, cell: &str) -> String {
         match self {
-            Self::NoNumber => {
+            Self::NotANumber => {
                 text!("{cell} is not a time; leave a cell empty if it has no time")
             }
             Self::Negative => text!(
@@ -44,20 +44,21 @@ impl NoDelay {
 }
 
 /// Splits a cell that ends in a unit into its number and the unit.
-pub(super) fn own_unit(cell: &str) -> Option<(&str, Unit)> {
+pub(super) fn split_unit(cell: &str) -> Option<(&str, Unit)> {
     let number = cell.trim_end_matches(char::is_alphabetic);
     let letters = Some(&cell[number.len()..]).filter(|letters| !letters.is_empty())?;
     Some((number, Unit::find(&letters.to_lowercase())?))
 }
 
-/// Parses a delay into milliseconds. `ms` is the unit of a cell that does not have its own.
-pub(super) fn delay_ms(cell: &str, mark: DecimalMark, ms: f64) -> Result<f64, NoDelay> {
-    let (text, ms) = own_unit(cell).map_or((cell, ms), |(number, unit)| (number, unit.ms()));
-    let value = number(text.trim(), mark).ok_or(NoDelay::NoNumber)? * ms;
+/// Parses a delay into milliseconds. `unit_ms` is the unit of a cell that does not have its own.
+pub(super) fn delay_ms(cell: &str, mark: DecimalMark, unit_ms: f64) -> Result<f64, CellError> {
+    let (text, unit_ms) =
+        split_unit(cell).map_or((cell, unit_ms), |(number, unit)| (number, unit.ms()));
+    let value = number(text.trim(), mark).ok_or(CellError::NotANumber)? * unit_ms;
     match (Delay::Constant { ms: value }).check() {
         Ok(()) => Ok(value),
-        Err(_) if value < 0.0 => Err(NoDelay::Negative),
-        Err(_) => Err(NoDelay::TooLong),
+        Err(_) if value < 0.0 => Err(CellError::Negative),
+        Err(_) => Err(CellError::TooLong),
     }
 }
 
@@ -66,14 +67,14 @@ fn number(text: &str, mark: DecimalMark) -> Option<f64> {
     {
         return text.parse().ok();
     }
-    let (point, comma) = match mark {
+    let (decimal_mark, group_mark) = match mark {
         DecimalMark::Point => ('.', ','),
         DecimalMark::Comma => (',', '.'),
     };
-    let (whole, fraction) = text.split_once(point).unwrap_or((text, ""));
+    let (whole, fraction) = text.split_once(decimal_mark).unwrap_or((text, ""));
     let groups: Vec<&str> = whole
         .split(|character: char| {
-            character == comma || "\u{a0}\u{202f} '\u{2019}_".contains(character)
+            character == group_mark || "\u{a0}\u{202f} '\u{2019}_".contains(character)
         })
         .collect();
     if let [first, rest @ ..] = &groups[..]
@@ -105,25 +106,25 @@ mod tests {
     fn numbers_with_either_mark_are_read() {
         use DecimalMark::{Comma, Point};
         for (cell, point, comma) in [
-            ("1.5", Ok(1.5), Err(NoDelay::NoNumber)),
-            ("1,5", Err(NoDelay::NoNumber), Ok(1.5)),
+            ("1.5", Ok(1.5), Err(CellError::NotANumber)),
+            ("1,5", Err(CellError::NotANumber), Ok(1.5)),
             ("1,234", Ok(1234.0), Ok(1.234)),
-            ("0,123", Err(NoDelay::NoNumber), Ok(0.123)),
-            ("1,234.5", Ok(1234.5), Err(NoDelay::NoNumber)),
-            ("1.234,5", Err(NoDelay::NoNumber), Ok(1234.5)),
+            ("0,123", Err(CellError::NotANumber), Ok(0.123)),
+            ("1,234.5", Ok(1234.5), Err(CellError::NotANumber)),
+            ("1.234,5", Err(CellError::NotANumber), Ok(1234.5)),
             ("1\u{a0}234", Ok(1234.0), Ok(1234.0)),
-            ("12 34", Err(NoDelay::NoNumber), Err(NoDelay::NoNumber)),
-            ("1.5e1", Ok(15.0), Err(NoDelay::NoNumber)),
+            ("12 34", Err(CellError::NotANumber), Err(CellError::NotANumber)),
+            ("1.5e1", Ok(15.0), Err(CellError::NotANumber)),
             ("2E1", Ok(20.0), Ok(20.0)),
-            (".5", Ok(0.5), Err(NoDelay::NoNumber)),
-            ("-1", Err(NoDelay::Negative), Err(NoDelay::Negative)),
-            ("1e99", Err(NoDelay::TooLong), Err(NoDelay::TooLong)),
-            ("inf", Err(NoDelay::NoNumber), Err(NoDelay::NoNumber)),
-            ("NaN", Err(NoDelay::NoNumber), Err(NoDelay::NoNumber)),
+            (".5", Ok(0.5), Err(CellError::NotANumber)),
+            ("-1", Err(CellError::Negative), Err(CellError::Negative)),
+            ("1e99", Err(CellError::TooLong), Err(CellError::TooLong)),
+            ("inf", Err(CellError::NotANumber), Err(CellError::NotANumber)),
+            ("NaN", Err(CellError::NotANumber), Err(CellError::NotANumber)),
             ("500 us", Ok(0.5), Ok(0.5)),
             ("500\u{b5}s", Ok(0.5), Ok(0.5)),
             ("2ms", Ok(2.0), Ok(2.0)),
-            ("0.25 s", Ok(250.0), Err(NoDelay::NoNumber)),
+            ("0.25 s", Ok(250.0), Err(CellError::NotANumber)),
         ] {
             assert_eq!(delay_ms(cell, Point, 1.0), point, "{cell}, point");
             assert_eq!(delay_ms(cell, Comma, 1.0), comma, "{cell}, comma");

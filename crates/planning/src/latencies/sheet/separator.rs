@@ -10,23 +10,23 @@ pub(super) fn find(lines: &[&str]) -> u8 {
         |line: &str| line.trim_start_matches(['"', ' ', '(', '[']).starts_with(char::is_alphabetic);
     let has_digits = |line: &str| line.contains(|character: char| character.is_ascii_digit());
     // A title may begin with a date, and a row with the name of an operation.
-    let first_data_row = (1..lines.len()).find(|at| {
-        starts_with_letter(lines[at - 1])
-            && !starts_with_letter(lines[*at])
-            && has_digits(lines[*at])
+    let first_data_row = (1..lines.len()).find(|index| {
+        starts_with_letter(lines[index - 1])
+            && !starts_with_letter(lines[*index])
+            && has_digits(lines[*index])
     });
     let is_headless = lines.iter().take(2).all(|line| !starts_with_letter(line));
     let first =
         if is_headless { 0 } else { first_data_row.unwrap_or(lines.len().saturating_sub(1)) };
     let Some(row) = lines.get(first) else { return b',' };
     let header = lines[first.saturating_sub(1)];
-    let near = || lines.iter().skip(first.saturating_sub(1)).take(3);
-    let marked = [b'\t', b';', b'|']
+    let nearby_lines = || lines.iter().skip(first.saturating_sub(1)).take(3);
+    let explicit_separator = [b'\t', b';', b'|']
         .into_iter()
-        .find(|separator| near().any(|line| line.contains(char::from(*separator))));
+        .find(|separator| nearby_lines().any(|line| line.contains(char::from(*separator))));
     let has_columns = || cells(row).len() > if is_headless { 2 } else { 1 } || row.contains("  ");
     let is_spaced = || has_columns() && cells(header).len() > 1;
-    marked.unwrap_or_else(|| match () {
+    explicit_separator.unwrap_or_else(|| match () {
         () if header.contains(',') => b',',
         () if is_spaced() => b' ',
         () => b';',
@@ -45,10 +45,10 @@ pub(super) fn cells(line: &str) -> Vec<String> {
                 && last.len() == 1
                 && !last.starts_with(|character: char| character.is_ascii_digit())
         };
-        let goes_on =
+        let continues_cell =
             |last: &str| (is_unit(&lower) && !is_unit(last) && !is_leg(last)) || lower == "latency";
         match cells.last_mut() {
-            Some(last) if goes_on(last) => *last = format!("{last} {word}"),
+            Some(last) if continues_cell(last) => *last = format!("{last} {word}"),
             _ => cells.push(word.to_owned()),
         }
     }

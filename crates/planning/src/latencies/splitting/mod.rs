@@ -8,34 +8,36 @@ use ringside_language::text;
 use ringside_staleness::pbs::{Delay, Legs};
 use ringside_store::Duration;
 
+use super::deconvolution::{equal_part, mean, remaining_part};
 use super::model::{Model, RoundTrips};
-use super::parts::{half, mean, rest};
-use super::{Setting, Unread};
+use super::{LatencyFileError, Setting};
 
-/// Returns one model for each assumption that fits the measurements. `whole` has the times of whole round trips,
+/// Returns one model for each assumption that fits the measurements. `operations` has the times of whole round trips,
 /// `local` has the times of the replicas' local work, and `rtt` is the network's round-trip time.
 ///
 /// The sum of two legs, drawn independently, has the distribution of the measured round trips.
 pub(super) fn models(
-    whole: Option<&RoundTrips>,
+    operations: Option<&RoundTrips>,
     local: Option<&RoundTrips>,
     rtt: Option<Duration>,
-) -> Result<Vec<Model>, Unread> {
-    let mut all = Vec::new();
-    match (whole, local, rtt) {
-        (_, Some(local), Some(rtt)) => all.push(around_network(local.shifted(rtt.as_ms()), rtt)),
-        (Some(whole), None, Some(rtt)) => {
-            let median_ms = whole.reads.median_ms().min(whole.writes.median_ms());
+) -> Result<Vec<Model>, LatencyFileError> {
+    let mut models = Vec::new();
+    match (operations, local, rtt) {
+        (_, Some(local), Some(rtt)) => {
+            models.push(model_with_known_rtt(local.shifted(rtt.as_ms()), rtt))
+        }
+        (Some(operations), None, Some(rtt)) => {
+            let median_ms = operations.reads.median_ms().min(operations.writes.median_ms());
             if rtt.as_ms() > median_ms {
-                return Err(Unread::new(text!(
+                return Err(LatencyFileError::new(text!(
                     "half of the operations take less than {median_ms:.3} ms, so a network round \
                      trip can't take {rtt}"
                 )));
             }
-            all.push(around_network(whole.clone(), rtt));
+            models.push(model_with_known_rtt(operations.clone(), rtt));
         }
         (None, Some(_), None) => {
-            return Err(Unread::asking(
+            return Err(LatencyFileError::needs_setting(
                 Setting::RoundTrip,
                 text!(
                     "these are local latencies of replicas, so the network round trip is needed too"
@@ -44,37 +46,39 @@ pub(super) fn models(
         }
         _ => {}
     }
-    let Some(whole) = whole else { return Ok(all) };
+    let Some(operations) = operations else { return Ok(models) };
     let model = |assumption: &str, legs| Model {
         assumption: assumption.to_owned(),
         legs,
-        measured: Some(whole.clone()),
+        measured: Some(operations.clone()),
     };
-    let (answer_ms, writes_ms) = (half(&whole.reads.table()), whole.writes.table());
-    let (answer, way) = (Delay::Table(answer_ms.clone()), Delay::Table(half(&writes_ms)));
-    let halves = Legs { r: answer.clone(), s: answer.clone(), ..Legs::all(way) };
-    all.push(model(text!("W takes as long as A, and R as long as S"), halves));
+    let (answer_ms, writes_ms) =
+        (equal_part(&operations.reads.samples()), operations.writes.samples());
+    let (answer, write_leg) =
+        (Delay::Table(answer_ms.clone()), Delay::Table(equal_part(&writes_ms)));
+    let halves = Legs { r: answer.clone(), s: answer.clone(), ..Legs::all(write_leg) };
+    models.push(model(text!("W takes as long as A, and R as long as S"), halves));
     // Nothing remains for W if writes are faster than an answer, and a small sample may have no solution.
     let is_longer = mean(&writes_ms) > mean(&answer_ms);
-    let rest_ms = if is_longer { rest(&writes_ms, &answer_ms) } else { Vec::new() };
+    let rest_ms = if is_longer { remaining_part(&writes_ms, &answer_ms) } else { Vec::new() };
     if !rest_ms.is_empty() {
         // This is how the PBS paper fitted the stores of LinkedIn.
         let legs = Legs::slow_writes(Delay::Table(rest_ms), answer);
-        all.push(model(text!("A, R and S take equally long, and W the rest"), legs));
+        models.push(model(text!("A, R and S take equally long, and W the rest"), legs));
     }
-    Ok(all)
+    Ok(models)
 }
 
 /// Returns the model in which the network takes half of `rtt` in each direction. The remaining time is the replica's
 /// work, which comes before a write becomes visible, and after a read has picked its version.
-fn around_network(whole: RoundTrips, rtt: Duration) -> Model {
-    let ms = rtt.as_ms() / 2.0;
-    let [w, s] = [&whole.writes, &whole.reads]
-        .map(|distribution| Delay::Table(distribution.shifted(-ms).table()));
+fn model_with_known_rtt(operations: RoundTrips, rtt: Duration) -> Model {
+    let one_way_ms = rtt.as_ms() / 2.0;
+    let [w, s] = [&operations.writes, &operations.reads]
+        .map(|distribution| Delay::Table(distribution.shifted(-one_way_ms).samples()));
     Model {
         assumption: text!("a network round trip takes {rtt}, and the replica takes the rest"),
-        legs: Legs { w, s, ..Legs::all(Delay::Constant { ms }) },
-        measured: Some(whole),
+        legs: Legs { w, s, ..Legs::all(Delay::Constant { ms: one_way_ms }) },
+        measured: Some(operations),
     }
 }
 

@@ -2,7 +2,7 @@ use ringside_random::Seed;
 use ringside_staleness::pbs::{Prediction, Preset, ReadsTo, Wars};
 
 use super::*;
-use crate::latencies::{Bucket, Distribution, Latencies, LatencyData, Series, Setup, What};
+use crate::latencies::{Bucket, Distribution, Latencies, LatencyData, Series, SeriesKind, Setup};
 
 /// Returns the legs under each assumption, with its words.
 fn legs(latencies: &Latencies, rtt: Option<Duration>) -> Result<Vec<(String, Legs)>, String> {
@@ -23,14 +23,14 @@ fn measured(one: &Delay, other: &Delay) -> Distribution {
     Distribution::new(buckets, true).expect("it has times")
 }
 
-fn latencies(series: Vec<(What, Distribution)>) -> Latencies {
+fn latencies(series: Vec<(SeriesKind, Distribution)>) -> Latencies {
     let series = series.into_iter().map(|(what, distribution)| Series {
         name: format!("{what:?}"),
-        what,
+        kind: what,
         distribution,
     });
     Latencies {
-        found: String::new(),
+        summary: String::new(),
         content: LatencyData::Measured(series.collect()),
         notes: Vec::new(),
         is_cassandra: false,
@@ -59,7 +59,7 @@ fn a_rest_that_no_time_fits_is_no_splitting() {
         let bucket = Bucket { from_ms, to_ms: from_ms, weight: 1.0 };
         Distribution::new(vec![bucket], true).expect("it has a time")
     };
-    let latencies = latencies(vec![(What::Read, one(0.345)), (What::Write, one(0.2))]);
+    let latencies = latencies(vec![(SeriesKind::Read, one(0.345)), (SeriesKind::Write, one(0.2))]);
     let split = legs(&latencies, None).expect("both were measured");
     assert!(!split.is_empty());
     for (splitting, legs) in split {
@@ -74,7 +74,7 @@ fn the_papers_predictions_follow_from_round_trips_alone() {
         let truth = preset.legs();
         let reads = measured(&truth.r, &truth.s);
         let writes = measured(&truth.w, &truth.a);
-        let latencies = latencies(vec![(What::Read, reads), (What::Write, writes)]);
+        let latencies = latencies(vec![(SeriesKind::Read, reads), (SeriesKind::Write, writes)]);
         let split = legs(&latencies, None).expect("both were measured");
         assert_eq!(split.len(), 2, "equal ways, and equal answers");
         let (fresh, read_ms) = predicted(&truth);
@@ -96,7 +96,8 @@ fn local_work_needs_the_time_of_the_network() {
         let bucket = Bucket { from_ms: ms, to_ms: ms, weight: 9.0 };
         Distribution::new(vec![bucket], true).expect("it has times")
     };
-    let local = vec![(What::LocalRead, constant(3.0)), (What::LocalWrite, constant(1.0))];
+    let local =
+        vec![(SeriesKind::LocalRead, constant(3.0)), (SeriesKind::LocalWrite, constant(1.0))];
     let local = latencies(local);
     assert!(legs(&local, None).is_err());
     let rtt = Duration::from_ms(4);
@@ -110,7 +111,8 @@ fn local_work_needs_the_time_of_the_network() {
     assert!(close(means(&split[0].1), [3.0, 2.0, 2.0, 5.0]), "{:?}", means(&split[0].1));
 
     // A round trip that includes the network leaves the rest to the replica.
-    let whole = latencies(vec![(What::Read, constant(7.0)), (What::Write, constant(5.0))]);
+    let whole =
+        latencies(vec![(SeriesKind::Read, constant(7.0)), (SeriesKind::Write, constant(5.0))]);
     let split = legs(&whole, Some(rtt)).expect("the network is known");
     assert_eq!(split.len(), 3);
     assert!(close(means(&split[0].1), [3.0, 2.0, 2.0, 5.0]), "{:?}", means(&split[0].1));
@@ -124,7 +126,8 @@ fn writes_faster_than_an_answer_leave_no_rest() {
         let bucket = Bucket { from_ms, to_ms: from_ms * 2.0, weight: 5_000.0 };
         Distribution::new(vec![bucket], true).expect("it has times")
     };
-    let latencies = latencies(vec![(What::Read, uniform(9.0)), (What::Write, uniform(1.0))]);
+    let latencies =
+        latencies(vec![(SeriesKind::Read, uniform(9.0)), (SeriesKind::Write, uniform(1.0))]);
     assert_eq!(legs(&latencies, None).expect("both were measured").len(), 1);
 }
 
@@ -134,16 +137,19 @@ fn one_kind_of_operation_stands_for_both_and_an_unclear_choice_is_refused() {
         let bucket = Bucket { from_ms: 1.0, to_ms: 2.0, weight };
         Distribution::new(vec![bucket], true).expect("it has times")
     };
-    for what in [What::Read, What::Write, What::Unknown] {
+    for what in [SeriesKind::Read, SeriesKind::Write, SeriesKind::Unknown] {
         assert_eq!(
             legs(&latencies(vec![(what, some(5.0))]), None).map(|models| models.len()),
             Ok(2)
         );
     }
-    let inserts_and_updates =
-        vec![(What::Write, some(5.0)), (What::Write, some(7.0)), (What::Read, some(1.0))];
+    let inserts_and_updates = vec![
+        (SeriesKind::Write, some(5.0)),
+        (SeriesKind::Write, some(7.0)),
+        (SeriesKind::Read, some(1.0)),
+    ];
     assert!(legs(&latencies(inserts_and_updates), None).is_ok());
-    let unnamed = vec![(What::Unknown, some(5.0)), (What::Unknown, some(5.0))];
+    let unnamed = vec![(SeriesKind::Unknown, some(5.0)), (SeriesKind::Unknown, some(5.0))];
     let error = legs(&latencies(unnamed), None).expect_err("two without a name");
     assert_eq!(error, "it has Unknown twice, and the two can't be combined: keep only one");
 }

@@ -110,7 +110,7 @@ pub struct AdvisorState {
 impl AdvisorState {
     /// Creates a form with the SLO of a run, and no latencies chosen yet.
     pub fn new(slo: &Slo) -> Self {
-        let (slo, _) = AdvisorSlo::of_slo(slo);
+        let (slo, _) = AdvisorSlo::from_scenario_slo(slo);
         let slo = slo.unwrap_or_default().to_string();
         let fields =
             [&slo, "1", "5", "1", "1s", "", "", "", "", "", "", "", "", ""].map(str::to_owned);
@@ -360,7 +360,7 @@ pub fn quorum_of(row: &AdviceRow) -> Option<Quorum> {
 
 #[cfg(test)]
 mod tests {
-    use ringside_planning::latencies::Unread;
+    use ringside_planning::latencies::LatencyFileError;
 
     use super::*;
 
@@ -395,7 +395,7 @@ mod tests {
     /// Returns the state after reading a file that does not name its unit.
     fn with_file() -> AdvisorState {
         let mut state = with_latencies();
-        let content = FileContent::with_question(Unread {
+        let content = FileContent::with_question(LatencyFileError {
             reason: "which unit?".to_owned(),
             setting: Some(Setting::Unit),
             choices: Vec::new(),

@@ -45,21 +45,22 @@ impl FromStr for AdvisorSlo {
     type Err = AdvisorSloError;
 
     fn from_str(text: &str) -> Result<Self, AdvisorSloError> {
-        let text = with_points(text)?.replace(" and ", ",").replace(" AND ", ",");
-        let mut parts = Vec::new();
-        for part in text.split([',', ';', '&', '\n']).map(str::trim).filter(|part| !part.is_empty())
+        let text = normalize_decimal_commas(text)?.replace(" and ", ",").replace(" AND ", ",");
+        let mut requirements = Vec::new();
+        for phrase in
+            text.split([',', ';', '&', '\n']).map(str::trim).filter(|part| !part.is_empty())
         {
-            parts.extend(read(part).map_err(|reason| error(part, reason))?);
+            requirements.extend(parse_requirement(phrase).map_err(|reason| error(phrase, reason))?);
         }
-        if parts.is_empty() { Err(error("", forms())) } else { Ok(Self(parts)) }
+        if requirements.is_empty() { Err(error("", syntax_help())) } else { Ok(Self(requirements)) }
     }
 }
 
-fn error(part: &str, reason: String) -> AdvisorSloError {
-    AdvisorSloError { part: shortened(part, 80), reason }
+fn error(phrase: &str, reason: String) -> AdvisorSloError {
+    AdvisorSloError { requirement: shortened(phrase, 80), reason }
 }
 
-fn forms() -> String {
+fn syntax_help() -> String {
     text!(
         "each part must look like \"95% fresh after 500ms\", \"stale <= 0.1%\", \"read p99.9 <= \
          20ms\", \"write p99 <= 50ms\" or \"replicas >= 2\""
@@ -68,30 +69,33 @@ fn forms() -> String {
 }
 
 /// Replaces each comma between two digits by a decimal point.
-fn with_points(text: &str) -> Result<String, AdvisorSloError> {
+fn normalize_decimal_commas(text: &str) -> Result<String, AdvisorSloError> {
     let is_digit = |character: char| character.is_ascii_digit();
     let mut pieces = text.split(',');
-    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    let mut normalized = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        let whole = &plain[plain.trim_end_matches(is_digit).len()..];
+        let integer_part = &normalized[normalized.trim_end_matches(is_digit).len()..];
         let (fraction, rest) =
             piece.split_at(piece.len() - piece.trim_start_matches(is_digit).len());
-        let is_decimal = !whole.is_empty() && !fraction.is_empty();
-        if is_decimal && fraction.len() == 3 && whole != "0" && !rest.trim_start().starts_with('%')
+        let is_decimal = !integer_part.is_empty() && !fraction.is_empty();
+        if is_decimal
+            && fraction.len() == 3
+            && integer_part != "0"
+            && !rest.trim_start().starts_with('%')
         {
             let reason = text!(
                 "this comma may separate decimals or thousands: write a decimal point, or leave the comma out"
             );
-            return Err(error(&format!("{whole},{fraction}"), reason.to_owned()));
+            return Err(error(&format!("{integer_part},{fraction}"), reason.to_owned()));
         }
-        plain.push(if is_decimal { '.' } else { ',' });
-        plain += piece;
+        normalized.push(if is_decimal { '.' } else { ',' });
+        normalized += piece;
     }
-    Ok(plain)
+    Ok(normalized)
 }
 
 /// Splits a requirement into lower-case words. A number and its unit form one word.
-fn words(text: &str) -> Vec<String> {
+fn split_words(text: &str) -> Vec<String> {
     let spaced =
         text.to_lowercase().replace(['<', '\u{2264}'], " < ").replace(['>', '\u{2265}'], " > ");
     let spaced = spaced
@@ -117,62 +121,65 @@ fn words(text: &str) -> Vec<String> {
 
 /// Parses one requirement, or returns the reason why it is invalid. A latency limit that applies to both reads and
 /// writes gives two requirements.
-fn read(text: &str) -> Result<Vec<Requirement>, String> {
-    let mut words = words(text);
-    let mut take = |wanted: &[&str]| {
-        let before = words.len();
-        words.retain(|word| !wanted.contains(&word.as_str()));
-        words.len() < before
+fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
+    let mut words = split_words(text);
+    let mut remove_any = |keywords: &[&str]| {
+        let count_before = words.len();
+        words.retain(|word| !keywords.contains(&word.as_str()));
+        words.len() < count_before
     };
-    let [is_fresh, is_stale, mentions_replicas] =
+    let [mentions_fresh, mentions_stale, mentions_replicas] =
         [&["fresh", "consistent"][..], &["stale"], &["replicas", "replica", "copies", "copy"]]
-            .map(&mut take);
-    let [of_reads, of_writes] =
-        [["read", "reads"], ["write", "writes"]].map(|keywords| take(&keywords));
-    let (is_upper_limit, is_least, is_at_once) =
-        (take(&AT_MOST), take(&AT_LEAST), take(&["once", "immediately"]));
-    take(&FILLERS);
+            .map(&mut remove_any);
+    let [mentions_reads, mentions_writes] =
+        [["read", "reads"], ["write", "writes"]].map(|keywords| remove_any(&keywords));
+    let (is_upper_limit, is_lower_limit, is_at_once) =
+        (remove_any(&AT_MOST), remove_any(&AT_LEAST), remove_any(&["once", "immediately"]));
+    remove_any(&FILLERS);
     if is_at_once {
         words.push("0s".to_owned());
     }
     let values: Vec<&str> = words.iter().map(String::as_str).collect();
-    Ok(match ([is_fresh, is_stale, mentions_replicas], &values[..]) {
+    Ok(match ([mentions_fresh, mentions_stale, mentions_replicas], &values[..]) {
         ([true, false, false], [one, other]) => {
             let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
-            let (percent, after) = (percent(share)?, duration(after)?);
+            let (percent, after) = (parse_percent(share)?, parse_duration(after)?);
             if percent <= 0.0 {
                 return Err(text!("the share of fresh reads must be above 0%").to_owned());
             }
             vec![Requirement::Fresh { percent, after }]
         }
-        ([false, true, false], [share]) if !is_least => {
-            vec![Requirement::Stale { percent: percent(share)? }]
+        ([false, true, false], [share]) if !is_lower_limit => {
+            vec![Requirement::Stale { percent: parse_percent(share)? }]
         }
-        ([false, false, true], [least])
+        ([false, false, true], [min])
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
             vec![Requirement::Replicas {
-                least: least.parse().ok().filter(|count| *count > 0).ok_or_else(forms)?,
+                min: min.parse().ok().filter(|count| *count > 0).ok_or_else(syntax_help)?,
             }]
         }
         ([false, false, false], [name, within])
-            if !is_least && (is_upper_limit || of_reads || of_writes) =>
+            if !is_lower_limit && (is_upper_limit || mentions_reads || mentions_writes) =>
         {
-            let (percentile, within) = (percentile(name)?, duration(within)?);
-            let both = [
-                (of_writes, Requirement::Read { percentile, within }),
-                (of_reads, Requirement::Write { percentile, within }),
+            let (percentile, within) = (parse_percentile(name)?, parse_duration(within)?);
+            let candidates = [
+                (mentions_writes, Requirement::Read { percentile, within }),
+                (mentions_reads, Requirement::Write { percentile, within }),
             ];
-            both.into_iter()
-                .filter(|(of_other, _)| !of_other || of_reads == of_writes)
+            candidates
+                .into_iter()
+                .filter(|(mentions_other_kind, _)| {
+                    !mentions_other_kind || mentions_reads == mentions_writes
+                })
                 .map(|candidate| candidate.1)
                 .collect()
         }
-        _ => return Err(forms()),
+        _ => return Err(syntax_help()),
     })
 }
 
-fn percent(text: &str) -> Result<f64, String> {
+fn parse_percent(text: &str) -> Result<f64, String> {
     let digits = text.strip_suffix('%').filter(|number| {
         number.chars().all(|character| character.is_ascii_digit() || character == '.')
     });
@@ -185,7 +192,7 @@ fn percent(text: &str) -> Result<f64, String> {
     )
 }
 
-fn percentile(text: &str) -> Result<f64, String> {
+fn parse_percentile(text: &str) -> Result<f64, String> {
     percentile_share(text)
         .map(percent_of)
         .filter(|percentile| *percentile > 0.0 && *percentile <= MAX_PERCENTILE)
@@ -196,7 +203,7 @@ fn percentile(text: &str) -> Result<f64, String> {
         })
 }
 
-fn duration(text: &str) -> Result<Duration, String> {
+fn parse_duration(text: &str) -> Result<Duration, String> {
     text.parse().map_err(|error| format!("{error}"))
 }
 

@@ -13,21 +13,23 @@ use super::plan::{Sweep, SweepHeader};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Shard {
-    part: u32,
-    of: u32,
+    #[serde(rename = "part")]
+    number: u32,
+    #[serde(rename = "of")]
+    count: u32,
 }
 
 impl Shard {
     /// Whether a cell belongs to this shard.
-    pub fn holds(self, cell: u64) -> bool {
-        cell % u64::from(self.of) == u64::from(self.part) - 1
+    pub fn contains(self, cell: u64) -> bool {
+        cell % u64::from(self.count) == u64::from(self.number) - 1
     }
 
     /// Returns the shard that contains a cell, out of the same number of shards.
     #[must_use]
-    pub fn holding(self, cell: u64) -> Self {
+    pub fn shard_of(self, cell: u64) -> Self {
         // The remainder fits, because the divisor has 32 bits.
-        Self { part: (cell % u64::from(self.of)) as u32 + 1, of: self.of }
+        Self { number: (cell % u64::from(self.count)) as u32 + 1, count: self.count }
     }
 }
 
@@ -35,16 +37,16 @@ impl FromStr for Shard {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let numbers = text
-            .split_once('/')
-            .and_then(|(part, of)| Some((part.trim().parse().ok()?, of.trim().parse().ok()?)));
+        let numbers = text.split_once('/').and_then(|(number, count)| {
+            Some((number.trim().parse().ok()?, count.trim().parse().ok()?))
+        });
         match numbers {
             None => Err("write the shard's number and the number of shards, such as 1/4".into()),
             Some((_, 0)) => Err("there must be at least one shard".into()),
-            Some((part, of)) if part == 0 || part > of => {
-                Err(format!("the shards are 1/{of} to {of}/{of}"))
+            Some((number, count)) if number == 0 || number > count => {
+                Err(format!("the shards are 1/{count} to {count}/{count}"))
             }
-            Some((part, of)) => Ok(Self { part, of }),
+            Some((number, count)) => Ok(Self { number, count }),
         }
     }
 }
@@ -65,7 +67,7 @@ impl From<Shard> for String {
 
 impl fmt::Display for Shard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.part, self.of)
+        write!(f, "{}/{}", self.number, self.count)
     }
 }
 
@@ -90,7 +92,7 @@ pub struct FinishedCells {
 /// The reason why a shard file cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {reason}")]
-pub struct PartError {
+pub struct ShardFileError {
     /// The invalid line, counted from 1.
     pub line: usize,
     /// The reason, as a clause.
@@ -108,65 +110,77 @@ impl FinishedCells {
     /// Names the invalid line: a missing header, a header of another sweep, a line that is neither a cell nor a shard,
     /// a cell that does not belong to the sweep, or a cell that is already known with different results. No cell is
     /// added in that case.
-    pub fn read(&mut self, sweep: &Sweep, text: &str) -> Result<(), PartError> {
-        let mut new = Self::default();
-        let whole = text.rfind('\n').map_or("", |end| &text[..end]);
+    pub fn read(&mut self, sweep: &Sweep, text: &str) -> Result<(), ShardFileError> {
+        let mut new_cells = Self::default();
+        let complete_lines = text.rfind('\n').map_or("", |end| &text[..end]);
         let mut header = "";
-        for (index, line) in whole.lines().map(str::trim).enumerate() {
-            let error = |reason| PartError { line: index + 1, reason };
+        for (index, line) in complete_lines.lines().map(str::trim).enumerate() {
+            let error = |reason| ShardFileError { line: index + 1, reason };
             if line.is_empty() {
                 continue;
             }
             if !header.is_empty() && !Sweep::is_header(line) {
-                self.take(sweep, header, line, &mut new).map_err(error)?;
+                self.read_line(sweep, header, line, &mut new_cells).map_err(error)?;
                 continue;
             }
-            let is_known = [&*self, &new].iter().any(|cells| cells.lines.contains_key(line));
+            let is_known = [&*self, &new_cells].iter().any(|cells| cells.lines.contains_key(line));
             if line != sweep.header() && !is_known {
                 check_header(sweep, line).map_err(error)?;
             }
             header = line;
         }
-        for (header, mut lines) in new.lines {
+        for (header, mut lines) in new_cells.lines {
             self.lines.entry(header).or_default().append(&mut lines);
         }
-        new.shards.into_iter().for_each(|shard| {
-            self.note(shard);
+        new_cells.shards.into_iter().for_each(|shard| {
+            self.record_shard(shard);
         });
         Ok(())
     }
 
-    /// Parses one line after a header, and adds it to `new`.
-    fn take(&self, sweep: &Sweep, header: &str, line: &str, new: &mut Self) -> Result<(), String> {
+    /// Parses one line after a header, and adds it to `new_cells`.
+    fn read_line(
+        &self,
+        sweep: &Sweep,
+        header: &str,
+        line: &str,
+        new_cells: &mut Self,
+    ) -> Result<(), String> {
         let cell = match serde_json::from_str(line).map_err(|error| error.to_string())? {
             Line::Shard(shard) => {
-                new.note(shard);
+                new_cells.record_shard(shard);
                 return Ok(());
             }
             Line::Cell(cell) => cell,
         };
         let (combination, seed) = (cell.combination, cell.seed);
-        let number = sweep.number(combination, seed).ok_or_else(|| {
+        let number = sweep.cell_number(combination, seed).ok_or_else(|| {
             format!("combination {combination} with seed {seed} does not belong to this sweep")
         })?;
-        if sweep.predicts(number) != cell.predicted.is_some() {
+        if sweep.has_prediction(number) != cell.predicted.is_some() {
             return Err(format!("{}: its prediction is invalid", sweep.describe_cell(number)));
         }
-        match self.find(number).or_else(|| new.find(number)) {
+        match self.find(number).or_else(|| new_cells.find(number)) {
             // Another version of the program may write the same results in another way.
-            Some((_, known)) if known == line || parse(known).as_ref() == Some(&*cell) => Ok(()),
-            Some((other, _)) => {
-                let of = match [other, header].map(program_of) {
-                    [one, two] if one != two => format!(", from ringside {one} and {two}"),
+            Some((_, known_line))
+                if known_line == line || parse_cell(known_line).as_ref() == Some(&*cell) =>
+            {
+                Ok(())
+            }
+            Some((other_header, _)) => {
+                let versions = match [other_header, header].map(program_of) {
+                    [first, second] if first != second => {
+                        format!(", from ringside {first} and {second}")
+                    }
                     _ => String::new(),
                 };
                 Err(format!(
-                    "{} appears twice, with different results{of}",
+                    "{} appears twice, with different results{versions}",
                     sweep.describe_cell(number)
                 ))
             }
             None => {
-                let lines = new.lines.entry(header.to_owned()).or_default();
+                let lines = new_cells.lines.entry(header.to_owned()).or_default();
                 lines.insert(number, line.to_owned());
                 Ok(())
             }
@@ -192,7 +206,7 @@ impl FinishedCells {
 
     /// Records that a shard was assigned. Returns its line for the shard file, without a line feed, or `None` if the
     /// shard was already recorded.
-    pub fn note(&mut self, shard: Shard) -> Option<String> {
+    pub fn record_shard(&mut self, shard: Shard) -> Option<String> {
         if self.shards.contains(&shard) {
             return None;
         }
@@ -206,14 +220,14 @@ impl FinishedCells {
     }
 
     /// Whether a cell is finished.
-    pub fn has(&self, number: u64) -> bool {
+    pub fn contains(&self, number: u64) -> bool {
         self.find(number).is_some()
     }
 
     /// Returns a cell by its number, or `None` if the cell is not finished.
     pub(super) fn get(&self, number: u64) -> Option<Cell> {
         // Parsing succeeds, because every stored line was read or written as a cell.
-        parse(self.find(number)?.1)
+        parse_cell(self.find(number)?.1)
     }
 
     /// Returns the versions of the program that made the cells.
@@ -223,18 +237,18 @@ impl FinishedCells {
 
     /// Lists the numbers of the cells that are not finished.
     pub fn missing(&self, sweep: &Sweep) -> Vec<u64> {
-        (0..sweep.cells()).filter(|number| !self.has(*number)).collect()
+        (0..sweep.cells()).filter(|number| !self.contains(*number)).collect()
     }
 
     /// Lists the shards that contain the given cells. Returns `None` if no shard is recorded, or if the recorded shards
     /// disagree on the number of shards.
     pub fn shards_of(&self, cells: &[u64]) -> Option<Vec<Shard>> {
-        let one = *self.shards.first()?;
-        let is_one = self.shards.iter().all(|shard| shard.of == one.of);
-        let mut holding: Vec<Shard> = cells.iter().map(|cell| one.holding(*cell)).collect();
-        holding.sort_unstable();
-        holding.dedup();
-        is_one.then_some(holding)
+        let first = *self.shards.first()?;
+        let have_same_count = self.shards.iter().all(|shard| shard.count == first.count);
+        let mut shards: Vec<Shard> = cells.iter().map(|cell| first.shard_of(*cell)).collect();
+        shards.sort_unstable();
+        shards.dedup();
+        have_same_count.then_some(shards)
     }
 
     /// Returns the text of a single shard file with all finished cells. Each program version's cells follow its header,
@@ -259,7 +273,7 @@ impl FinishedCells {
 }
 
 /// Parses the line of a cell.
-fn parse(line: &str) -> Option<Cell> {
+fn parse_cell(line: &str) -> Option<Cell> {
     match serde_json::from_str(line) {
         Ok(Line::Cell(cell)) => Some(*cell),
         _ => None,
@@ -276,7 +290,7 @@ fn program_of(header: &str) -> String {
 fn check_header(sweep: &Sweep, line: &str) -> Result<(), String> {
     let other = Sweep::from_header(line)?;
     match sweep.difference(&other) {
-        Some(what) => Err(format!("it belongs to another sweep: {what} differs")),
+        Some(input) => Err(format!("it belongs to another sweep: {input} differs")),
         None => Ok(()),
     }
 }

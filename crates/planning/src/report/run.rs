@@ -11,11 +11,11 @@ use ringside_lab::staleness::{CurvePoint, SummaryReport as Counts};
 use ringside_lab::verdict::Verdict;
 
 /// The text of a cell without a value.
-pub(super) const NOTHING: &str = "\u{2013}";
+pub(super) const EMPTY_CELL: &str = "\u{2013}";
 
 /// A run of a report.
 #[derive(Debug)]
-pub(super) struct Side<'a> {
+pub(super) struct ReportedRun<'a> {
     /// The name of the run in tables.
     pub(super) name: &'static str,
     pub(super) lab: &'a Lab,
@@ -29,7 +29,7 @@ pub(super) struct Side<'a> {
     pub(super) verdicts: Vec<Verdict>,
 }
 
-impl<'a> Side<'a> {
+impl<'a> ReportedRun<'a> {
     pub(super) fn new(name: &'static str, lab: &'a Lab) -> Self {
         let curve = lab.curve();
         Self {
@@ -45,14 +45,14 @@ impl<'a> Side<'a> {
 }
 
 /// Makes a table with one column per run.
-pub(super) fn columns<N: Into<String>>(
-    sides: &[Side<'_>],
+pub(super) fn table_by_run<N: Into<String>>(
+    runs: &[ReportedRun<'_>],
     rows: impl IntoIterator<Item = (N, Vec<String>)>,
 ) -> ReportTable {
-    let heads = std::iter::once("").chain(sides.iter().map(|side| side.name));
+    let headers = std::iter::once("").chain(runs.iter().map(|run| run.name));
     let row = |(name, cells): (N, Vec<String>)| [vec![name.into()], cells].concat();
     ReportTable {
-        heads: heads.map(str::to_owned).collect(),
+        headers: headers.map(str::to_owned).collect(),
         rows: rows.into_iter().map(row).collect(),
     }
 }
@@ -60,22 +60,22 @@ pub(super) fn columns<N: Into<String>>(
 /// Makes a table of items that each belong to one run, such as alerts, with at most `max_rows` rows per run. If there are
 /// several runs, the first column names the run. Returns the table and a sentence about any rows that were left out, or
 /// `None` if there are no rows.
-pub(super) fn listed(
-    sides: &[Side<'_>],
-    heads: &[&str],
+pub(super) fn table_of_items(
+    runs: &[ReportedRun<'_>],
+    headers: &[&str],
     max_rows: usize,
-    rows: impl Fn(&Side<'_>) -> Vec<Vec<String>>,
+    rows: impl Fn(&ReportedRun<'_>) -> Vec<Vec<String>>,
 ) -> Option<(ReportTable, Option<String>)> {
-    let names_runs = sides.len() > 1;
-    let mut table = ReportTable { heads: Vec::new(), rows: Vec::new() };
-    table.heads.extend(names_runs.then(|| "run".to_owned()));
-    table.heads.extend(heads.iter().map(|&head| head.to_owned()));
+    let has_run_column = runs.len() > 1;
+    let mut table = ReportTable { headers: Vec::new(), rows: Vec::new() };
+    table.headers.extend(has_run_column.then(|| "run".to_owned()));
+    table.headers.extend(headers.iter().map(|&header| header.to_owned()));
     let mut left_out = 0;
-    for side in sides {
-        let rows = rows(side);
+    for run in runs {
+        let rows = rows(run);
         left_out += rows.len().saturating_sub(max_rows);
         for row in rows.into_iter().take(max_rows) {
-            let name = names_runs.then(|| side.name.to_owned());
+            let name = has_run_column.then(|| run.name.to_owned());
             table.rows.push(name.into_iter().chain(row).collect());
         }
     }
@@ -84,18 +84,18 @@ pub(super) fn listed(
 }
 
 /// Writes a measured duration in milliseconds, or a dash if nothing was measured.
-pub(super) fn time(ms: Option<f64>) -> String {
-    ms.map_or(NOTHING.to_owned(), |ms| measured_duration(duration(ms)))
+pub(super) fn format_time(ms: Option<f64>) -> String {
+    ms.map_or(EMPTY_CELL.to_owned(), |ms| measured_duration(duration(ms)))
 }
 
 /// Writes a share with its interval: `12.5% (12.1% to 12.9%)`.
-pub(super) fn share(share: Share) -> String {
+pub(super) fn format_share(share: Share) -> String {
     let [value, low, high] = [share.value, share.low, share.high].map(percent);
     format!("{value} ({low} to {high})")
 }
 
 /// Writes a predicted quantile with its interval: `12.3 ms (12.0 ms to 12.6 ms)`.
-pub(super) fn quantile(quantile: &Quantile) -> String {
+pub(super) fn format_quantile(quantile: &Quantile) -> String {
     let [value, low] =
         [quantile.value_ms, quantile.low_ms].map(|ms| measured_duration(duration(ms)));
     match quantile.high_ms {

@@ -4,10 +4,10 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread::{self, ScopedJoinHandle};
 
-use crate::latencies::hdr_histogram::{Counts, Decoder, join};
+use crate::latencies::hdr_histogram::{Counts, Decoder, merge_sums};
 
-const PARTS: usize = 16;
-const LEAST: usize = 1_000;
+const MAX_BATCHES_PER_TAG: usize = 16;
+const MIN_BATCH_SIZE: usize = 1_000;
 
 /// A batch of histograms with the same tag. Batches are decoded independently.
 #[derive(Debug)]
@@ -33,47 +33,52 @@ impl Batch<'_> {
         let mut add = |(line, histogram): &(u32, &str)| {
             decoder.add(histogram, &mut sums).map_err(|error| (*line, error))
         };
-        let added = self.histograms.iter().try_for_each(&mut add);
-        Decoded { tag: self.tag, sums: added.map(|()| sums) }
+        let result = self.histograms.iter().try_for_each(&mut add);
+        Decoded { tag: self.tag, sums: result.map(|()| sums) }
     }
 }
 
 /// Splits the histograms of all tags into batches.
-pub(super) fn parts<'text>(
+pub(super) fn batches<'text>(
     tags: impl Iterator<Item = &'text [(u32, &'text str)]>,
 ) -> Vec<Batch<'text>> {
-    let cut = |(tag, histograms): (usize, &'text [(u32, &'text str)])| {
-        let length = histograms.len().div_ceil(PARTS).max(LEAST);
+    let split = |(tag, histograms): (usize, &'text [(u32, &'text str)])| {
+        let length = histograms.len().div_ceil(MAX_BATCHES_PER_TAG).max(MIN_BATCH_SIZE);
         histograms.chunks(length).map(move |histograms| Batch { tag, histograms })
     };
-    tags.enumerate().flat_map(cut).collect()
+    tags.enumerate().flat_map(split).collect()
 }
 
 /// Decodes the batches of a log, on all cores if threads are available.
-pub(super) fn decode(parts: &[Batch<'_>]) -> Vec<Decoded> {
+pub(super) fn decode(batches: &[Batch<'_>]) -> Vec<Decoded> {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     if cores == 1 {
-        return parts.iter().map(Batch::decode).collect();
+        return batches.iter().map(Batch::decode).collect();
     }
-    let share = parts.len().div_ceil(cores).max(1);
+    let batches_per_thread = batches.len().div_ceil(cores).max(1);
     thread::scope(|scope| {
-        let decode = |parts: &[Batch<'_>]| parts.iter().map(Batch::decode).collect::<Vec<_>>();
-        let threads: Vec<_> =
-            parts.chunks(share).map(|parts| scope.spawn(move || decode(parts))).collect();
+        let decode = |batches: &[Batch<'_>]| batches.iter().map(Batch::decode).collect::<Vec<_>>();
+        let threads: Vec<_> = batches
+            .chunks(batches_per_thread)
+            .map(|batches| scope.spawn(move || decode(batches)))
+            .collect();
         let joined = threads.into_iter().map(ScopedJoinHandle::join);
         joined.flat_map(|decoded| decoded.unwrap_or_else(|panic| resume_unwind(panic))).collect()
     })
 }
 
 /// Adds up the batches of each tag. Fails with the first invalid line if there is one.
-pub(super) fn sums(tags: usize, decoded: Vec<Decoded>) -> Result<Vec<Vec<Counts>>, (u32, String)> {
-    let mut sums: Vec<Vec<Counts>> = (0..tags).map(|_| Vec::new()).collect();
-    let mut fault: Option<(u32, String)> = None;
-    for Decoded { tag, sums: part } in decoded {
-        match part {
-            Ok(part) => join(&mut sums[tag], part),
-            Err(error) => fault = fault.into_iter().chain([error]).min(),
+pub(super) fn sums(
+    tag_count: usize,
+    decoded: Vec<Decoded>,
+) -> Result<Vec<Vec<Counts>>, (u32, String)> {
+    let mut sums: Vec<Vec<Counts>> = (0..tag_count).map(|_| Vec::new()).collect();
+    let mut first_error: Option<(u32, String)> = None;
+    for Decoded { tag, sums: batch_sums } in decoded {
+        match batch_sums {
+            Ok(batch_sums) => merge_sums(&mut sums[tag], batch_sums),
+            Err(error) => first_error = first_error.into_iter().chain([error]).min(),
         }
     }
-    fault.map_or(Ok(sums), Err)
+    first_error.map_or(Ok(sums), Err)
 }
