@@ -57,13 +57,13 @@ impl FromStr for Datum {
     type Err = Infallible;
 
     fn from_str(text: &str) -> Result<Self, Infallible> {
-        let is_special = |word: &str| {
+        let is_edn_literal = |word: &str| {
             word.starts_with([':', '\\', '#', '+', '-'])
                 || word.starts_with(|character: char| character.is_ascii_digit())
         };
         Ok(match read::datum(text) {
             Some(Self::Word(word)) if word == "null" => Self::Nil,
-            Some(Self::Word(word)) if !is_special(&word) => Self::Text(word),
+            Some(Self::Word(word)) if !is_edn_literal(&word) => Self::Text(word),
             Some(datum) => datum,
             None => Self::Text(text.to_owned()),
         })
@@ -124,17 +124,17 @@ impl<'de> Visitor<'de> for JsonVisitor {
         Ok(Datum::Text(text))
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut data: A) -> Result<Datum, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<Datum, A::Error> {
         let mut list = Vec::new();
-        while let Some(datum) = data.next_element()? {
+        while let Some(datum) = elements.next_element()? {
             list.push(datum);
         }
         Ok(Datum::List(list))
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut data: A) -> Result<Datum, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Datum, A::Error> {
         let mut map = BTreeMap::new();
-        while let Some((key, datum)) = data.next_entry::<String, Datum>()? {
+        while let Some((key, datum)) = entries.next_entry::<String, Datum>()? {
             let key = Datum::Text(key);
             if map.contains_key(&key) {
                 return Err(A::Error::custom(format!("the object has the field {key} twice")));
@@ -147,7 +147,7 @@ impl<'de> Visitor<'de> for JsonVisitor {
 
 impl fmt::Display for Datum {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fn spaced<'datum>(
+        fn write_bracketed<'datum>(
             f: &mut fmt::Formatter<'_>,
             brackets: [&str; 2],
             data: impl Iterator<Item = &'datum Datum>,
@@ -166,10 +166,10 @@ impl fmt::Display for Datum {
             Self::Bool(boolean) => write!(f, "{boolean}"),
             Self::Int(number) => write!(f, "{number}"),
             Self::Text(text) | Self::Word(text) => f.write_str(text),
-            Self::List(list) => spaced(f, ["[", "]"], list.iter()),
-            Self::Set(set) => spaced(f, ["#{", "}"], set.iter()),
+            Self::List(list) => write_bracketed(f, ["[", "]"], list.iter()),
+            Self::Set(set) => write_bracketed(f, ["#{", "}"], set.iter()),
             Self::Map(map) => {
-                spaced(f, ["{", "}"], map.iter().flat_map(|(key, value)| [key, value]))
+                write_bracketed(f, ["{", "}"], map.iter().flat_map(|(key, value)| [key, value]))
             }
             Self::Tagged(tag, datum) => write!(f, "#{tag} {datum}"),
         }

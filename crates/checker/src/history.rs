@@ -94,11 +94,18 @@ impl<K, V> History<K, V> {
     where
         K: PartialEq,
     {
-        let [Some(written), Some(found)] = [self.get(write), self.get(read)] else { return };
-        let is_write = matches!(written.call, Call::Write(_));
-        let is_found =
-            matches!(found.call, Call::Read(Some(_))) && found.returned() < written.invoked;
-        if is_write && is_found && (found.process, &found.key) == (written.process, &written.key) {
+        let [Some(write_operation), Some(read_operation)] = [self.get(write), self.get(read)]
+        else {
+            return;
+        };
+        let is_write = matches!(write_operation.call, Call::Write(_));
+        let is_earlier_read = matches!(read_operation.call, Call::Read(Some(_)))
+            && read_operation.returned() < write_operation.invoked;
+        if is_write
+            && is_earlier_read
+            && (read_operation.process, &read_operation.key)
+                == (write_operation.process, &write_operation.key)
+        {
             self.operations[write.0 as usize].modifies = Some(read);
         }
     }
@@ -118,7 +125,7 @@ impl<K, V> History<K, V> {
     /// read; use [`Self::ok_read`] for reads.
     pub fn ok(&mut self, id: OperationId) {
         if self.get_open(id).is_some_and(|open| !matches!(open.call, Call::Read(_))) {
-            self.end(id, Completion::Ok);
+            self.record_end(id, Completion::Ok);
         }
     }
 
@@ -126,20 +133,20 @@ impl<K, V> History<K, V> {
     /// read.
     pub fn ok_read(&mut self, id: OperationId, value: V) {
         if self.get_open(id).is_some_and(|open| matches!(open.call, Call::Read(_))) {
-            self.end(id, Completion::Ok);
+            self.record_end(id, Completion::Ok);
             self.operations[id.0 as usize].call = Call::Read(Some(value));
         }
     }
 
     /// Records that an operation has not taken effect and never will. Does nothing if it already has a result.
     pub fn fail(&mut self, id: OperationId) {
-        self.end(id, Completion::Fail);
+        self.record_end(id, Completion::Fail);
     }
 
     /// Records that a client gave up on an operation, which may take effect at any time, or never. Does nothing if the
     /// operation already has a result.
     pub fn info(&mut self, id: OperationId) {
-        self.end(id, |position| Completion::Info(Some(position)));
+        self.record_end(id, |position| Completion::Info(Some(position)));
     }
 
     /// Names a process. Descriptions then use the name instead of the process's number.
@@ -200,10 +207,10 @@ impl<K, V> History<K, V> {
         self.events.len() as u32
     }
 
-    fn end(&mut self, id: OperationId, end: impl FnOnce(u32) -> Completion) {
+    fn record_end(&mut self, id: OperationId, completion: impl FnOnce(u32) -> Completion) {
         if self.get_open(id).is_some() {
             let position = self.push_event(id);
-            self.operations[id.0 as usize].end = end(position);
+            self.operations[id.0 as usize].end = completion(position);
         }
     }
 }

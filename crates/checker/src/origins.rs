@@ -62,14 +62,18 @@ impl<'history, V: Ord> Origins<'history, V> {
     /// write that was not yet overwritten when the read began. Returns `None` if several writes are possible.
     pub(crate) fn find<K>(&self, value: &V, read: &Operation<K, V>) -> Option<WriteNumber> {
         let Some(writes) = self.0.get(value) else { return Some(0) };
-        let begun = writes.invoked.partition_point(|position| *position < read.returned()) as u64;
-        if begun <= 1 {
-            return Some(begun);
+        let begun_count =
+            writes.invoked.partition_point(|position| *position < read.returned()) as u64;
+        if begun_count <= 1 {
+            return Some(begun_count);
         }
-        let gone = writes.overwritten.partition_point(|(position, _)| *position < read.invoked);
-        let sum_of_gone = gone.checked_sub(1).map_or(0, |last| writes.overwritten[last].1);
+        let overwritten_count =
+            writes.overwritten.partition_point(|(position, _)| *position < read.invoked);
+        let overwritten_sum =
+            overwritten_count.checked_sub(1).map_or(0, |last| writes.overwritten[last].1);
         // If exactly one write is not overwritten, its number is the difference between the two sums.
-        (begun == gone as u64 + 1).then(|| begun * (begun + 1) / 2 - sum_of_gone)
+        (begun_count == overwritten_count as u64 + 1)
+            .then(|| begun_count * (begun_count + 1) / 2 - overwritten_sum)
     }
 }
 

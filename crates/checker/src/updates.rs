@@ -78,7 +78,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
     siblings: impl Fn(&V) -> &[V],
 ) -> UpdateReport<K> {
     let operations = history.operations();
-    let found = |id: OperationId| operations[id.0 as usize].call.observed();
+    let value_read = |id: OperationId| operations[id.0 as usize].call.observed();
     let mut report = UpdateReport {
         updates: 0,
         conflicting: 0,
@@ -97,14 +97,14 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         }
         let origins = Origins::new(history, &ids, initial);
         let reads = ids.iter().map(|id| &operations[id.0 as usize]);
-        let is_alone = |read: &&Operation<K, V>| {
+        let is_single_value = |read: &&Operation<K, V>| {
             read.call.observed().is_some_and(|value| siblings(value).is_empty())
         };
-        let last_alone = reads.filter(is_alone).map(|read| read.invoked).max();
-        let mut replaced = Replaced::new();
+        let last_single_value_read = reads.filter(is_single_value).map(|read| read.invoked).max();
+        let mut replaced = ReplacedVersions::new();
         for (write, read) in updates {
             report.updates += 1;
-            let Some(value) = found(read) else { continue };
+            let Some(value) = value_read(read) else { continue };
             let versions = match siblings(value) {
                 [] => std::slice::from_ref(value),
                 several => several,
@@ -120,7 +120,8 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
             let first_end = operations[first.0 as usize].returned();
             report.conflicting += 1;
             let end = first_end.max(operations[write.0 as usize].returned());
-            report.is_lost |= !report.keeps_siblings && last_alone.is_some_and(|read| read > end);
+            report.is_lost |= !report.keeps_siblings
+                && last_single_value_read.is_some_and(|invoked| invoked > end);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",
@@ -130,8 +131,8 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
                 let [one, other] = [first, write].map(|id| history.describe(id));
                 let why = format!("{one} and {other} both replaced {version}, {outcome}");
                 let read_of = |write: OperationId| operations[write.0 as usize].modifies;
-                let all = [read_of(first), Some(first), Some(read), Some(write)];
-                let mut operations: Vec<OperationId> = all.into_iter().flatten().collect();
+                let involved = [read_of(first), Some(first), Some(read), Some(write)];
+                let mut operations: Vec<OperationId> = involved.into_iter().flatten().collect();
                 operations.sort_unstable();
                 report.witness = Some(UpdateWitness { key: key.clone(), operations, why });
             }
@@ -141,18 +142,20 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
 }
 
 /// For each value of a key, the first update that replaced each version with that value.
-struct Replaced<'history, V>(BTreeMap<&'history V, BTreeMap<Option<WriteNumber>, OperationId>>);
+struct ReplacedVersions<'history, V>(
+    BTreeMap<&'history V, BTreeMap<Option<WriteNumber>, OperationId>>,
+);
 
 /// The conflict between an update and the earlier updates of its key.
 enum UpdateConflict<'history, V> {
-    Nothing,
+    NoConflict,
     /// An earlier update read the same value, but that value was written several times.
     SameValue,
     /// This earlier update replaced the same version, which has this value.
     SameVersion(OperationId, &'history V),
 }
 
-impl<'history, V: Ord> Replaced<'history, V> {
+impl<'history, V: Ord> ReplacedVersions<'history, V> {
     const fn new() -> Self {
         Self(BTreeMap::new())
     }
@@ -166,22 +169,22 @@ impl<'history, V: Ord> Replaced<'history, V> {
         initial: &V,
         origin: impl Fn(&'history V) -> Option<WriteNumber>,
     ) -> UpdateConflict<'history, V> {
-        let mut earlier = UpdateConflict::Nothing;
+        let mut conflict = UpdateConflict::NoConflict;
         for value in values {
             let versions = self.0.entry(value).or_default();
             let origin = origin(value);
             let first = *versions.entry(origin).or_insert(update);
-            let is_unclear = value == initial || versions.contains_key(&None);
-            if matches!(earlier, UpdateConflict::SameVersion(..)) {
+            let is_ambiguous = value == initial || versions.contains_key(&None);
+            if matches!(conflict, UpdateConflict::SameVersion(..)) {
                 continue;
             }
             if first != update && origin.is_some() {
-                earlier = UpdateConflict::SameVersion(first, value);
-            } else if is_unclear && (first != update || versions.len() > 1) {
-                earlier = UpdateConflict::SameValue;
+                conflict = UpdateConflict::SameVersion(first, value);
+            } else if is_ambiguous && (first != update || versions.len() > 1) {
+                conflict = UpdateConflict::SameValue;
             }
         }
-        earlier
+        conflict
     }
 }
 

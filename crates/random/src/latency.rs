@@ -83,24 +83,24 @@ impl Latency {
 
     fn check_at(&self, depth: usize) -> Result<(), LatencyError> {
         match self {
-            Self::Constant { us } => not_too_long("the delay", *us as f64),
+            Self::Constant { us } => check_not_too_long("the delay", *us as f64),
             Self::Uniform { min_us, max_us } if min_us > max_us => {
                 Err(LatencyError::BoundsReversed)
             }
-            Self::Uniform { max_us, .. } => not_too_long("max", *max_us as f64),
+            Self::Uniform { max_us, .. } => check_not_too_long("max", *max_us as f64),
             Self::Exponential { mean_us } => {
-                positive("mean", *mean_us)?;
-                not_too_long("mean", *mean_us)
+                check_positive("mean", *mean_us)?;
+                check_not_too_long("mean", *mean_us)
             }
             Self::Pareto { scale_us, shape } => {
-                positive("scale", *scale_us)?;
-                not_too_long("scale", *scale_us)?;
-                positive("shape", *shape)
+                check_positive("scale", *scale_us)?;
+                check_not_too_long("scale", *scale_us)?;
+                check_positive("shape", *shape)
             }
             Self::Mixture(_) if depth >= Self::DEEPEST => Err(LatencyError::TooDeep),
             Self::Mixture(parts) if parts.is_empty() => Err(LatencyError::EmptyMixture),
             Self::Mixture(parts) => parts.iter().try_for_each(|(weight, part)| {
-                positive("weight", *weight)?;
+                check_positive("weight", *weight)?;
                 part.check_at(depth + 1)
             }),
         }
@@ -121,11 +121,11 @@ impl Latency {
             }
             Self::Mixture(parts) => {
                 let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                let mut left = draws.unit() * total;
+                let mut remaining_weight = draws.unit() * total;
                 let last = parts.last();
                 let chosen = parts.iter().find(|(weight, _)| {
-                    left -= weight;
-                    left <= 0.0
+                    remaining_weight -= weight;
+                    remaining_weight <= 0.0
                 });
                 // Rounding can push the draw above the sum of the weights. In that case the last part is chosen.
                 chosen.or(last).map_or(0, |(_, part)| part.sample_us(draws))
@@ -149,7 +149,7 @@ impl Latency {
     }
 }
 
-fn positive(field: &'static str, value: f64) -> Result<(), LatencyError> {
+fn check_positive(field: &'static str, value: f64) -> Result<(), LatencyError> {
     if value > 0.0 && value.is_finite() {
         Ok(())
     } else {
@@ -157,7 +157,7 @@ fn positive(field: &'static str, value: f64) -> Result<(), LatencyError> {
     }
 }
 
-fn not_too_long(field: &'static str, us: f64) -> Result<(), LatencyError> {
+fn check_not_too_long(field: &'static str, us: f64) -> Result<(), LatencyError> {
     if us <= MAX_US { Ok(()) } else { Err(LatencyError::TooLong { field }) }
 }
 

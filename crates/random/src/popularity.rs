@@ -10,12 +10,12 @@ use crate::Draws;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Popularity {
     keys: u32,
-    law: Law,
+    shape: Shape,
 }
 
 /// The shape of the distribution.
 #[derive(Clone, Debug, PartialEq)]
-enum Law {
+enum Shape {
     Uniform,
     Zipf {
         exponent: f64,
@@ -27,9 +27,9 @@ enum Law {
     /// A hot set and a cold set of keys. Within each set, all keys are equally popular.
     Hotspot {
         /// The share of the keys that are hot. The hot keys have the lowest numbers.
-        keys: f64,
+        hot_key_share: f64,
         /// The share of the draws that choose a hot key.
-        draws: f64,
+        hot_draw_share: f64,
     },
 }
 
@@ -59,7 +59,7 @@ impl Popularity {
     /// Refuses zero keys, and more than a million.
     pub fn uniform(keys: u32) -> Result<Self, PopularityError> {
         if (1..=Self::MAX_KEYS).contains(&keys) {
-            Ok(Self { keys, law: Law::Uniform })
+            Ok(Self { keys, shape: Shape::Uniform })
         } else {
             Err(PopularityError::Keys(keys))
         }
@@ -90,8 +90,8 @@ impl Popularity {
         if !(0.0..=10.0).contains(&exponent) {
             return Err(PopularityError::Exponent(exponent));
         }
-        let law = Law::Zipf { exponent, cumulative: Vec::new(), newest_first };
-        let mut popularity = Self { keys: 0, law };
+        let shape = Shape::Zipf { exponent, cumulative: Vec::new(), newest_first };
+        let mut popularity = Self { keys: 0, shape };
         popularity.grow_to(keys);
         Ok(popularity)
     }
@@ -106,14 +106,17 @@ impl Popularity {
         let uniform = Self::uniform(keys)?;
         match [hot_keys, hot_draws].into_iter().find(|share| !(0.0..=1.0).contains(share)) {
             Some(share) => Err(PopularityError::Share(share)),
-            None => Ok(Self { law: Law::Hotspot { keys: hot_keys, draws: hot_draws }, ..uniform }),
+            None => Ok(Self {
+                shape: Shape::Hotspot { hot_key_share: hot_keys, hot_draw_share: hot_draws },
+                ..uniform
+            }),
         }
     }
 
     /// Adds keys until there are `keys`, up to a million. It never removes keys.
     pub fn grow_to(&mut self, keys: u32) {
         let keys = keys.min(Self::MAX_KEYS).max(self.keys);
-        if let Law::Zipf { exponent, cumulative, .. } = &mut self.law {
+        if let Shape::Zipf { exponent, cumulative, .. } = &mut self.shape {
             let mut total = cumulative.last().copied().unwrap_or_default();
             cumulative.extend((self.keys + 1..=keys).map(|rank| {
                 total += libm::pow(f64::from(rank), -*exponent);
@@ -128,16 +131,16 @@ impl Popularity {
         if key >= self.keys {
             return 0.0;
         }
-        match &self.law {
-            Law::Uniform => 1.0 / f64::from(self.keys),
-            Law::Zipf { cumulative, newest_first, .. } => {
+        match &self.shape {
+            Shape::Uniform => 1.0 / f64::from(self.keys),
+            Shape::Zipf { cumulative, newest_first, .. } => {
                 let rank = if *newest_first { self.keys - 1 - key } else { key };
                 let up_to = |rank: u32| cumulative.get(rank as usize).copied().unwrap_or_default();
-                let before = rank.checked_sub(1).map_or(0.0, up_to);
-                (up_to(rank) - before) / up_to(self.keys - 1)
+                let lower_total = rank.checked_sub(1).map_or(0.0, up_to);
+                (up_to(rank) - lower_total) / up_to(self.keys - 1)
             }
-            Law::Hotspot { keys: share, draws } => {
-                let hot = hot_keys(self.keys, *share);
+            Shape::Hotspot { hot_key_share: share, hot_draw_share: draws } => {
+                let hot = hot_key_count(self.keys, *share);
                 match (key < hot, self.keys - hot) {
                     (true, 0) => 1.0 / f64::from(hot),
                     (true, _) => draws / f64::from(hot),
@@ -150,16 +153,16 @@ impl Popularity {
     /// Draws a key number.
     pub fn sample(&self, draws: &mut Draws) -> u32 {
         let keys = self.keys;
-        match &self.law {
-            Law::Uniform => draws.below(u64::from(keys)) as u32,
-            Law::Zipf { cumulative, newest_first, .. } => {
+        match &self.shape {
+            Shape::Uniform => draws.below(u64::from(keys)) as u32,
+            Shape::Zipf { cumulative, newest_first, .. } => {
                 let point = draws.unit() * cumulative.last().copied().unwrap_or_default();
                 let index = cumulative.partition_point(|&sum| sum < point);
                 let rank = (index as u32).min(keys - 1);
                 if *newest_first { keys - 1 - rank } else { rank }
             }
-            Law::Hotspot { keys: share, draws: hot_draws } => {
-                let hot = hot_keys(keys, *share);
+            Shape::Hotspot { hot_key_share: share, hot_draw_share: hot_draws } => {
+                let hot = hot_key_count(keys, *share);
                 if draws.happens(*hot_draws) || hot == keys {
                     draws.below(u64::from(hot)) as u32
                 } else {
@@ -171,7 +174,7 @@ impl Popularity {
 }
 
 /// Returns the number of keys in a hot set.
-fn hot_keys(keys: u32, share: f64) -> u32 {
+fn hot_key_count(keys: u32, share: f64) -> u32 {
     ((f64::from(keys) * share) as u32).clamp(1, keys)
 }
 

@@ -34,7 +34,7 @@ pub(crate) enum Fault {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PlannedFault {
     pub(crate) fault: Fault,
-    pub(crate) lasts: Duration,
+    pub(crate) duration: Duration,
 }
 
 /// The mean time between faults at intensity 1, in seconds.
@@ -72,7 +72,7 @@ pub(crate) fn plan_fault(seed: Seed, ordinal: u64, nodes: &[NodeId]) -> Option<P
     let mut draws = seed.child(ordinal).draws();
     let _gap = draws.unit();
     let seconds = MIN_DURATION_S * libm::pow(DURATION_RATIO, draws.unit());
-    let lasts = Duration::from_us((seconds * 1e6 + 0.5) as u64);
+    let duration = Duration::from_us((seconds * 1e6 + 0.5) as u64);
     let kind = draws.below(10);
     let mut shuffled = nodes.to_vec();
     shuffle(&mut shuffled, &mut draws);
@@ -83,7 +83,7 @@ pub(crate) fn plan_fault(seed: Seed, ordinal: u64, nodes: &[NodeId]) -> Option<P
         0 => Fault::Crash(first),
         1 => Fault::Pause(first),
         2 => pair.map(|(from, to)| Fault::Cut(from, to))?,
-        3 => pair.map(|(alone, _)| Fault::Isolate(alone))?,
+        3 => pair.map(|(node, _)| Fault::Isolate(node))?,
         4 => {
             let largest = shuffled.len().saturating_sub(1) / 2;
             let size = 1 + draws.below(largest.max(1) as u64) as usize;
@@ -91,21 +91,21 @@ pub(crate) fn plan_fault(seed: Seed, ordinal: u64, nodes: &[NodeId]) -> Option<P
         }
         5 => Fault::Slow(first, Duration::from_ms(5 + draws.below(96))),
         6 => pair.map(|(from, to)| Fault::Clog(from, to))?,
-        7 => Fault::Loss(share(&mut draws)),
-        8 => Fault::Duplication(share(&mut draws)),
+        7 => Fault::Loss(draw_message_share(&mut draws)),
+        8 => Fault::Duplication(draw_message_share(&mut draws)),
         _ => {
             let size = 2 + draws.below(shuffled.len().saturating_sub(1).max(1) as u64) as usize;
             let nodes = shuffled.get(..size)?.to_vec();
             // The interval is short enough to isolate and heal every node within the fault's duration.
-            let every = Duration::from_us((lasts.as_us() / (2 * nodes.len() as u64)).max(1));
-            Fault::Swizzle(nodes, every)
+            let interval = Duration::from_us((duration.as_us() / (2 * nodes.len() as u64)).max(1));
+            Fault::Swizzle(nodes, interval)
         }
     };
-    Some(PlannedFault { fault, lasts })
+    Some(PlannedFault { fault, duration })
 }
 
 /// Draws the share of messages that a fault affects, from 5% to 50%.
-fn share(draws: &mut Draws) -> f64 {
+fn draw_message_share(draws: &mut Draws) -> f64 {
     (5 + draws.below(46)) as f64 / 100.0
 }
 
@@ -143,7 +143,7 @@ mod tests {
             let name = format!("{:?}", planned.fault);
             let name = name.split('(').next().unwrap_or_default().to_owned();
             *counts.entry(name).or_default() += 1;
-            assert!((200_000..=5_000_000).contains(&planned.lasts.as_us()), "{planned:?}");
+            assert!((200_000..=5_000_000).contains(&planned.duration.as_us()), "{planned:?}");
         }
         assert_eq!(counts.len(), 10, "{counts:?}");
         assert!(counts.values().all(|count| (880..1_120).contains(count)), "{counts:?}");
@@ -183,7 +183,7 @@ mod tests {
                 }
                 Fault::Swizzle(nodes, every) => {
                     let takes = every.as_us() * (2 * nodes.len() as u64);
-                    prop_assert!(nodes.len() >= 2 && takes <= planned.lasts.as_us());
+                    prop_assert!(nodes.len() >= 2 && takes <= planned.duration.as_us());
                 }
                 _ => {}
             }

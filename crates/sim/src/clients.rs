@@ -19,7 +19,7 @@ pub(crate) struct Pending {
     /// The nodes that may be asked, in order.
     candidates: PreferenceList,
     /// The number of candidates tried so far.
-    tried: usize,
+    tried_count: usize,
     /// For the get of a read-modify-write, the put that follows if the get succeeds.
     pub(crate) modification: Option<Modification>,
 }
@@ -60,15 +60,15 @@ pub(crate) struct Clients {
     sessions: HashTable<SessionKey, Session>,
     /// The writes that each of the user's clients could have learned of from other clients, by key. Requests do not
     /// use them until [`Clients::inform`] adds them to the client's session.
-    heard: BTreeMap<(ClientId, Key), Context>,
+    shareable_writes: BTreeMap<(ClientId, Key), Context>,
     /// The number of requests that each of the user's clients has made.
-    ordinals: BTreeMap<ClientId, u64>,
+    request_counts: BTreeMap<ClientId, u64>,
 }
 
 impl Clients {
     /// Allocates the id of this client's next request.
     pub(crate) fn next_request(&mut self, client: ClientId) -> RequestId {
-        let ordinal = self.ordinals.entry(client).or_default();
+        let ordinal = self.request_counts.entry(client).or_default();
         let request = client.request(*ordinal);
         *ordinal += 1;
         request
@@ -95,8 +95,8 @@ impl Clients {
     /// Returns a client's context of a key, merged with the writes that it could have learned of from other clients.
     pub(crate) fn informed_context(&self, client: ClientId, key: &Key) -> Context {
         let mut seen = self.context(client, key);
-        if let Some(heard) = self.heard.get(&(client, key.clone())) {
-            seen.merge(heard);
+        if let Some(shared) = self.shareable_writes.get(&(client, key.clone())) {
+            seen.merge(shared);
         }
         seen
     }
@@ -104,15 +104,15 @@ impl Clients {
     /// Adds the writes that a client could have learned of from other clients to its session, and returns those
     /// writes.
     pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
-        let heard = self.heard.get(&(client, key.clone()))?;
+        let shared = self.shareable_writes.get(&(client, key.clone()))?;
         let session = SessionKey { client, key: key.clone() };
-        self.sessions.entry(session).or_default().seen.merge(heard);
-        Some(heard.clone())
+        self.sessions.entry(session).or_default().seen.merge(shared);
+        Some(shared.clone())
     }
 
     /// Records writes that a client could learn of from another client.
-    pub(crate) fn hear(&mut self, client: ClientId, key: &Key, seen: &Context) {
-        self.heard.entry((client, key.clone())).or_default().merge(seen);
+    pub(crate) fn offer_writes(&mut self, client: ClientId, key: &Key, seen: &Context) {
+        self.shareable_writes.entry((client, key.clone())).or_default().merge(seen);
     }
 
     /// Whether a client waits for the answer to a write of a key.
@@ -131,8 +131,8 @@ impl Clients {
     }
 
     /// Returns the id that this client's next request will have, without allocating it.
-    pub(crate) fn coming_request(&self, client: ClientId) -> RequestId {
-        client.request(self.ordinals.get(&client).copied().unwrap_or_default())
+    pub(crate) fn peek_next_request(&self, client: ClientId) -> RequestId {
+        client.request(self.request_counts.get(&client).copied().unwrap_or_default())
     }
 
     /// Sets the deadline of a pending operation. The deadline must not be earlier than any other.
@@ -146,22 +146,22 @@ impl Clients {
     }
 
     /// Adds a pending operation.
-    pub(crate) fn wait(
+    pub(crate) fn add_pending(
         &mut self,
         id: RequestId,
         request: Request,
         candidates: PreferenceList,
         modification: Option<Modification>,
     ) {
-        self.pending.insert(id, Pending { request, candidates, tried: 0, modification });
+        self.pending.insert(id, Pending { request, candidates, tried_count: 0, modification });
     }
 
     /// Returns the next node to ask, with the request, or `None` if all have refused or the
     /// operation is no longer pending.
     pub(crate) fn next_candidate(&mut self, id: RequestId) -> Option<(NodeId, Request)> {
         let pending = self.pending.get_mut(&id)?;
-        let node = *pending.candidates.get(pending.tried)?;
-        pending.tried += 1;
+        let node = *pending.candidates.get(pending.tried_count)?;
+        pending.tried_count += 1;
         Some((node, pending.request.clone()))
     }
 
@@ -171,7 +171,12 @@ impl Clients {
     }
 
     /// Adds the writes in a response to the session of the client that asked.
-    pub(crate) fn learn(&mut self, id: RequestId, request: &Request, response: &Response) {
+    pub(crate) fn learn_from_response(
+        &mut self,
+        id: RequestId,
+        request: &Request,
+        response: &Response,
+    ) {
         let first = match response {
             Response::Found { siblings, first } if !siblings.is_empty() || first.is_some() => {
                 *first
@@ -181,7 +186,7 @@ impl Clients {
         };
         let session = SessionKey { client: ClientId::of(id), key: request.key().clone() };
         let session = self.sessions.entry(session).or_default();
-        add_shown(&mut session.seen, response);
+        add_response_writes(&mut session.seen, response);
         if let (Request::Update { update: Update::Add(member), .. }, Response::Stored { version }) =
             (request, response)
         {
@@ -214,7 +219,7 @@ impl Clients {
 }
 
 /// Adds the writes in a response to a context.
-pub(crate) fn add_shown(seen: &mut Context, response: &Response) {
+pub(crate) fn add_response_writes(seen: &mut Context, response: &Response) {
     let mut add = |version: &Version| {
         seen.merge(&version.past);
         seen.insert(version.dot);

@@ -83,19 +83,19 @@ impl ClientId {
     }
 
     /// The bit of an ordinal that distinguishes the put of a read-modify-write from its get.
-    const MODIFIED: u64 = 1 << 47;
+    const MODIFICATION_BIT: u64 = 1 << 47;
 
     /// Returns the id of the put of a read-modify-write, whose get has the id `read`.
     pub const fn modification_of(read: RequestId) -> RequestId {
-        RequestId(read.0 | Self::MODIFIED)
+        RequestId(read.0 | Self::MODIFICATION_BIT)
     }
 
     /// For the put of a read-modify-write, returns the id of its get. Returns `None` for any other request.
     pub const fn modified_by(request: RequestId) -> Option<RequestId> {
         let client = Self::of(request);
-        let modifies = request.0 & Self::MODIFIED != 0;
+        let modifies = request.0 & Self::MODIFICATION_BIT != 0;
         if modifies && !client.is_user() && !client.is_background() {
-            Some(RequestId(request.0 & !Self::MODIFIED))
+            Some(RequestId(request.0 & !Self::MODIFICATION_BIT))
         } else {
             None
         }
@@ -194,9 +194,9 @@ impl Contents {
 
 impl Payload {
     /// Returns the contents, and the key if the message has one. For an anti-entropy message that carries many keys,
-    /// only `wanted` is reported.
-    pub(crate) fn contents(&self, wanted: Option<&Key>) -> (Contents, Option<&Key>) {
-        let of = Contents::of;
+    /// only `key_of_interest` is reported.
+    pub(crate) fn contents(&self, key_of_interest: Option<&Key>) -> (Contents, Option<&Key>) {
+        let summarize = Contents::of;
         match self {
             Self::Request(request) | Self::Node(Message::Forward { update: request, .. }) => {
                 let contents = match &**request {
@@ -212,12 +212,12 @@ impl Payload {
                 | Message::Repair { key, siblings, .. }
                 | Message::Hint { key, siblings, .. }
                 | Message::HandOff { key, siblings, .. },
-            ) => (of(siblings), Some(key)),
+            ) => (summarize(siblings), Some(key)),
             Self::Node(Message::Read { key, .. }) => (Contents::Question, Some(key)),
-            Self::Node(Message::ReadAnswer { siblings, .. }) => (of(siblings), None),
+            Self::Node(Message::ReadAnswer { siblings, .. }) => (summarize(siblings), None),
             Self::Reply(response) | Self::Node(Message::ForwardReply { response, .. }) => {
                 match response {
-                    Response::Found { siblings, .. } => (of(siblings), None),
+                    Response::Found { siblings, .. } => (summarize(siblings), None),
                     Response::Stored { .. } => (Contents::Acknowledgement, None),
                     Response::Unavailable { .. } => (Contents::Failure, None),
                 }
@@ -229,8 +229,8 @@ impl Payload {
                 (Contents::Hashes, None)
             }
             Self::Node(Message::TreeVersions { items, .. }) => {
-                match items.iter().find(|(key, _)| Some(key) == wanted) {
-                    Some((key, siblings)) => (of(siblings), Some(key)),
+                match items.iter().find(|(key, _)| Some(key) == key_of_interest) {
+                    Some((key, siblings)) => (summarize(siblings), Some(key)),
                     None => (Contents::Question, None),
                 }
             }
@@ -275,9 +275,9 @@ pub struct InFlight {
 impl InFlight {
     /// Returns the fraction of its path that the message has travelled, from 0 to 1. A held message stands still.
     pub fn progress(&self, now: Instant) -> f64 {
-        let gone = self.held.unwrap_or(now).since(self.sent).as_us();
-        let whole = self.arrives.since(self.sent).as_us().max(1);
-        (gone as f64 / whole as f64).min(1.0)
+        let elapsed_us = self.held.unwrap_or(now).since(self.sent).as_us();
+        let total_us = self.arrives.since(self.sent).as_us().max(1);
+        (elapsed_us as f64 / total_us as f64).min(1.0)
     }
 }
 

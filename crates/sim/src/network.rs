@@ -34,10 +34,10 @@ pub struct Channels {
 
 impl Channels {
     /// Returns the latency model for a message on a link without an override, and the extra delay between regions.
-    fn usual(&self, kind: MessageKind, from: NodeId, to: NodeId) -> (&Latency, Duration) {
+    fn default_latency(&self, kind: MessageKind, from: NodeId, to: NodeId) -> (&Latency, Duration) {
         let is_far = |regions: &Regions| regions.of(from) != regions.of(to);
         let extra = self.regions.filter(is_far).map_or(Duration::ZERO, |regions| regions.apart);
-        (self.legs.of(kind).unwrap_or(&self.latency), extra)
+        (self.legs.latency_for(kind).unwrap_or(&self.latency), extra)
     }
 }
 
@@ -57,7 +57,7 @@ pub struct Legs {
 
 impl Legs {
     /// Returns the latency model for a kind of message, or `None` if the default applies.
-    const fn of(&self, kind: MessageKind) -> Option<&Latency> {
+    const fn latency_for(&self, kind: MessageKind) -> Option<&Latency> {
         match kind {
             MessageKind::Write => self.w.as_ref(),
             MessageKind::WriteAck => self.a.as_ref(),
@@ -112,8 +112,8 @@ pub(crate) struct Identity {
 
 /// Labels for the child seeds of a message. They start at 2^32, because steps use the labels below that.
 const DUPLICATE: u64 = 1 << 32;
-const DUPLICATION: u64 = 2 << 32;
-const REORDERING: u64 = 3 << 32;
+const DUPLICATION_CHANCE: u64 = 2 << 32;
+const REORDERING_CHANCE: u64 = 3 << 32;
 
 impl Identity {
     /// Derives this message's seed from the seed of a stream of random numbers, such as delays or service times.
@@ -177,42 +177,43 @@ impl Network {
         let seed = message.seed(self.seed);
         let mut draws = seed.draws();
         // The draw for loss always comes first, so that changing the loss rate does not change the delays.
-        let chance = draws.unit();
+        let loss_draw = draws.unit();
         let channels = &self.channels;
         let (Endpoint::Node(from), Endpoint::Node(to)) = (message.from, message.to) else {
             let delay = Duration::from_us(channels.client_latency.sample_us(&mut draws));
             return Fate { delay, lost: false, duplicated: false };
         };
-        let own = channels.links.get(&(from, to));
+        let link_model = channels.links.get(&(from, to));
         let impairment = self.impairment(from, to);
-        let loss = impairment.loss.or(own.and_then(|link| link.loss)).unwrap_or(channels.loss);
-        let (latency, extra) = match own.and_then(|link| link.latency.as_ref()) {
+        let loss =
+            impairment.loss.or(link_model.and_then(|link| link.loss)).unwrap_or(channels.loss);
+        let (latency, extra) = match link_model.and_then(|link| link.latency.as_ref()) {
             Some(latency) => (latency, Duration::ZERO),
-            None => channels.usual(message.kind, from, to),
+            None => channels.default_latency(message.kind, from, to),
         };
-        let mut us = latency.sample_us(&mut draws).saturating_add(extra.as_us());
+        let mut delay_us = latency.sample_us(&mut draws).saturating_add(extra.as_us());
         // Reordering and duplication have separate seeds, so that changing their rates does not change other draws.
-        let mut overtaken = seed.child(REORDERING).draws();
-        if channels.reordering > 0.0 && overtaken.happens(channels.reordering) {
-            us = us.saturating_add(latency.sample_us(&mut overtaken));
+        let mut reordering_draws = seed.child(REORDERING_CHANCE).draws();
+        if channels.reordering > 0.0 && reordering_draws.happens(channels.reordering) {
+            delay_us = delay_us.saturating_add(latency.sample_us(&mut reordering_draws));
         }
-        us = us.saturating_add(impairment.slower.as_us());
+        delay_us = delay_us.saturating_add(impairment.slower.as_us());
         // A forwarded request travels over a connection like a client's, which never duplicates messages.
         let duplicated = channels.duplication > 0.0
             && message.kind != MessageKind::Request
             && !message.is_duplicate
-            && seed.child(DUPLICATION).draws().happens(channels.duplication);
-        Fate { delay: Duration::from_us(us), lost: chance <= loss, duplicated }
+            && seed.child(DUPLICATION_CHANCE).draws().happens(channels.duplication);
+        Fate { delay: Duration::from_us(delay_us), lost: loss_draw <= loss, duplicated }
     }
 
     /// Whether a link is cut in this direction. A client's links are never cut.
     pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
-        is_in(&self.cuts, from, to)
+        contains_link(&self.cuts, from, to)
     }
 
     /// Whether a link is clogged in this direction. A client's links are never clogged.
     pub(crate) fn is_clogged(&self, from: Endpoint, to: Endpoint) -> bool {
-        is_in(&self.clogs, from, to)
+        contains_link(&self.clogs, from, to)
     }
 
     /// Cuts a link in one direction. Returns `false` if it was cut already.
@@ -271,7 +272,7 @@ impl Network {
 }
 
 /// Whether a set contains the link between two nodes.
-fn is_in(links: &SortedSet<(NodeId, NodeId)>, from: Endpoint, to: Endpoint) -> bool {
+fn contains_link(links: &SortedSet<(NodeId, NodeId)>, from: Endpoint, to: Endpoint) -> bool {
     match (from, to) {
         (Endpoint::Node(from), Endpoint::Node(to)) => {
             !links.is_empty() && links.contains(&(from, to))

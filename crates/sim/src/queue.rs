@@ -41,8 +41,8 @@ pub(crate) struct Queue<T> {
     occupied: u64,
     /// The slab of events, each with its insertion number.
     slots: Vec<Option<(u64, T)>>,
-    free: Vec<u32>,
-    pushed: u64,
+    free_slots: Vec<u32>,
+    push_count: u64,
 }
 
 impl<T> Default for Queue<T> {
@@ -53,8 +53,8 @@ impl<T> Default for Queue<T> {
             buckets: vec![Vec::new(); BUCKETS],
             occupied: 0,
             slots: Vec::new(),
-            free: Vec::new(),
-            pushed: 0,
+            free_slots: Vec::new(),
+            push_count: 0,
         }
     }
 }
@@ -62,9 +62,9 @@ impl<T> Default for Queue<T> {
 impl<T> Queue<T> {
     /// Adds an event at an instant.
     pub(crate) fn push(&mut self, at: Instant, event: T) {
-        let event = Some((self.pushed, event));
-        self.pushed += 1;
-        let slot = if let Some(slot) = self.free.pop() {
+        let event = Some((self.push_count, event));
+        self.push_count += 1;
+        let slot = if let Some(slot) = self.free_slots.pop() {
             self.slots[slot as usize] = event;
             slot
         } else {
@@ -79,23 +79,23 @@ impl<T> Queue<T> {
         if self.sorted.is_empty() {
             self.sort_next();
         }
-        let due = self.sorted.pop_if(|due| due.at <= until.as_us())?;
-        self.free.push(due.slot);
-        let event = self.slots[due.slot as usize].take();
-        debug_assert!(event.is_some(), "every queued key must have an event, but {due:?} has none");
-        event.map(|(_, event)| (Instant::from_us(due.at), event))
+        let key = self.sorted.pop_if(|key| key.at <= until.as_us())?;
+        self.free_slots.push(key.slot);
+        let event = self.slots[key.slot as usize].take();
+        debug_assert!(event.is_some(), "every queued key must have an event, but {key:?} has none");
+        event.map(|(_, event)| (Instant::from_us(key.at), event))
     }
 
     /// Returns the instant of the first event.
     pub(crate) fn next(&self) -> Option<Instant> {
-        let next = || {
+        let earliest_unsorted = || {
             self.buckets
                 .get(self.occupied.trailing_zeros() as usize)?
                 .iter()
                 .map(|key| key.at)
                 .min()
         };
-        self.sorted.last().map(|due| due.at).or_else(next).map(Instant::from_us)
+        self.sorted.last().map(|key| key.at).or_else(earliest_unsorted).map(Instant::from_us)
     }
 
     /// Returns the queued events, in no particular order.
@@ -108,31 +108,31 @@ impl<T> Queue<T> {
         let mut taken = Vec::new();
         for (index, slot) in self.slots.iter_mut().enumerate() {
             if slot.as_ref().is_some_and(|(_, event)| matches(event)) {
-                self.free.push(index as u32);
+                self.free_slots.push(index as u32);
                 taken.extend(slot.take());
             }
         }
         ringside_sorted::sort_by_key(&mut taken, |(order, _)| *order);
         // The keys of the removed events must go at once: their slots may be reused.
         let slots = &self.slots;
-        for dues in self.buckets.iter_mut().chain([&mut self.sorted]) {
-            dues.retain(|due| slots[due.slot as usize].is_some());
+        for keys in self.buckets.iter_mut().chain([&mut self.sorted]) {
+            keys.retain(|key| slots[key.slot as usize].is_some());
         }
         let buckets = self.buckets.iter().rev();
-        self.occupied = buckets.fold(0, |bits, dues| bits << 1 | u64::from(!dues.is_empty()));
+        self.occupied = buckets.fold(0, |bits, keys| bits << 1 | u64::from(!keys.is_empty()));
         taken.into_iter().map(|(_, event)| event).collect()
     }
 
     /// Adds the key of an event.
     #[inline]
-    fn add(&mut self, due: EventKey) {
-        if due.at <= self.horizon {
-            let index = self.sorted.partition_point(|other| other.at > due.at);
-            self.sorted.insert(index, due);
+    fn add(&mut self, key: EventKey) {
+        if key.at <= self.horizon {
+            let index = self.sorted.partition_point(|other| other.at > key.at);
+            self.sorted.insert(index, key);
         } else {
-            let bucket = (due.at ^ self.horizon).ilog2();
+            let bucket = (key.at ^ self.horizon).ilog2();
             self.occupied |= 1 << bucket;
-            self.buckets[bucket as usize].push(due);
+            self.buckets[bucket as usize].push(key);
         }
     }
 
@@ -141,18 +141,18 @@ impl<T> Queue<T> {
         while self.sorted.is_empty() && self.occupied != 0 {
             let bucket = self.occupied.trailing_zeros() as usize;
             self.occupied &= self.occupied - 1;
-            let mut dues = std::mem::take(&mut self.buckets[bucket]);
-            if dues.len() <= SORTED_MAX {
+            let mut keys = std::mem::take(&mut self.buckets[bucket]);
+            if keys.len() <= SORTED_MAX {
                 // The times in a bucket differ only in the bits below the bucket's bit.
-                self.horizon = dues[0].at | ((1 << bucket) - 1);
-                self.sorted.extend(dues.drain(..).rev());
-                self.sorted.sort_by_key(|due| Reverse(due.at));
+                self.horizon = keys[0].at | ((1 << bucket) - 1);
+                self.sorted.extend(keys.drain(..).rev());
+                self.sorted.sort_by_key(|key| Reverse(key.at));
             } else {
-                self.horizon = dues.iter().map(|due| due.at).min().unwrap_or(self.horizon);
-                dues.drain(..).for_each(|due| self.add(due));
+                self.horizon = keys.iter().map(|key| key.at).min().unwrap_or(self.horizon);
+                keys.drain(..).for_each(|key| self.add(key));
             }
             // Put the empty vector back to reuse its allocation.
-            self.buckets[bucket] = dues;
+            self.buckets[bucket] = keys;
         }
     }
 }

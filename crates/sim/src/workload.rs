@@ -43,7 +43,7 @@ pub struct Workload {
     // The following fields are skipped at their defaults, so that journals from before they existed keep their
     // digests.
     /// The keys that are the most popular.
-    #[serde(skip_serializing_if = "PopularKeys::are_first")]
+    #[serde(skip_serializing_if = "PopularKeys::is_first")]
     pub popular: PopularKeys,
     /// The share of the puts that belong to a read-modify-write, from 0 to 1.
     #[serde(skip_serializing_if = "is_zero")]
@@ -103,9 +103,9 @@ pub(crate) enum ArrivalKind {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InsertedKeys {
     /// The number of inserts that have begun.
-    begun: u32,
+    begun_count: u32,
     /// The key numbers of the unfinished inserts, by request ordinal. A later request has a higher key number.
-    open: BTreeMap<u64, u32>,
+    unfinished: BTreeMap<u64, u32>,
 }
 
 /// A running workload. Each arrival is a pure function of the seed, the arrival's number and the inserted keys.
@@ -114,7 +114,7 @@ pub(crate) struct Arrivals {
     workload: Workload,
     popularity: Popularity,
     /// A cache of keys, by number.
-    keys: Vec<Option<Key>>,
+    key_cache: Vec<Option<Key>>,
     seed: Seed,
 }
 
@@ -126,7 +126,7 @@ fn is_zero(share: &f64) -> bool {
 }
 
 impl PopularKeys {
-    fn are_first(&self) -> bool {
+    fn is_first(&self) -> bool {
         *self == Self::First
     }
 }
@@ -145,20 +145,20 @@ impl ArrivalKind {
 impl InsertedKeys {
     /// Records that a request begins to insert the next key.
     pub(crate) fn begin(&mut self, request: RequestId) {
-        self.open.insert(ClientId::ordinal(request), self.begun);
-        self.begun += 1;
+        self.unfinished.insert(ClientId::ordinal(request), self.begun_count);
+        self.begun_count += 1;
     }
 
     /// Records that a request has ended, successfully or not. Does nothing if the request is not an insert.
     pub(crate) fn end(&mut self, request: RequestId) {
-        if !self.open.is_empty() && !ClientId::of(request).is_user() {
-            self.open.remove(&ClientId::ordinal(request));
+        if !self.unfinished.is_empty() && !ClientId::of(request).is_user() {
+            self.unfinished.remove(&ClientId::ordinal(request));
         }
     }
 
     /// Returns the number of inserted keys that are visible to clients: all keys before the first unfinished insert.
-    fn known(&self) -> u32 {
-        self.open.first_key_value().map_or(self.begun, |(_, key)| *key)
+    fn visible_count(&self) -> u32 {
+        self.unfinished.first_key_value().map_or(self.begun_count, |(_, key)| *key)
     }
 }
 
@@ -172,12 +172,12 @@ impl Workload {
     pub(crate) fn value(ordinal: u64) -> Value {
         // Written digit by digit, which takes a tenth of the instructions of the standard formatting.
         let mut text = [0; 21];
-        let (mut start, mut left) = (text.len(), ordinal);
+        let (mut start, mut remaining) = (text.len(), ordinal);
         loop {
             start -= 1;
-            text[start] = b'0' + (left % 10) as u8;
-            left /= 10;
-            if left == 0 {
+            text[start] = b'0' + (remaining % 10) as u8;
+            remaining /= 10;
+            if remaining == 0 {
                 break;
             }
         }
@@ -206,10 +206,14 @@ impl Workload {
     ///
     /// With several siblings, the highest count is used. So a lost update makes the count too low, as with any
     /// counter that is read and written back.
-    pub(crate) fn modified(ordinal: u64, siblings: &Siblings) -> Value {
+    pub(crate) fn modified_value(ordinal: u64, siblings: &Siblings) -> Value {
         let count = |value: &Value| value.as_str().rsplit_once('+')?.1.parse::<u64>().ok();
-        let before = siblings.values().filter_map(count).max().unwrap_or_default();
-        Value::new(&format!("{}+{}", Self::value(ordinal).as_str(), before.saturating_add(1)))
+        let previous_count = siblings.values().filter_map(count).max().unwrap_or_default();
+        Value::new(&format!(
+            "{}+{}",
+            Self::value(ordinal).as_str(),
+            previous_count.saturating_add(1)
+        ))
     }
 }
 
@@ -229,8 +233,8 @@ impl Arrivals {
                 Popularity::hotspot(keys, hot, operations)?
             }
         };
-        let keys = vec![None; workload.keys as usize];
-        Ok(Self { workload, popularity, keys, seed })
+        let key_cache = vec![None; workload.keys as usize];
+        Ok(Self { workload, popularity, key_cache, seed })
     }
 
     pub(crate) const fn workload(&self) -> &Workload {
@@ -247,34 +251,36 @@ impl Arrivals {
 
     /// Returns arrival number `ordinal`. Its key is one of the workload's initial keys or a visible inserted key.
     pub(crate) fn arrival(&mut self, ordinal: u64, inserted: &InsertedKeys) -> Arrival {
-        self.popularity.grow_to(self.workload.keys.saturating_add(inserted.known()));
+        self.popularity.grow_to(self.workload.keys.saturating_add(inserted.visible_count()));
         let mut draws = self.draws(ordinal);
         let _gap = draws.unit();
-        let reads = draws.happens(self.workload.read_share);
-        let reader = draws.below(u64::from(self.workload.clients.max(1))) as u16;
-        let known = self.popularity.sample(&mut draws);
+        let is_read = draws.happens(self.workload.read_share);
+        let random_client = draws.below(u64::from(self.workload.clients.max(1))) as u16;
+        let existing_key = self.popularity.sample(&mut draws);
         // Features that were added later draw last, so that they do not change the earlier draws.
-        let deletes = draws.happens(self.workload.delete_share);
+        let is_delete = draws.happens(self.workload.delete_share);
         let blind = draws.happens(self.workload.blind);
-        let put = draws.unit();
-        let kind = match (reads, deletes) {
+        let put_draw = draws.unit();
+        let kind = match (is_read, is_delete) {
             (true, _) => ArrivalKind::Get,
             (false, true) => ArrivalKind::Delete,
-            (false, false) if put <= self.workload.modify_share => ArrivalKind::Modify,
-            (false, false) if put <= self.workload.modify_share + self.workload.insert_share => {
+            (false, false) if put_draw <= self.workload.modify_share => ArrivalKind::Modify,
+            (false, false)
+                if put_draw <= self.workload.modify_share + self.workload.insert_share =>
+            {
                 ArrivalKind::Insert
             }
             (false, false) => ArrivalKind::Put,
         };
         // Once the workload has the maximum number of keys, an insert becomes a put of an existing key.
-        let next = self.workload.keys.saturating_add(inserted.begun);
+        let new_key = self.workload.keys.saturating_add(inserted.begun_count);
         let (kind, key) = match kind {
-            ArrivalKind::Insert if next < Popularity::MAX_KEYS => (kind, next),
-            ArrivalKind::Insert => (ArrivalKind::Put, known),
-            _ => (kind, known),
+            ArrivalKind::Insert if new_key < Popularity::MAX_KEYS => (kind, new_key),
+            ArrivalKind::Insert => (ArrivalKind::Put, existing_key),
+            _ => (kind, existing_key),
         };
         let owner = (key % u32::from(self.workload.clients.max(1))) as u16;
-        let client = if reads || self.workload.shared_keys { reader } else { owner };
+        let client = if is_read || self.workload.shared_keys { random_client } else { owner };
         let blind = blind && kind == ArrivalKind::Put;
         Arrival { client: ClientId(client + 1), kind, key, blind }
     }
@@ -282,15 +288,15 @@ impl Arrivals {
     /// Returns the key with this number, from a cache. Inserted keys are numbered separately and named `n0`, `n1` and
     /// so on, so they are new even if an earlier workload had more keys.
     pub(crate) fn key(&mut self, number: u32) -> Key {
-        let (index, own) = (number as usize, self.workload.keys);
-        if index >= self.keys.len() {
-            self.keys.resize(index + 1, None);
+        let (index, initial_keys) = (number as usize, self.workload.keys);
+        if index >= self.key_cache.len() {
+            self.key_cache.resize(index + 1, None);
         }
-        let name = || match number.checked_sub(own) {
+        let create_key = || match number.checked_sub(initial_keys) {
             Some(inserted) => Key::new(&format!("n{inserted}")),
             None => Workload::key(number),
         };
-        self.keys[index].get_or_insert_with(name).clone()
+        self.key_cache[index].get_or_insert_with(create_key).clone()
     }
 
     fn draws(&self, ordinal: u64) -> Draws {
@@ -531,7 +537,7 @@ mod tests {
             (&["v3+4", "v5+2"], "v9+5"),
             (&["x+18446744073709551615"], "v9+18446744073709551615"),
         ] {
-            assert_eq!(Workload::modified(9, &siblings(read)).as_str(), expected, "{read:?}");
+            assert_eq!(Workload::modified_value(9, &siblings(read)).as_str(), expected, "{read:?}");
         }
     }
 }

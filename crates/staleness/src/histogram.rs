@@ -16,11 +16,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 /// The number of significant digits.
 const DIGITS: u8 = 3;
 /// Each value below this power of two has its own bucket.
-const SINGLE: u64 = 2_048;
-/// The number of buckets for each doubling of the value, from `SINGLE` upwards.
-const PER_DOUBLING: u64 = SINGLE / 2;
+const EXACT_LIMIT: u64 = 2_048;
+/// The number of buckets for each doubling of the value, from `EXACT_LIMIT` upwards.
+const BUCKETS_PER_DOUBLING: u64 = EXACT_LIMIT / 2;
 /// The number of buckets that cover all 64-bit values.
-const BUCKETS: u64 = bucket(u64::MAX) + 1;
+const BUCKET_COUNT: u64 = bucket_index(u64::MAX) + 1;
 
 /// A histogram of integers, precise to three significant digits.
 ///
@@ -83,11 +83,11 @@ impl From<Hdr<u64>> for Histogram {
         if other.sigfig() == DIGITS && other.low() == 1 && other.is_auto_resize() {
             return Self(other);
         }
-        let mut own = Self::default();
+        let mut converted = Self::default();
         for step in other.iter_recorded() {
-            own.record_n(step.value_iterated_to(), step.count_at_value());
+            converted.record_n(step.value_iterated_to(), step.count_at_value());
         }
-        own
+        converted
     }
 }
 
@@ -100,16 +100,16 @@ impl From<&Hdr<u64>> for Histogram {
 impl Serialize for Histogram {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut steps = Vec::new();
-        let mut next = 0;
+        let mut next_bucket = 0;
         for step in self.0.iter_recorded() {
-            let bucket = bucket(step.value_iterated_to());
-            if bucket > next {
+            let bucket = bucket_index(step.value_iterated_to());
+            if bucket > next_bucket {
                 // There are far fewer buckets than an i64 can count.
-                steps.push(-(bucket - next).cast_signed());
+                steps.push(-(bucket - next_bucket).cast_signed());
             }
             let count = i64::try_from(step.count_at_value());
             steps.push(count.map_err(|_| S::Error::custom("a count is too large to write"))?);
-            next = bucket + 1;
+            next_bucket = bucket + 1;
         }
         steps.serialize(serializer)
     }
@@ -118,17 +118,17 @@ impl Serialize for Histogram {
 impl<'de> Deserialize<'de> for Histogram {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut histogram = Self::default();
-        let mut next = 0_u64;
+        let mut next_bucket = 0_u64;
         for step in Vec::<i64>::deserialize(deserializer)? {
             match step {
                 0 => return Err(D::Error::custom("a histogram's step is zero")),
-                ..0 => next = next.saturating_add(step.unsigned_abs()),
-                _ if next >= BUCKETS => {
+                ..0 => next_bucket = next_bucket.saturating_add(step.unsigned_abs()),
+                _ if next_bucket >= BUCKET_COUNT => {
                     return Err(D::Error::custom("a histogram has too many buckets"));
                 }
                 count => {
-                    histogram.record_n(lowest(next), count.unsigned_abs());
-                    next += 1;
+                    histogram.record_n(lowest_value(next_bucket), count.unsigned_abs());
+                    next_bucket += 1;
                 }
             }
         }
@@ -137,22 +137,22 @@ impl<'de> Deserialize<'de> for Histogram {
 }
 
 /// Returns the index of the bucket that holds a value.
-const fn bucket(value: u64) -> u64 {
-    if value < SINGLE {
+const fn bucket_index(value: u64) -> u64 {
+    if value < EXACT_LIMIT {
         return value;
     }
-    // Count how many times the value must be halved to fall below `SINGLE`.
-    let doublings = (u64::BITS - value.leading_zeros() - SINGLE.ilog2()) as u64;
-    doublings * PER_DOUBLING + (value >> doublings)
+    // Count how many times the value must be halved to fall below `EXACT_LIMIT`.
+    let doublings = (u64::BITS - value.leading_zeros() - EXACT_LIMIT.ilog2()) as u64;
+    doublings * BUCKETS_PER_DOUBLING + (value >> doublings)
 }
 
 /// Returns the lowest value of a bucket.
-const fn lowest(bucket: u64) -> u64 {
-    if bucket < SINGLE {
+const fn lowest_value(bucket: u64) -> u64 {
+    if bucket < EXACT_LIMIT {
         return bucket;
     }
-    let doublings = bucket / PER_DOUBLING - 1;
-    (bucket - doublings * PER_DOUBLING) << doublings
+    let doublings = bucket / BUCKETS_PER_DOUBLING - 1;
+    (bucket - doublings * BUCKETS_PER_DOUBLING) << doublings
 }
 
 #[cfg(test)]
@@ -187,7 +187,7 @@ mod tests {
         {
             assert!(serde_json::from_str::<Histogram>(text).is_err(), "{text}");
         }
-        let last = format!("[-{},1]", BUCKETS - 1);
+        let last = format!("[-{},1]", BUCKET_COUNT - 1);
         let last: Histogram = serde_json::from_str(&last).expect("the last bucket exists");
         assert!(last.max() >= Some(u64::MAX - 1), "{last:?}");
     }
@@ -202,10 +202,10 @@ mod tests {
         #[test]
         fn buckets_agree_with_hdrhistogram(value in value()) {
             let histogram = of(&[value]);
-            prop_assert_eq!(lowest(bucket(value)), histogram.0.lowest_equivalent(value));
+            prop_assert_eq!(lowest_value(bucket_index(value)), histogram.0.lowest_equivalent(value));
             let next = histogram.0.highest_equivalent(value).checked_add(1);
             if let Some(next) = next {
-                prop_assert_eq!(bucket(next), bucket(value) + 1);
+                prop_assert_eq!(bucket_index(next), bucket_index(value) + 1);
             }
         }
 

@@ -311,11 +311,11 @@ fn check_alerts(seen: &[Alert], exact: &[Alert]) {
     assert!(seen[..in_force].is_sorted_by(|a, b| a.since_ms >= b.since_ms));
     assert!(seen[in_force..].is_sorted_by(|a, b| a.until_ms >= b.until_ms));
     for seen in seen {
-        let is_it = |candidate: &&Alert| {
+        let is_match = |candidate: &&Alert| {
             (candidate.objective, candidate.severity, candidate.since_ms)
                 == (seen.objective, seen.severity, seen.since_ms)
         };
-        let exact = exact.iter().find(is_it).expect("an alert that exists");
+        let exact = exact.iter().find(is_match).expect("an alert that exists");
         assert_eq!((seen.until_ms, seen.limit), (exact.until_ms, exact.limit), "{seen:?}");
         assert!(is_near(seen.value, exact.value, WITH_PENDING), "{seen:?} {exact:?}");
         assert!(is_near(seen.worst, exact.worst, WITH_PENDING), "{seen:?} {exact:?}");

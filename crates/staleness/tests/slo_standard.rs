@@ -61,8 +61,9 @@ impl Run {
     }
 
     fn alert(&self, target_index: usize, severity: Severity) -> Option<Alert> {
-        let is_it = |alert: &Alert| (alert.objective, alert.severity) == (target_index, severity);
-        self.slo_status().alerts.into_iter().find(is_it)
+        let is_match =
+            |alert: &Alert| (alert.objective, alert.severity) == (target_index, severity);
+        self.slo_status().alerts.into_iter().find(is_match)
     }
 }
 

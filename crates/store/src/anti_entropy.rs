@@ -50,22 +50,22 @@ struct Exchange {
 pub(crate) struct Exchanges {
     active: SortedMap<RequestId, Exchange>,
     /// Peers that remain to be compared with in this round.
-    queue: VecDeque<NodeId>,
+    queued_peers: VecDeque<NodeId>,
     /// The ranges that the node shares with each peer, or `None` if they must be computed again.
-    shared: Option<SortedMap<NodeId, Vec<Range>>>,
+    shared_ranges: Option<SortedMap<NodeId, Vec<Range>>>,
     throttle: Throttle,
     /// The start of the next round, or `None` if anti-entropy is off.
-    next: Option<Instant>,
+    next_round: Option<Instant>,
 }
 
 impl Exchanges {
     pub(crate) fn new(settings: &Settings, now: Instant) -> Self {
         Self {
             active: SortedMap::new(),
-            queue: VecDeque::new(),
-            shared: None,
+            queued_peers: VecDeque::new(),
+            shared_ranges: None,
             throttle: Throttle::new(settings.anti_entropy.keys_per_second, now),
-            next: None,
+            next_round: None,
         }
     }
 
@@ -75,17 +75,17 @@ impl Exchanges {
 
     /// Lists the ranges that the node shares with a peer.
     pub(crate) fn shared_with(&self, peer: NodeId) -> &[Range] {
-        let shared = self.shared.as_ref().and_then(|shared| shared.get(&peer));
+        let shared = self.shared_ranges.as_ref().and_then(|shared| shared.get(&peer));
         shared.map_or(&[], Vec::as_slice)
     }
 
     /// Returns the time of the next round or of the earliest deadline of an exchange.
-    pub(crate) fn next(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         if self.active.is_empty() {
-            return self.next;
+            return self.next_round;
         }
         let deadline = self.active.values().map(|exchange| exchange.deadline).min();
-        [deadline, self.next].into_iter().flatten().min()
+        [deadline, self.next_round].into_iter().flatten().min()
     }
 }
 
@@ -94,24 +94,26 @@ impl Node {
     pub(crate) fn start_anti_entropy(&mut self, now: Instant) {
         let settings = self.config.settings.anti_entropy;
         self.replica.forest = None;
-        self.exchanges.shared = None;
+        self.exchanges.shared_ranges = None;
         if !settings.on {
-            self.exchanges.next = None;
-            self.exchanges.queue.clear();
+            self.exchanges.next_round = None;
+            self.exchanges.queued_peers.clear();
             self.exchanges.active.clear();
             return;
         }
         self.rebuild_trees();
-        let part = 1 + u64::from(self.replica.id.0) % STAGGER;
-        let first = now + Duration::from_us((settings.period.as_us() / STAGGER).max(1) * part);
+        let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER;
+        let first =
+            now + Duration::from_us((settings.period.as_us() / STAGGER).max(1) * stagger_slot);
         let latest = now + settings.period;
-        self.exchanges.next = Some(self.exchanges.next.map_or(first, |next| next.min(latest)));
+        self.exchanges.next_round =
+            Some(self.exchanges.next_round.map_or(first, |next| next.min(latest)));
     }
 
     /// Builds trees for the ranges that the node holds now.
     pub(crate) fn rebuild_trees(&mut self) {
         let settings = self.config.settings.anti_entropy;
-        self.exchanges.shared = None;
+        self.exchanges.shared_ranges = None;
         if !settings.on {
             return;
         }
@@ -128,34 +130,35 @@ impl Node {
     /// Finds the ranges that the node shares with each peer. Returns all ranges that the node
     /// holds.
     fn find_shared_ranges(&mut self) -> Vec<Range> {
-        let mut own = Vec::new();
+        let mut own_ranges = Vec::new();
         let mut shared: SortedMap<NodeId, Vec<Range>> = SortedMap::new();
-        for (range, list) in self.cluster_view.ring().arcs(self.config.quorum.n()) {
-            if list.contains(&self.replica.id) {
-                own.push(range);
-                for peer in list.into_iter().filter(|peer| *peer != self.replica.id) {
+        for (range, replicas) in self.cluster_view.ring().arcs(self.config.quorum.n()) {
+            if replicas.contains(&self.replica.id) {
+                own_ranges.push(range);
+                for peer in replicas.into_iter().filter(|peer| *peer != self.replica.id) {
                     shared.entry(peer).or_default().push(range);
                 }
             }
         }
-        self.exchanges.shared = Some(shared);
-        own
+        self.exchanges.shared_ranges = Some(shared);
+        own_ranges
     }
 
     /// Abandons exchanges that make no progress, and begins new ones when they are due.
     pub(crate) fn run_exchanges(&mut self, now: Instant) {
-        let silent = self.exchanges.active.iter().filter(|(_, exchange)| exchange.deadline <= now);
-        let silent: Vec<RequestId> = silent.map(|(exchange, _)| *exchange).collect();
-        silent.into_iter().for_each(|exchange| self.end_exchange(now, exchange, false));
-        if self.exchanges.next.is_none_or(|next| now < next) {
+        let timed_out =
+            self.exchanges.active.iter().filter(|(_, exchange)| exchange.deadline <= now);
+        let timed_out: Vec<RequestId> = timed_out.map(|(exchange, _)| *exchange).collect();
+        timed_out.into_iter().for_each(|exchange| self.end_exchange(now, exchange, false));
+        if self.exchanges.next_round.is_none_or(|next| now < next) {
             return;
         }
-        self.exchanges.next = Some(now + self.config.settings.anti_entropy.period);
-        let own = self.replica.id;
-        let peers = self.exchanges.shared.iter().flat_map(SortedMap::keys).copied();
+        self.exchanges.next_round = Some(now + self.config.settings.anti_entropy.period);
+        let own_id = self.replica.id;
+        let peers = self.exchanges.shared_ranges.iter().flat_map(SortedMap::keys).copied();
         // Only one node of each pair initiates: the lower id in half of the pairs, the higher id in the other half.
-        self.exchanges.queue =
-            peers.filter(|peer| (own < *peer) == ((own.0 ^ peer.0) & 1 == 1)).collect();
+        self.exchanges.queued_peers =
+            peers.filter(|peer| (own_id < *peer) == ((own_id.0 ^ peer.0) & 1 == 1)).collect();
         self.begin_exchanges(now);
     }
 
@@ -163,7 +166,7 @@ impl Node {
     fn begin_exchanges(&mut self, now: Instant) {
         let max_active = usize::from(self.config.settings.anti_entropy.concurrency);
         while self.exchanges.active.len() < max_active {
-            let Some(peer) = self.exchanges.queue.pop_front() else { return };
+            let Some(peer) = self.exchanges.queued_peers.pop_front() else { return };
             if self.cluster_view.believes_up(peer) {
                 self.begin_exchange(now, peer);
             }
@@ -172,7 +175,7 @@ impl Node {
 
     /// Begins one exchange with a peer now, even if anti-entropy is off. Does nothing if the two share no range.
     pub fn exchange_with(&mut self, now: Instant, peer: NodeId) {
-        if self.exchanges.shared.is_none() {
+        if self.exchanges.shared_ranges.is_none() {
             self.find_shared_ranges();
         }
         self.begin_exchange(now, peer);
@@ -240,28 +243,28 @@ impl Node {
         from: NodeId,
         exchange: RequestId,
         step: u32,
-        theirs: &Trees,
+        their_trees: &Trees,
     ) {
-        let began = self.refresh_exchange(now, exchange);
-        if theirs.is_empty() {
+        let is_initiator = self.refresh_exchange(now, exchange);
+        if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
         // The peer may still answer an exchange that this node has abandoned.
-        if exchange.own_work() == Some(self.replica.id) && !began {
+        if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
         }
         let mut compared = Vec::new();
         let (mut children, mut buckets) = (Trees::new(), Buckets::new());
-        for (range, nodes) in theirs {
+        for (range, nodes) in their_trees {
             let ad_hoc;
-            let kept = self.replica.forest.as_ref().and_then(|forest| forest.tree(*range));
-            let tree = if let Some(tree) = kept {
+            let stored_tree = self.replica.forest.as_ref().and_then(|forest| forest.tree(*range));
+            let tree = if let Some(tree) = stored_tree {
                 tree
             } else {
                 ad_hoc = self.build_ad_hoc_tree(*range);
                 &ad_hoc
             };
-            let mut below = Vec::new();
+            let mut differing_children = Vec::new();
             for &(node, theirs) in nodes {
                 let mine = tree.hash(node);
                 compared.push(HashPair { range: *range, node, mine, theirs });
@@ -270,22 +273,22 @@ impl Node {
                 let leaf = tree.leaf_above(node);
                 match leaf.and_then(|leaf| tree.leaf_range(leaf)) {
                     _ if mine == theirs && leaf.is_none_or(|leaf| leaf == node) => {}
-                    None if leaf.is_none() => below.extend(tree.children(node)),
-                    Some(bucket) if !buckets.iter().any(|(known, _)| *known == bucket) => {
+                    None if leaf.is_none() => differing_children.extend(tree.children(node)),
+                    Some(bucket) if !buckets.iter().any(|(listed, _)| *listed == bucket) => {
                         buckets.push((bucket, self.keys_in(bucket)));
                     }
                     _ => {}
                 }
             }
-            if !below.is_empty() {
-                children.push((*range, below));
+            if !differing_children.is_empty() {
+                children.push((*range, differing_children));
             }
         }
         self.replica.emit(Event::HashesCompared { exchange, peer: from, hashes: compared });
         let step = step + 1;
         if children.is_empty() && !buckets.is_empty() {
             self.replica.send(from, Message::TreeKeys { exchange, step, buckets });
-        } else if !children.is_empty() || !began {
+        } else if !children.is_empty() || !is_initiator {
             self.replica.send(from, Message::TreeHashes { exchange, step, trees: children });
         } else {
             self.end_exchange(now, exchange, true);
@@ -316,8 +319,8 @@ impl Node {
         step: u32,
         buckets: &Buckets,
     ) {
-        let began = self.refresh_exchange(now, exchange);
-        if exchange.own_work() == Some(self.replica.id) && !began {
+        let is_initiator = self.refresh_exchange(now, exchange);
+        if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
         }
         let (mut to_send, mut wanted) = (Vec::new(), Vec::new());
@@ -328,16 +331,22 @@ impl Node {
             let differs = |key: &Key| mine.get(key).copied() != theirs.get(key).copied();
             let mut differing: Vec<Key> = mine.keys().filter(|key| differs(key)).cloned().collect();
             to_send.extend(differing.iter().cloned());
-            let lacking = theirs.keys().filter(|key| differs(key)).map(|&key| key.clone());
-            let lacking: Vec<Key> = lacking.collect();
-            differing.extend(lacking.iter().filter(|key| !mine.contains_key(key)).cloned());
-            wanted.extend(lacking);
-            let same = mine.keys().filter(|key| !differs(key)).count() as u32;
+            let to_request = theirs.keys().filter(|key| differs(key)).map(|&key| key.clone());
+            let to_request: Vec<Key> = to_request.collect();
+            differing.extend(to_request.iter().filter(|key| !mine.contains_key(key)).cloned());
+            wanted.extend(to_request);
+            let same_count = mine.keys().filter(|key| !differs(key)).count() as u32;
             let (peer, bucket) = (from, *bucket);
-            self.replica.emit(Event::KeysCompared { exchange, peer, bucket, same, differing });
+            self.replica.emit(Event::KeysCompared {
+                exchange,
+                peer,
+                bucket,
+                same: same_count,
+                differing,
+            });
         }
         let items = self.throttled_versions(now, exchange, to_send);
-        let done = began && wanted.is_empty();
+        let done = is_initiator && wanted.is_empty();
         if !(done && items.is_empty()) {
             let step = step + 1;
             self.replica.send(from, Message::TreeVersions { exchange, step, items, wanted });
@@ -379,12 +388,13 @@ impl Node {
         keys: Vec<Key>,
     ) -> Vec<(Key, Siblings)> {
         let granted = self.exchanges.throttle.take(keys.len() as u32, now);
-        let left = keys.len() as u32 - granted;
-        if left > 0 {
-            self.replica.emit(Event::ExchangeThrottled { exchange, left });
+        let skipped = keys.len() as u32 - granted;
+        if skipped > 0 {
+            self.replica.emit(Event::ExchangeThrottled { exchange, left: skipped });
         }
-        let held = |key: Key| self.replica.disk.get(&key).cloned().map(|held| (key, held));
-        keys.into_iter().take(granted as usize).filter_map(held).collect()
+        let with_versions =
+            |key: Key| self.replica.disk.get(&key).cloned().map(|siblings| (key, siblings));
+        keys.into_iter().take(granted as usize).filter_map(with_versions).collect()
     }
 }
 

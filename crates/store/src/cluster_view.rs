@@ -131,7 +131,7 @@ impl ClusterView {
             (mover, config.ring(&after))
         };
         let transitions: Vec<(NodeId, Arc<Ring>)> =
-            membership.movers().into_iter().map(transition).collect();
+            membership.joining_or_leaving().into_iter().map(transition).collect();
         let ring_changed = self.ring.nodes() != ring.nodes();
         let movers = |transitions: &[(NodeId, Arc<Ring>)]| -> Vec<NodeId> {
             transitions.iter().map(|(mover, _)| *mover).collect()

@@ -32,7 +32,7 @@ impl Node {
     /// dropped.
     pub(crate) fn next_collection(&self) -> Option<Instant> {
         let storage = &self.replica.disk.storage;
-        if !storage.has_times() {
+        if !storage.has_expiring_or_tombstones() {
             return None;
         }
         let grace = self.config.settings.deletes.grace;

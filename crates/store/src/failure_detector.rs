@@ -32,7 +32,7 @@ const INTERVAL_MIN_US: u64 = 1_000;
 /// The upper bound of a recorded interval, as a multiple of the expected interval. It keeps one long outage from
 /// inflating the mean. (Cassandra discards long intervals instead, and so never learns that a peer's heartbeats are
 /// slower than expected.)
-const INTERVAL_MAX_EXPECTED: u64 = 10;
+const MAX_INTERVAL_FACTOR: u64 = 10;
 
 /// The times at which a node received a peer's heartbeats.
 #[derive(Clone, Debug)]
@@ -41,11 +41,11 @@ pub(crate) struct Heartbeats {
     /// A ring buffer of the latest intervals, in microseconds.
     intervals: [u32; WINDOW as usize],
     count: u8,
-    oldest: u8,
+    oldest_index: u8,
     /// The sum of the intervals in the window, in microseconds.
-    sum: u64,
+    sum_us: u64,
     /// The upper bound of a recorded interval, in microseconds.
-    longest: u32,
+    max_interval_us: u32,
 }
 
 /// The statistics that a failure detector keeps about a peer: its last heartbeat, and how often heartbeats come.
@@ -81,26 +81,27 @@ impl Heartbeats {
             last: now,
             intervals,
             count: 1,
-            oldest: 0,
-            sum: u64::from(first),
-            longest: clamp(u64::from(first) * INTERVAL_MAX_EXPECTED),
+            oldest_index: 0,
+            sum_us: u64::from(first),
+            max_interval_us: clamp(u64::from(first) * MAX_INTERVAL_FACTOR),
         }
     }
 
     /// Records a heartbeat of the peer.
     pub(crate) fn record_heartbeat(&mut self, now: Instant) {
-        let us = now.since(self.last).as_us().clamp(INTERVAL_MIN_US, u64::from(self.longest));
+        let us =
+            now.since(self.last).as_us().clamp(INTERVAL_MIN_US, u64::from(self.max_interval_us));
         self.last = self.last.max(now);
         let index = if self.count < WINDOW {
             self.count += 1;
             self.count - 1
         } else {
-            let index = self.oldest;
-            self.oldest = (index + 1) % WINDOW;
+            let index = self.oldest_index;
+            self.oldest_index = (index + 1) % WINDOW;
             index
         };
         let interval = &mut self.intervals[usize::from(index)];
-        self.sum = self.sum - u64::from(*interval) + us;
+        self.sum_us = self.sum_us - u64::from(*interval) + us;
         *interval = us as u32;
     }
 
@@ -111,7 +112,7 @@ impl Heartbeats {
 
     /// Returns the statistics of the peer's heartbeats.
     pub(crate) fn stats(&self) -> HeartbeatStats {
-        let mean_us = self.sum as f64 / f64::from(self.count);
+        let mean_us = self.sum_us as f64 / f64::from(self.count);
         HeartbeatStats { last: self.last, mean_us, intervals: self.count }
     }
 
@@ -147,7 +148,7 @@ impl Heartbeats {
 
     /// Returns the silence that raises phi by one, in microseconds.
     fn us_per_phi(&self) -> f64 {
-        self.sum as f64 / f64::from(self.count) * std::f64::consts::LN_10
+        self.sum_us as f64 / f64::from(self.count) * std::f64::consts::LN_10
     }
 }
 

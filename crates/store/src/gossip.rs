@@ -20,8 +20,8 @@ impl Node {
     /// its heartbeats from those before the crash.
     pub(crate) fn init_membership(&mut self) {
         let id = self.replica.id;
-        let has_lived = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
-        if has_lived && let Some(own) = self.replica.disk.membership.entry(id) {
+        let has_run_before = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
+        if has_run_before && let Some(own) = self.replica.disk.membership.entry(id) {
             own.begin_incarnation();
         }
     }
@@ -86,9 +86,9 @@ impl Node {
     /// Begins to suspect peers that have been silent for too long.
     fn suspect_silent_peers(&mut self, now: Instant) {
         let detection = self.config.settings.gossip.detection;
-        for (&peer, beats) in &self.cluster_view.peers {
-            if beats.suspects(detection, now) && self.cluster_view.suspects.insert(peer) {
-                let (silent, phi) = (now.since(beats.last_heard()), beats.phi(now));
+        for (&peer, heartbeats) in &self.cluster_view.peers {
+            if heartbeats.suspects(detection, now) && self.cluster_view.suspects.insert(peer) {
+                let (silent, phi) = (now.since(heartbeats.last_heard()), heartbeats.phi(now));
                 self.replica.emit(Event::Suspected { peer, silent, phi });
             }
         }
@@ -108,9 +108,9 @@ impl Node {
             return;
         }
         if suspected && let Some(own) = self.replica.disk.membership.entry(self.replica.id) {
-            let known = members.iter().find(|member| member.node == own.node);
+            let peer_entry = members.iter().find(|member| member.node == own.node);
             // The peer drops its suspicion of an older incarnation once it hears of this one.
-            if known.is_none_or(|known| known.incarnation >= own.incarnation) {
+            if peer_entry.is_none_or(|entry| entry.incarnation >= own.incarnation) {
                 own.begin_incarnation();
                 let incarnation = own.incarnation;
                 self.replica.emit(Event::Refuting { peer: from, incarnation });
@@ -132,10 +132,10 @@ impl Node {
         cause: RequestId,
         members: &[Member],
     ) {
-        let is_last =
+        let answers_latest_gossip =
             self.cluster_view.last_gossip == Some((cause, self.cluster_view.status_changes));
         self.merge_members(now, members);
-        if is_last {
+        if answers_latest_gossip {
             self.note_agreement(now, from);
         }
     }
@@ -161,33 +161,33 @@ impl Node {
             return;
         }
         let mut changed = false;
-        for heard in members {
-            let mut heard = *heard;
-            if heard.node == self.replica.id {
-                if let Some(own) = self.replica.disk.membership.entry(heard.node) {
+        for entry in members {
+            let mut entry = *entry;
+            if entry.node == self.replica.id {
+                if let Some(own) = self.replica.disk.membership.entry(entry.node) {
                     // A newer entry about this node dates from before its disk was wiped. The current incarnation
                     // must be later than that entry.
-                    own.incarnation = own.incarnation.max(heard.incarnation);
-                    if own.incarnation == heard.incarnation && heard.heartbeat > own.heartbeat {
+                    own.incarnation = own.incarnation.max(entry.incarnation);
+                    if own.incarnation == entry.incarnation && entry.heartbeat > own.heartbeat {
                         own.begin_incarnation();
                     }
-                    (heard.incarnation, heard.heartbeat) = (own.incarnation, own.heartbeat);
+                    (entry.incarnation, entry.heartbeat) = (own.incarnation, own.heartbeat);
                 } else {
-                    heard.begin_incarnation();
+                    entry.begin_incarnation();
                 }
             }
-            let change = self.replica.disk.membership.merge(&heard);
-            if change.status {
+            let change = self.replica.disk.membership.merge(&entry);
+            if change.status_changed {
                 changed = true;
-                let (member, status) = (heard.node, heard.status);
+                let (member, status) = (entry.node, entry.status);
                 self.replica.emit(Event::MemberChanged { member, status });
             }
-            if change.alive && heard.node != self.replica.id {
-                if let Some(beats) = self.cluster_view.peers.get_mut(&heard.node) {
-                    beats.record_heartbeat(now);
+            if change.new_heartbeat && entry.node != self.replica.id {
+                if let Some(heartbeats) = self.cluster_view.peers.get_mut(&entry.node) {
+                    heartbeats.record_heartbeat(now);
                 }
-                if self.cluster_view.suspects.remove(&heard.node) {
-                    let (peer, refuted) = (heard.node, change.new_incarnation);
+                if self.cluster_view.suspects.remove(&entry.node) {
+                    let (peer, refuted) = (entry.node, change.new_incarnation);
                     self.replica.emit(Event::Recovered { peer, refuted });
                 }
             }

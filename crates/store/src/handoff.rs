@@ -30,7 +30,7 @@ pub(crate) struct Handoffs {
     in_flight: SortedSet<(NodeId, Key)>,
     hint_throttle: Throttle,
     key_throttle: Throttle,
-    next: Option<Instant>,
+    next_check: Option<Instant>,
 }
 
 impl Handoffs {
@@ -40,7 +40,7 @@ impl Handoffs {
             in_flight: SortedSet::new(),
             hint_throttle: Throttle::new(settings.hints.keys_per_second, now),
             key_throttle: Throttle::new(settings.streaming.keys_per_second, now),
-            next: None,
+            next_check: None,
         }
     }
 
@@ -50,8 +50,8 @@ impl Handoffs {
     }
 
     /// Returns the time of the next check for hints and keys to hand over.
-    pub(crate) const fn next(&self) -> Option<Instant> {
-        self.next
+    pub(crate) const fn next_check(&self) -> Option<Instant> {
+        self.next_check
     }
 
     /// Asserts, in debug builds, that each key in flight has exactly one pending handoff. A key that stayed in flight
@@ -69,10 +69,10 @@ impl Handoffs {
 impl Node {
     /// Starts or stops the periodic checks, as the settings say.
     pub(crate) fn start_handoffs(&mut self, now: Instant) {
-        let wanted = self.config.settings.hints.on || self.config.settings.gossip.on;
+        let is_enabled = self.config.settings.hints.on || self.config.settings.gossip.on;
         let period = self.config.settings.hints.period;
-        let next = self.handoffs.next.map_or(now + period, |next| next.min(now + period));
-        self.handoffs.next = wanted.then_some(next);
+        let next = self.handoffs.next_check.map_or(now + period, |next| next.min(now + period));
+        self.handoffs.next_check = is_enabled.then_some(next);
     }
 
     /// Stores versions as a hint for a replica. Returns `false` if there is no room for the hint.
@@ -86,29 +86,29 @@ impl Node {
     ) -> bool {
         let max_hints = self.config.settings.hints.most_per_target;
         let hints = &mut self.replica.disk.hints;
-        let kept = hints.keep(target, key, siblings, now, max_hints, self.replica.order);
+        let is_kept = hints.keep(target, key, siblings, now, max_hints, self.replica.order);
         let (held, bytes, key) = (hints.len(), hints.bytes(), key.clone());
-        self.replica.emit(if kept {
+        self.replica.emit(if is_kept {
             Event::HintKept { request, key, target, held, bytes }
         } else {
             Event::HintRefused { request, key, target, why: HintRefusal::Full }
         });
-        kept
+        is_kept
     }
 
     /// Hands over hints and misplaced keys, if the periodic check is due.
     pub(crate) fn run_handoffs(&mut self, now: Instant) {
-        if self.handoffs.next.is_none_or(|next| now < next) {
+        if self.handoffs.next_check.is_none_or(|next| now < next) {
             return;
         }
-        self.handoffs.next = Some(now + self.config.settings.hints.period);
+        self.handoffs.next_check = Some(now + self.config.settings.hints.period);
         let Handoffs { pending, in_flight, .. } = &mut self.handoffs;
         pending.retain(|_, handoff| {
-            let waits = now < handoff.deadline;
-            if !waits {
+            let is_waiting = now < handoff.deadline;
+            if !is_waiting {
                 in_flight.remove(&(handoff.target, handoff.key.clone()));
             }
-            waits
+            is_waiting
         });
         self.handoffs.debug_assert_consistent();
         if self.config.settings.hints.on && !self.config.holds_hints {
@@ -136,10 +136,10 @@ impl Node {
 
     fn deliver_hints_to(&mut self, now: Instant, target: NodeId) {
         let window = self.config.settings.hints.window;
-        let dropped = self.replica.disk.hints.take_older(target, window, now);
+        let dropped = self.replica.disk.hints.drop_expired(target, window, now);
         if dropped > 0 {
-            let held = self.replica.disk.hints.len();
-            self.replica.emit(Event::HintsExpired { target, dropped, held });
+            let hint_count = self.replica.disk.hints.len();
+            self.replica.emit(Event::HintsExpired { target, dropped, held: hint_count });
         }
         // A coordinator that keeps hints can become a replica of the key while the write is in progress. It then has
         // a hint for itself, which it simply stores as its own key.
@@ -149,16 +149,16 @@ impl Node {
         if !self.cluster_view.believes_up(target) {
             return;
         }
-        let waiting: Vec<(Key, Siblings)> = self
+        let unsent: Vec<(Key, Siblings)> = self
             .replica
             .disk
             .hints
-            .of(target)
+            .for_target(target)
             .filter(|(key, _)| !self.handoffs.in_flight.contains(&(target, (*key).clone())))
             .map(|(key, hint)| (key.clone(), hint.siblings.clone()))
             .collect();
-        let granted = self.handoffs.hint_throttle.take(waiting.len() as u32, now);
-        for (key, siblings) in waiting.into_iter().take(granted as usize) {
+        let granted = self.handoffs.hint_throttle.take(unsent.len() as u32, now);
+        for (key, siblings) in unsent.into_iter().take(granted as usize) {
             self.send_handoff(now, target, key, siblings, true);
         }
     }
@@ -171,14 +171,14 @@ impl Node {
     /// owners.
     fn adopt_hints(&mut self, now: Instant, target: NodeId) {
         let keys: Vec<Key> =
-            self.replica.disk.hints.of(target).map(|(key, _)| key.clone()).collect();
+            self.replica.disk.hints.for_target(target).map(|(key, _)| key.clone()).collect();
         for key in keys {
             if let Some(hint) = self.replica.disk.hints.adopt(target, &key) {
                 self.replica.merge(now, &key, &hint.siblings);
             }
         }
         debug_assert_eq!(
-            self.replica.disk.hints.of(target).count(),
+            self.replica.disk.hints.for_target(target).count(),
             0,
             "hints must be accounted for, but some for {target} remain after all were adopted"
         );
@@ -187,14 +187,14 @@ impl Node {
     /// Hands over keys that other nodes own now, as fast as the throttle permits. A key is dropped here only after
     /// one of its owners has acknowledged it.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
-        let (n, own) = (self.config.quorum.n(), self.replica.id);
+        let (n, own_id) = (self.config.quorum.n(), self.replica.id);
         if self.streams.own_positions.is_none() {
             // The rings have never changed, but the read repair of a sloppy quorum may have left keys on a fallback.
-            let arcs = self.cluster_view.ring().arcs_of(own, n);
+            let arcs = self.cluster_view.ring().arcs_of(own_id, n);
             self.streams.own_positions = Some(RangeSet::of(arcs));
         }
         let Some(own_positions) = self.own_positions() else {
-            debug_assert!(false, "the positions of {own} were just computed, but are missing");
+            debug_assert!(false, "the positions of {own_id} were just computed, but are missing");
             return;
         };
         let mut misplaced: Vec<(NodeId, Key, Siblings)> = Vec::new();
@@ -206,8 +206,9 @@ impl Node {
                     break 'gaps;
                 }
                 let owners = self.cluster_view.ring().preference_list(key.position(), n);
-                let up = |node: &&NodeId| **node != own && self.cluster_view.believes_up(**node);
-                if let Some(&owner) = owners.iter().find(up)
+                let is_other_live_node =
+                    |node: &&NodeId| **node != own_id && self.cluster_view.believes_up(**node);
+                if let Some(&owner) = owners.iter().find(is_other_live_node)
                     && !self.handoffs.in_flight.contains(&(owner, key.clone()))
                 {
                     misplaced.push((owner, key.clone(), siblings.clone()));
@@ -275,7 +276,7 @@ impl Node {
             }
             self.replica.change(&key, |disk| disk.storage.forget(&key));
         }
-        let held = self.replica.disk.hints.len();
-        self.replica.emit(Event::HandedOff { cause, key, target, hint, held });
+        let hint_count = self.replica.disk.hints.len();
+        self.replica.emit(Event::HandedOff { cause, key, target, hint, held: hint_count });
     }
 }

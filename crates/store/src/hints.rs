@@ -22,16 +22,16 @@ pub(crate) struct Hint {
 /// in a wipe.
 #[derive(Clone, Debug, Default)]
 pub struct HintStore {
-    targets: BTreeMap<NodeId, BTreeMap<Key, Hint>>,
+    by_target: BTreeMap<NodeId, BTreeMap<Key, Hint>>,
     /// An index of the hints by age, to find the oldest hint.
-    ages: BTreeSet<(Instant, NodeId, Key)>,
+    by_age: BTreeSet<(Instant, NodeId, Key)>,
     bytes: u64,
     /// The number of changes so far.
     revision: u64,
     /// The number of hints that were ever kept.
-    kept: u64,
+    total_kept: u64,
     /// The number of hints that became the node's own keys.
-    adopted: u64,
+    total_adopted: u64,
     /// The keys whose hints have changed since an observer last took this list, or `None` if changes are not
     /// recorded.
     pub(crate) recorded_changes: Option<Vec<Key>>,
@@ -49,21 +49,21 @@ impl HintStore {
         max_hints: u32,
         order: Order,
     ) -> bool {
-        let hints = self.targets.entry(target).or_default();
-        let full = hints.len() >= max_hints as usize;
+        let hints = self.by_target.entry(target).or_default();
+        let is_full = hints.len() >= max_hints as usize;
         if let Some(hint) = hints.get_mut(key) {
-            let before = size_bytes(key, &hint.siblings);
+            let old_bytes = size_bytes(key, &hint.siblings);
             hint.siblings.merge(siblings, order);
-            self.bytes = self.bytes + size_bytes(key, &hint.siblings) - before;
+            self.bytes = self.bytes + size_bytes(key, &hint.siblings) - old_bytes;
             self.note_change(key);
             return true;
         }
-        if full {
+        if is_full {
             return false;
         }
         self.bytes += size_bytes(key, siblings);
-        self.kept += 1;
-        self.ages.insert((now, target, key.clone()));
+        self.total_kept += 1;
+        self.by_age.insert((now, target, key.clone()));
         hints.insert(key.clone(), Hint { siblings: siblings.clone(), since: now });
         self.note_change(key);
         true
@@ -78,19 +78,19 @@ impl HintStore {
         delivered: &Siblings,
         order: Order,
     ) -> bool {
-        let hint = self.targets.get(&target).and_then(|hints| hints.get(key));
-        let done = hint.is_some_and(|hint| delivered.covers(&hint.siblings, order));
-        done && self.take(target, key).is_some()
+        let hint = self.by_target.get(&target).and_then(|hints| hints.get(key));
+        let is_delivered = hint.is_some_and(|hint| delivered.covers(&hint.siblings, order));
+        is_delivered && self.take(target, key).is_some()
     }
 
     /// Removes and returns a hint.
     pub(crate) fn take(&mut self, target: NodeId, key: &Key) -> Option<Hint> {
-        let hints = self.targets.get_mut(&target)?;
+        let hints = self.by_target.get_mut(&target)?;
         let hint = hints.remove(key)?;
-        self.ages.remove(&(hint.since, target, key.clone()));
+        self.by_age.remove(&(hint.since, target, key.clone()));
         self.bytes -= size_bytes(key, &hint.siblings);
         if hints.is_empty() {
-            self.targets.remove(&target);
+            self.by_target.remove(&target);
         }
         self.note_change(key);
         Some(hint)
@@ -99,22 +99,22 @@ impl HintStore {
     fn note_change(&mut self, key: &Key) {
         self.revision += 1;
         debug_assert_eq!(
-            self.targets.values().map(BTreeMap::len).sum::<usize>(),
-            self.ages.len(),
+            self.by_target.values().map(BTreeMap::len).sum::<usize>(),
+            self.by_age.len(),
             "hints must be accounted for, but their counts by target and by age differ after a change to {key}"
         );
         debug_assert!(
-            self.ages.len() > MAX_RECOUNTED_HINTS || self.recount_bytes() == self.bytes,
+            self.by_age.len() > MAX_RECOUNTED_HINTS || self.recount_bytes() == self.bytes,
             "hints must be accounted for, but they have {} bytes and {} are recorded after a change to {key}",
             self.recount_bytes(),
             self.bytes
         );
         debug_assert!(
-            u64::from(self.len()) + self.adopted <= self.kept,
+            u64::from(self.len()) + self.total_adopted <= self.total_kept,
             "hints must be accounted for, but {} are held and {} adopted of only {} ever stored",
             self.len(),
-            self.adopted,
-            self.kept
+            self.total_adopted,
+            self.total_kept
         );
         if let Some(changes) = &mut self.recorded_changes {
             changes.push(key.clone());
@@ -123,58 +123,59 @@ impl HintStore {
 
     /// Adds up the sizes of all hints, to check the running total.
     fn recount_bytes(&self) -> u64 {
-        self.targets.values().flatten().map(|(key, hint)| size_bytes(key, &hint.siblings)).sum()
+        self.by_target.values().flatten().map(|(key, hint)| size_bytes(key, &hint.siblings)).sum()
     }
 
     /// Removes and returns a hint that becomes the node's own key.
     pub(crate) fn adopt(&mut self, target: NodeId, key: &Key) -> Option<Hint> {
         let hint = self.take(target, key)?;
-        self.adopted += 1;
+        self.total_adopted += 1;
         Some(hint)
     }
 
     /// Removes the hints for a replica that are older than `window`, and returns their number.
-    pub(crate) fn take_older(&mut self, target: NodeId, window: Duration, now: Instant) -> u32 {
-        let hints = self.targets.get(&target);
-        let old = hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.since) > window);
-        let old: Vec<Key> = old.map(|(key, _)| key.clone()).collect();
-        old.iter().for_each(|key| _ = self.take(target, key));
-        old.len() as u32
+    pub(crate) fn drop_expired(&mut self, target: NodeId, window: Duration, now: Instant) -> u32 {
+        let hints = self.by_target.get(&target);
+        let expired =
+            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.since) > window);
+        let expired: Vec<Key> = expired.map(|(key, _)| key.clone()).collect();
+        expired.iter().for_each(|key| _ = self.take(target, key));
+        expired.len() as u32
     }
 
     /// Merges all hints for a key into `found`.
     pub(crate) fn merge_into(&self, key: &Key, found: &mut Siblings, order: Order) {
-        for hint in self.targets.values().filter_map(|hints| hints.get(key)) {
+        for hint in self.by_target.values().filter_map(|hints| hints.get(key)) {
             found.merge(&hint.siblings, order);
         }
     }
 
     /// Iterates over the hints for a replica, by key.
-    pub(crate) fn of(&self, target: NodeId) -> impl Iterator<Item = (&Key, &Hint)> {
-        self.targets.get(&target).into_iter().flatten()
+    pub(crate) fn for_target(&self, target: NodeId) -> impl Iterator<Item = (&Key, &Hint)> {
+        self.by_target.get(&target).into_iter().flatten()
     }
 
     /// Iterates over the hints of a key: the replica that each is for, its versions, and when it
     /// was first kept.
     pub fn of_key(&self, key: &Key) -> impl Iterator<Item = (NodeId, &Siblings, Instant)> {
-        self.targets.iter().filter_map(move |(target, hints)| {
+        self.by_target.iter().filter_map(move |(target, hints)| {
             hints.get(key).map(|hint| (*target, &hint.siblings, hint.since))
         })
     }
 
     /// Iterates over the replicas that have hints, with the number of their hints.
     pub fn targets(&self) -> impl Iterator<Item = (NodeId, u32)> + '_ {
-        self.targets.iter().map(|(target, hints)| (*target, hints.len() as u32))
+        self.by_target.iter().map(|(target, hints)| (*target, hints.len() as u32))
     }
 
     /// The number of hints.
     pub fn len(&self) -> u32 {
-        self.ages.len() as u32
+        self.by_age.len() as u32
     }
 
     /// Whether there are no hints.
     pub fn is_empty(&self) -> bool {
-        self.ages.is_empty()
+        self.by_age.is_empty()
     }
 
     /// The size of the hints in bytes: the names of their keys, and their values.
@@ -184,17 +185,17 @@ impl HintStore {
 
     /// Returns the time at which the oldest hint was stored.
     pub fn oldest(&self) -> Option<Instant> {
-        self.ages.first().map(|(since, ..)| *since)
+        self.by_age.first().map(|(since, ..)| *since)
     }
 
     /// The number of hints that were ever stored. Merging a write into an existing hint does not count.
     pub const fn kept(&self) -> u64 {
-        self.kept
+        self.total_kept
     }
 
     /// The number of hints that became the node's own keys, because their target left the cluster.
     pub const fn adopted(&self) -> u64 {
-        self.adopted
+        self.total_adopted
     }
 
     /// The number of changes so far. If it is the same as before, so are the hints.
@@ -280,7 +281,7 @@ mod tests {
                     Step::Age { target } => {
                         let before = list.len();
                         list.retain(|hint| hint.0 != target || time - hint.3 <= 10);
-                        let expired = store.take_older(NodeId(target), window, now);
+                        let expired = store.drop_expired(NodeId(target), window, now);
                         prop_assert_eq!(expired as usize, before - list.len());
                     }
                 }

@@ -133,7 +133,7 @@ fn write_in_sentence(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     const POP_ISOLATE: char = '\u{2069}';
     match text {
         "" => f.write_str("\"\""),
-        text if text.chars().any(turns_direction) => {
+        text if text.chars().any(affects_text_direction) => {
             write!(f, "{FIRST_STRONG_ISOLATE}{text}{POP_ISOLATE}")
         }
         text => f.write_str(text),
@@ -141,7 +141,7 @@ fn write_in_sentence(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
 }
 
 /// Whether a character belongs to a right-to-left script or changes the text direction.
-const fn turns_direction(character: char) -> bool {
+const fn affects_text_direction(character: char) -> bool {
     matches!(
         character,
         '\u{590}'..='\u{8ff}'

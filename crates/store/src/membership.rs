@@ -84,9 +84,9 @@ impl Member {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct MemberChange {
     /// The status is newer.
-    pub(crate) status: bool,
+    pub(crate) status_changed: bool,
     /// The heartbeat is newer.
-    pub(crate) alive: bool,
+    pub(crate) new_heartbeat: bool,
     /// The incarnation is newer.
     pub(crate) new_incarnation: bool,
 }
@@ -115,21 +115,25 @@ impl Membership {
 
     /// Merges an entry from another view. The status and the heartbeat are compared separately, and the newer of each
     /// wins.
-    pub(crate) fn merge(&mut self, heard: &Member) -> MemberChange {
-        let Some(known) = self.members.get_mut(&heard.node) else {
-            self.members.insert(heard.node, *heard);
-            return MemberChange { status: true, alive: true, new_incarnation: false };
+    pub(crate) fn merge(&mut self, received: &Member) -> MemberChange {
+        let Some(ours) = self.members.get_mut(&received.node) else {
+            self.members.insert(received.node, *received);
+            return MemberChange {
+                status_changed: true,
+                new_heartbeat: true,
+                new_incarnation: false,
+            };
         };
         let change = MemberChange {
-            status: heard.has_newer_status(known),
-            alive: heard.has_newer_heartbeat(known),
-            new_incarnation: heard.incarnation > known.incarnation,
+            status_changed: received.has_newer_status(ours),
+            new_heartbeat: received.has_newer_heartbeat(ours),
+            new_incarnation: received.incarnation > ours.incarnation,
         };
-        if change.status {
-            (known.epoch, known.status) = (heard.epoch, heard.status);
+        if change.status_changed {
+            (ours.epoch, ours.status) = (received.epoch, received.status);
         }
-        if change.alive {
-            (known.incarnation, known.heartbeat) = (heard.incarnation, heard.heartbeat);
+        if change.new_heartbeat {
+            (ours.incarnation, ours.heartbeat) = (received.incarnation, received.heartbeat);
         }
         change
     }
@@ -155,37 +159,36 @@ impl Membership {
         self.members.values()
     }
 
-    /// Lists the entries that are missing from `heard`, or newer than in `heard`.
-    pub(crate) fn newer_than(&self, heard: &[Member]) -> Vec<Member> {
-        let is_newer = |known: &&Member| {
-            let theirs = find(heard, known.node);
+    /// Lists the entries that are missing from `received`, or newer than in `received`.
+    pub(crate) fn newer_than(&self, received: &[Member]) -> Vec<Member> {
+        let is_newer = |ours: &&Member| {
+            let theirs = find(received, ours.node);
             theirs.is_none_or(|theirs| {
-                known.has_newer_heartbeat(theirs) || known.has_newer_status(theirs)
+                ours.has_newer_heartbeat(theirs) || ours.has_newer_status(theirs)
             })
         };
         self.members.values().filter(is_newer).copied().collect()
     }
 
-    /// Whether `heard` has the same status for every member of this view.
-    pub(crate) fn agrees_with(&self, heard: &[Member]) -> bool {
-        self.members.values().all(|known| {
-            let theirs = find(heard, known.node);
-            theirs
-                .is_some_and(|theirs| (theirs.epoch, theirs.status) == (known.epoch, known.status))
+    /// Whether `received` has the same status for every member of this view.
+    pub(crate) fn agrees_with(&self, received: &[Member]) -> bool {
+        self.members.values().all(|ours| {
+            let theirs = find(received, ours.node);
+            theirs.is_some_and(|theirs| (theirs.epoch, theirs.status) == (ours.epoch, ours.status))
         })
     }
 
     /// Lists the nodes that join or leave, in the order of their turns: joining nodes first,
     /// because a leaving node may need them.
-    pub(crate) fn movers(&self) -> Vec<NodeId> {
+    pub(crate) fn joining_or_leaving(&self) -> Vec<NodeId> {
         let mut movers = self.nodes(Status::is_moving);
         sort_few_by_key(&mut movers, |node| self.get(*node).map(|member| member.status));
         movers
     }
 
-    /// Lists the nodes whose status satisfies `fits`.
-    pub(crate) fn nodes(&self, fits: impl Fn(Status) -> bool) -> Vec<NodeId> {
-        let members = self.members.values().filter(|member| fits(member.status));
+    /// Lists the nodes whose status satisfies `predicate`.
+    pub(crate) fn nodes(&self, predicate: impl Fn(Status) -> bool) -> Vec<NodeId> {
+        let members = self.members.values().filter(|member| predicate(member.status));
         members.map(|member| member.node).collect()
     }
 }
@@ -228,8 +231,8 @@ mod tests {
         fn a_view_is_the_maximum_of_all_merged_entries(heard in members()) {
             for member in merged(&heard) {
                 let start = (member.node.0 < 2).then_some(Member::new(member.node, Status::Normal));
-                let of_it = heard.iter().copied().filter(|entry| entry.node == member.node).chain(start);
-                let all: Vec<Member> = of_it.collect();
+                let entries = heard.iter().copied().filter(|entry| entry.node == member.node).chain(start);
+                let all: Vec<Member> = entries.collect();
                 let standing = all.iter().map(|entry| (entry.epoch, entry.status)).max();
                 let life = all.iter().map(|entry| (entry.incarnation, entry.heartbeat)).max();
                 prop_assert_eq!(Some((member.epoch, member.status)), standing);

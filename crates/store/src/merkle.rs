@@ -39,7 +39,7 @@ impl Tree {
     pub fn build(range: Range, depth: u8, entries: impl Iterator<Item = (Position, u64)>) -> Self {
         let mut tree = Self::new(range, depth);
         for (position, entry) in entries {
-            let leaf = tree.leaf_of(position);
+            let leaf = tree.leaf_index(position);
             tree.hashes[leaf] ^= entry;
         }
         for node in (1..1 << depth).rev() {
@@ -55,7 +55,7 @@ impl Tree {
     ///
     /// Panics if the position lies outside of the range.
     pub fn toggle(&mut self, position: Position, entry: u64) {
-        let mut node = self.leaf_of(position);
+        let mut node = self.leaf_index(position);
         self.hashes[node] ^= entry;
         while node > 1 {
             node /= 2;
@@ -119,7 +119,7 @@ impl Tree {
         (1 << self.depth) + self.range.slice_of(position, self.depth)
     }
 
-    const fn leaf_of(&self, position: Position) -> usize {
+    const fn leaf_index(&self, position: Position) -> usize {
         self.leaf_at(position) as usize
     }
 

@@ -32,28 +32,32 @@ impl MerkleForest {
 
     /// Changes the set of ranges. Keeps the trees of unchanged ranges, and builds trees for the new ranges.
     pub(crate) fn change_ranges(&mut self, ranges: &[Range], storage: &Storage, order: Order) {
-        let mut old = std::mem::take(&mut self.trees);
+        let mut old_trees = std::mem::take(&mut self.trees);
         self.trees = ranges
             .iter()
             .map(|&range| {
-                let kept = old.remove(&range.end).filter(|kept| kept.range() == range);
-                (range.end, kept.unwrap_or_else(|| build_tree(range, self.depth, storage, order)))
+                let old_tree =
+                    old_trees.remove(&range.end).filter(|old_tree| old_tree.range() == range);
+                (
+                    range.end,
+                    old_tree.unwrap_or_else(|| build_tree(range, self.depth, storage, order)),
+                )
             })
             .collect();
     }
 
     /// Updates the tree that contains a key after the digest of the key has changed. A digest of
     /// zero stands for a key that is not held.
-    pub(crate) fn change(&mut self, key: &Key, before: u64, after: u64) {
+    pub(crate) fn change(&mut self, key: &Key, old_digest: u64, new_digest: u64) {
         let position = key.position();
-        let after_it = self.trees.range_mut(position..).next().map(|(_, tree)| tree);
+        let next_tree = self.trees.range_mut(position..).next().map(|(_, tree)| tree);
         // A position past the last end belongs to the range that wraps over zero.
-        let tree = match after_it {
+        let tree = match next_tree {
             Some(tree) => Some(tree),
             None => self.trees.values_mut().next(),
         };
         let Some(tree) = tree.filter(|tree| tree.range().contains(position)) else { return };
-        tree.toggle(position, entry(key, before) ^ entry(key, after));
+        tree.toggle(position, entry_hash(key, old_digest) ^ entry_hash(key, new_digest));
     }
 
     /// Returns the tree of exactly this range, or `None` if the node keeps none.
@@ -81,8 +85,9 @@ impl Disk {
 /// Builds the tree of a range from the stored keys.
 pub(crate) fn build_tree(range: Range, depth: u8, storage: &Storage, order: Order) -> Tree {
     let keys = range.intervals().into_iter().flat_map(|interval| storage.within(interval));
-    let hash =
-        |(key, siblings): (&Key, &Siblings)| (key.position(), entry(key, siblings.digest(order)));
+    let hash = |(key, siblings): (&Key, &Siblings)| {
+        (key.position(), entry_hash(key, siblings.digest(order)))
+    };
     Tree::build(range, depth, keys.map(hash))
 }
 
@@ -93,7 +98,7 @@ pub(crate) fn matches_keys(tree: &Tree, depth: u8, storage: &Storage, order: Ord
 }
 
 /// Returns the hash of a key's entry in its bucket, or zero for a key that is not held.
-fn entry(key: &Key, digest: u64) -> u64 {
+fn entry_hash(key: &Key, digest: u64) -> u64 {
     if digest == 0 { 0 } else { XxHash3_64::oneshot_with_seed(digest, key.name().as_bytes()) }
 }
 

@@ -248,15 +248,15 @@ impl Node {
 
     /// Replaces the settings. Operations in progress keep the quorum that they began with.
     pub fn reconfigure(&mut self, now: Instant, config: Config) {
-        let before = std::mem::replace(&mut self.config, config);
+        let old_config = std::mem::replace(&mut self.config, config);
         let settings = Arc::clone(&self.config.settings);
         self.replica.order = self.config.order();
         self.replica.settings = Arc::clone(&settings);
         self.handoffs.set_rates(&settings, now);
         self.exchanges.set_rate(&settings, now);
         self.streams.set_rate(&settings, now);
-        if before.quorum.n() != self.config.quorum.n() && settings.gossip.on {
-            self.change_rings(now, before.quorum.n());
+        if old_config.quorum.n() != self.config.quorum.n() && settings.gossip.on {
+            self.change_rings(now, old_config.quorum.n());
         }
         self.start_mechanisms(now);
     }
@@ -290,9 +290,9 @@ impl Node {
         add(self.speculations.next());
         add(self.next_collection());
         add(self.cluster_view.next_round());
-        add(self.handoffs.next());
-        add(self.exchanges.next());
-        add(self.streams.next());
+        add(self.handoffs.next_check());
+        add(self.exchanges.next_timeout());
+        add(self.streams.next_timeout());
         next
     }
 
@@ -370,8 +370,9 @@ impl Node {
 
     /// The ring once the node's own join or leave is complete, according to its view of the cluster.
     pub fn ring_after_transition(&self) -> &Arc<Ring> {
-        let own = self.cluster_view.transitions().iter().find(|(node, _)| *node == self.id());
-        own.map_or(self.ring(), |(_, ring)| ring)
+        let own_transition =
+            self.cluster_view.transitions().iter().find(|(node, _)| *node == self.id());
+        own_transition.map_or(self.ring(), |(_, ring)| ring)
     }
 
     /// Iterates over the members in the node's view, including the node itself.

@@ -63,8 +63,8 @@ impl Partitioning {
             }
             Self::PlacedTokens { positions } => Ring::assemble(nodes, |nodes| {
                 let token = |&node: &NodeId| {
-                    let placed = positions.get(node.index()).copied();
-                    let position = placed.unwrap_or_else(|| Token::random_position(node, 0));
+                    let explicit = positions.get(node.index()).copied();
+                    let position = explicit.unwrap_or_else(|| Token::random_position(node, 0));
                     Token { position, node, ordinal: 0 }
                 };
                 nodes.iter().map(token).collect()
@@ -113,14 +113,14 @@ fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
     let spacing = SPACING.min((nodes.len() - 1) / 2).min(partitions - 1);
     for spacing in [spacing, 0] {
         for &(node, partition) in &pairs {
-            if assignment.left == 0 {
+            if assignment.unassigned == 0 {
                 break;
             }
             assignment.try_assign(node, partition, spacing);
         }
     }
     debug_assert_eq!(
-        assignment.left,
+        assignment.unassigned,
         0,
         "every partition must have an owner, but some of {partitions} have none among {} nodes",
         nodes.len()
@@ -168,7 +168,7 @@ struct Assignment {
     share: usize,
     /// The number of nodes that may still get one partition more than `share`.
     extra: usize,
-    left: usize,
+    unassigned: usize,
 }
 
 /// The owner of a partition that is not assigned yet.
@@ -181,7 +181,7 @@ impl Assignment {
             counts: vec![0; nodes],
             share: partitions / nodes,
             extra: partitions % nodes,
-            left: partitions,
+            unassigned: partitions,
         }
     }
 
@@ -197,22 +197,22 @@ impl Assignment {
         self.extra -= usize::from(count == self.share);
         self.counts[node] += 1;
         self.owners[partition] = node;
-        self.left -= 1;
+        self.unassigned -= 1;
     }
 
     /// Fixes the few partitions that are too close to another partition of the same owner. Each one swaps owners with
     /// the next partition for which the swap leaves both well spaced.
     fn separate(&mut self, spacing: usize) {
-        let all = self.owners.len();
-        for partition in 0..all {
+        let partition_count = self.owners.len();
+        for partition in 0..partition_count {
             if !self.is_near(self.owners[partition], partition, spacing) {
                 continue;
             }
-            for step in 1..all {
-                let other = (partition + step) % all;
+            for step in 1..partition_count {
+                let other = (partition + step) % partition_count;
                 self.owners.swap(partition, other);
-                let crowded = |at: usize| self.is_near(self.owners[at], at, spacing);
-                if !crowded(partition) && !crowded(other) {
+                let is_crowded = |at: usize| self.is_near(self.owners[at], at, spacing);
+                if !is_crowded(partition) && !is_crowded(other) {
                     break;
                 }
                 self.owners.swap(partition, other);
@@ -222,9 +222,12 @@ impl Assignment {
 
     /// Whether the node owns another partition within `spacing` steps of this partition.
     fn is_near(&self, node: usize, partition: usize, spacing: usize) -> bool {
-        let all = self.owners.len();
+        let partition_count = self.owners.len();
         (1..=spacing).any(|step| {
-            let sides = [(partition + step) % all, (partition + all - step) % all];
+            let sides = [
+                (partition + step) % partition_count,
+                (partition + partition_count - step) % partition_count,
+            ];
             sides.iter().any(|&side| self.owners[side] == node)
         })
     }

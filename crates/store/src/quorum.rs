@@ -113,7 +113,7 @@ impl Needed {
 
     /// Whether answers from these distinct replicas are enough.
     pub fn is_met_by(&self, replicas: &[NodeId]) -> bool {
-        self.given_by([replicas, &[]]) == self.total()
+        self.answers_from([replicas, &[]]) == self.total()
     }
 
     /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. `replicas` is
@@ -123,8 +123,8 @@ impl Needed {
             |(one, other, all): (u16, u16, u16)| i32::from(one) + i32::from(other) - i32::from(all);
         if let (Self::OfCentres(one), Self::OfCentres(other)) = (self, other) {
             let centres = one.iter().zip(other).zip(replicas);
-            let of_centres = centres.map(|((one, other), all)| shared((*one, *other, *all)).max(0));
-            let sum: i32 = of_centres.sum();
+            let overlaps = centres.map(|((one, other), all)| shared((*one, *other, *all)).max(0));
+            let sum: i32 = overlaps.sum();
             if sum > 0 {
                 return sum;
             }
@@ -149,17 +149,17 @@ impl Needed {
     }
 
     /// Returns how many of the needed answers the replicas in the two lists would provide.
-    fn given_by(&self, lists: [&[NodeId]; 2]) -> u16 {
-        let given = |(group, needed): (usize, &u16)| {
-            let of_group = |list: &[NodeId]| match self {
+    fn answers_from(&self, lists: [&[NodeId]; 2]) -> u16 {
+        let answers_in_group = |(group, needed): (usize, &u16)| {
+            let count_in_group = |list: &[NodeId]| match self {
                 Self::Any(_) => list.len(),
                 Self::OfCentres(_) => {
                     list.iter().filter(|node| self.group(**node) == group).count()
                 }
             };
-            (*needed).min(lists.map(of_group).iter().sum::<usize>() as u16)
+            (*needed).min(lists.map(count_in_group).iter().sum::<usize>() as u16)
         };
-        self.groups().iter().enumerate().map(given).sum()
+        self.groups().iter().enumerate().map(answers_in_group).sum()
     }
 
     /// Returns the number of answers needed from each group. A group is a data centre, or all replicas for
@@ -210,10 +210,10 @@ pub struct Tally {
 
 /// The hash ignores the order of the answers.
 impl Hash for Tally {
-    fn hash<H: Hasher>(&self, into: &mut H) {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
         let mut answered = self.answered.clone();
         sort_few_by_key(&mut answered, |node| *node);
-        (&self.needed, &self.waiting, answered).hash(into);
+        (&self.needed, &self.waiting, answered).hash(hasher);
     }
 }
 
@@ -272,9 +272,9 @@ impl Tally {
     /// Returns whether the quorum is met, pending or unreachable.
     pub fn state(&self) -> QuorumState {
         let needed = self.needed();
-        if self.needed.given_by([&self.answered, &[]]) == needed {
+        if self.needed.answers_from([&self.answered, &[]]) == needed {
             QuorumState::Met
-        } else if self.needed.given_by([&self.answered, &self.waiting]) < needed {
+        } else if self.needed.answers_from([&self.answered, &self.waiting]) < needed {
             QuorumState::Unreachable
         } else {
             QuorumState::Pending
@@ -286,7 +286,7 @@ impl Tally {
     pub fn have(&self) -> u16 {
         match &self.needed {
             Needed::Any(_) => self.answered.len() as u16,
-            by_centre @ Needed::OfCentres(_) => by_centre.given_by([&self.answered, &[]]),
+            by_centre @ Needed::OfCentres(_) => by_centre.answers_from([&self.answered, &[]]),
         }
     }
 
@@ -297,8 +297,8 @@ impl Tally {
 
     /// The number of distinct replicas that were asked and whose answers can count.
     pub fn asked(&self) -> u16 {
-        let all = self.answered.iter().chain(&self.waiting);
-        all.filter(|node| self.needed.counts(**node)).count() as u16
+        let asked = self.answered.iter().chain(&self.waiting);
+        asked.filter(|node| self.needed.counts(**node)).count() as u16
     }
 
     /// Whether a new answer from this replica would count, because its data centre has not given enough answers yet.
@@ -306,8 +306,9 @@ impl Tally {
     pub fn would_count(&self, replica: NodeId) -> bool {
         let Needed::OfCentres(needed) = &self.needed else { return true };
         let centre = self.needed.group(replica);
-        let given = self.answered.iter().filter(|node| self.needed.group(**node) == centre).count();
-        given < usize::from(needed[centre])
+        let answers =
+            self.answered.iter().filter(|node| self.needed.group(**node) == centre).count();
+        answers < usize::from(needed[centre])
     }
 
     /// Whether the quorum is met with no surplus answers.

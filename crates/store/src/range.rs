@@ -64,13 +64,13 @@ impl Range {
             return 0;
         }
         // With at least two slices, all widths fit in 64 bits, and 64-bit division is fast on every target.
-        let (narrow, wider) = self.division(depth);
-        let (offset, narrow) = (self.offset(position), narrow as u64);
-        let boundary = wider * (narrow + 1);
+        let (narrow_width, wide_count) = self.division(depth);
+        let (offset, narrow_width) = (self.offset(position), narrow_width as u64);
+        let boundary = wide_count * (narrow_width + 1);
         if offset < boundary {
-            (offset / (narrow + 1)) as u32
+            (offset / (narrow_width + 1)) as u32
         } else {
-            (wider + (offset - boundary) / narrow) as u32
+            (wide_count + (offset - boundary) / narrow_width) as u32
         }
     }
 
@@ -80,18 +80,21 @@ impl Range {
     ///
     /// Panics if `depth` is above [`DEPTH_MAX`].
     pub(crate) const fn slice(self, index: u32, depth: u8) -> Option<Self> {
-        let (narrow, wider) = self.division(depth);
-        if index >= 1 << depth || (narrow == 0 && index as u64 >= wider) {
+        let (narrow_width, wide_count) = self.division(depth);
+        if index >= 1 << depth || (narrow_width == 0 && index as u64 >= wide_count) {
             return None;
         }
-        Some(Self { start: self.cut(index, depth), end: self.cut(index + 1, depth) })
+        Some(Self {
+            start: self.slice_start(index, depth),
+            end: self.slice_start(index + 1, depth),
+        })
     }
 
     /// Returns the last position before a slice.
-    const fn cut(self, index: u32, depth: u8) -> Position {
-        let (narrow, wider) = self.division(depth);
-        let wide_before = if (index as u64) < wider { index as u64 } else { wider };
-        let offset = index as u128 * narrow + wide_before as u128;
+    const fn slice_start(self, index: u32, depth: u8) -> Position {
+        let (narrow_width, wide_count) = self.division(depth);
+        let wide_before = if (index as u64) < wide_count { index as u64 } else { wide_count };
+        let offset = index as u128 * narrow_width + wide_before as u128;
         self.start.wrapping_add(offset as u64)
     }
 

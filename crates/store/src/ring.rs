@@ -50,12 +50,12 @@ pub type PreferenceList = SmallVec<[NodeId; 5]>;
 pub struct Ring {
     tokens: Vec<Token>,
     nodes: Vec<NodeId>,
-    placed: Option<Placed>,
+    placed: Option<RingPlacement>,
 }
 
 /// A placement policy, with data that is precomputed for one ring.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Placed {
+struct RingPlacement {
     placement: Arc<Placement>,
     /// The numbers of replicas to place in each data centre when all nodes are eligible.
     vacancies: Vacancies,
@@ -99,7 +99,7 @@ impl Ring {
     pub fn with_placement(self, placement: Option<Arc<Placement>>) -> Self {
         let placed = placement.map(|placement| {
             let vacancies = placement.vacancies(&self.nodes);
-            Placed { placement, vacancies }
+            RingPlacement { placement, vacancies }
         });
         Self { placed, ..self }
     }
@@ -115,36 +115,36 @@ impl Ring {
     /// With a placement, these are the first `n` replicas that the placement chooses. If `n` is above the placement's
     /// N, the other nodes follow.
     pub fn preference_list(&self, position: Position, n: u16) -> PreferenceList {
-        self.list_from(self.token_after(position), n)
+        self.preference_list_from(self.token_after(position), n)
     }
 
-    /// Returns the first `wanted` distinct nodes that satisfy `fits` on the walk clockwise from a
-    /// position, or all such nodes if there are fewer. `fits` is called at most once for each node.
+    /// Returns the first `count` distinct nodes that satisfy `is_eligible` on the walk clockwise from a
+    /// position, or all such nodes if there are fewer. `is_eligible` is called at most once for each node.
     ///
     /// With a placement, these are the replicas that the placement would choose if only those nodes existed.
     pub fn walk(
         &self,
         position: Position,
-        mut fits: impl FnMut(NodeId) -> bool,
-        wanted: usize,
+        mut is_eligible: impl FnMut(NodeId) -> bool,
+        count: usize,
     ) -> PreferenceList {
         let start = self.token_after(position);
-        if let Some(Placed { placement, vacancies }) = &self.placed {
-            let fitting: Vec<NodeId> =
-                self.nodes.iter().copied().filter(|node| fits(*node)).collect();
-            let is_whole = fitting.len() == self.nodes.len();
+        if let Some(RingPlacement { placement, vacancies }) = &self.placed {
+            let eligible: Vec<NodeId> =
+                self.nodes.iter().copied().filter(|node| is_eligible(*node)).collect();
+            let all_eligible = eligible.len() == self.nodes.len();
             let vacancies =
-                if is_whole { vacancies.clone() } else { placement.vacancies(&fitting) };
-            return self.place(start, placement, &fitting, vacancies, wanted);
+                if all_eligible { vacancies.clone() } else { placement.vacancies(&eligible) };
+            return self.place_replicas(start, placement, &eligible, vacancies, count);
         }
         let mut list = PreferenceList::new();
         let mut refused: SmallVec<[NodeId; 16]> = SmallVec::new();
         for token in self.tokens_from(start) {
-            if list.len() == wanted || list.len() + refused.len() == self.nodes.len() {
+            if list.len() == count || list.len() + refused.len() == self.nodes.len() {
                 break;
             }
             if !list.contains(&token.node) && !refused.contains(&token.node) {
-                if fits(token.node) {
+                if is_eligible(token.node) {
                     list.push(token.node);
                 } else {
                     refused.push(token.node);
@@ -164,11 +164,13 @@ impl Ring {
     /// Lists the arcs, clockwise from position zero, each with the preference list of its
     /// positions. Of several tokens at one position only the first owns an arc.
     pub fn arcs(&self, n: u16) -> Vec<(Range, PreferenceList)> {
-        let owns = |index: &usize| {
+        let owns_arc = |index: &usize| {
             *index == 0 || self.tokens[index - 1].position != self.tokens[*index].position
         };
-        let owning = (0..self.tokens.len()).filter(owns);
-        owning.filter_map(|index| Some((self.arc(index)?, self.list_from(index, n)))).collect()
+        let owning = (0..self.tokens.len()).filter(owns_arc);
+        owning
+            .filter_map(|index| Some((self.arc(index)?, self.preference_list_from(index, n))))
+            .collect()
     }
 
     /// Lists the arcs that a node replicates, clockwise from position zero.
@@ -187,8 +189,12 @@ impl Ring {
                 }
             }
         }
-        let whole = (1_u128 << 64) as f64;
-        self.nodes.iter().zip(widths).map(|(&node, width)| (node, width as f64 / whole)).collect()
+        let ring_size = (1_u128 << 64) as f64;
+        self.nodes
+            .iter()
+            .zip(widths)
+            .map(|(&node, width)| (node, width as f64 / ring_size))
+            .collect()
     }
 
     /// Returns the mean of the nodes' shares divided by the largest share (Dynamo, section 6.2). A perfectly balanced
@@ -212,15 +218,15 @@ impl Ring {
     }
 
     /// Returns the preference list for a walk that starts at a token's index.
-    fn list_from(&self, start: usize, n: u16) -> PreferenceList {
-        if let Some(Placed { placement, vacancies }) = &self.placed {
+    fn preference_list_from(&self, start: usize, n: u16) -> PreferenceList {
+        if let Some(RingPlacement { placement, vacancies }) = &self.placed {
             let (nodes, vacancies) = (&self.nodes, vacancies.clone());
-            return self.place(start, placement, nodes, vacancies, usize::from(n));
+            return self.place_replicas(start, placement, nodes, vacancies, usize::from(n));
         }
-        let wanted = self.nodes.len().min(usize::from(n));
+        let count = self.nodes.len().min(usize::from(n));
         let mut list = PreferenceList::new();
         for token in self.tokens_from(start) {
-            if list.len() == wanted {
+            if list.len() == count {
                 break;
             }
             if !list.contains(&token.node) {
@@ -230,34 +236,34 @@ impl Ring {
         list
     }
 
-    /// Walks the ring from a token's index, and returns the first `wanted` replicas that a placement chooses. Only
-    /// the nodes in the sorted list `among` are eligible, and `vacancies` must have been computed for that list.
-    fn place(
+    /// Walks the ring from a token's index, and returns the first `count` replicas that a placement chooses. Only
+    /// the nodes in the sorted list `eligible` are eligible, and `vacancies` must have been computed for that list.
+    fn place_replicas(
         &self,
         start: usize,
         placement: &Placement,
-        among: &[NodeId],
+        eligible: &[NodeId],
         mut vacancies: Vacancies,
-        wanted: usize,
+        count: usize,
     ) -> PreferenceList {
         let mut list = PreferenceList::new();
         for token in self.tokens_from(start) {
-            if list.len() == wanted || vacancies.iter().all(|vacancy| vacancy.replicas == 0) {
+            if list.len() == count || vacancies.iter().all(|vacancy| vacancy.replicas == 0) {
                 break;
             }
-            let is_new = !list.contains(&token.node) && among.binary_search(&token.node).is_ok();
+            let is_new = !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok();
             if is_new && placement.takes(token.node, &list, &mut vacancies) {
                 list.push(token.node);
             }
         }
-        if wanted <= usize::from(placement.n()) {
+        if count <= usize::from(placement.n()) {
             return list;
         }
         for token in self.tokens_from(start) {
-            if list.len() == wanted.min(among.len()) {
+            if list.len() == count.min(eligible.len()) {
                 break;
             }
-            if !list.contains(&token.node) && among.binary_search(&token.node).is_ok() {
+            if !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok() {
                 list.push(token.node);
             }
         }
@@ -268,8 +274,8 @@ impl Ring {
     /// single token.
     fn arc(&self, index: usize) -> Option<Range> {
         let end = self.tokens.get(index)?.position;
-        let before = if index == 0 { self.tokens.last() } else { self.tokens.get(index - 1) };
-        before.map(|before| Range { start: before.position, end })
+        let previous = if index == 0 { self.tokens.last() } else { self.tokens.get(index - 1) };
+        previous.map(|previous| Range { start: previous.position, end })
     }
 
     /// Returns all tokens, clockwise from position zero.

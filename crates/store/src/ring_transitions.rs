@@ -60,9 +60,10 @@ impl Node {
         });
         // A range that was fetched for a transition stays valid only if that transition completes. If another
         // transition completes first, the range may have to be fetched again from another node.
-        let keeps = if ring_changed { &current } else { &own_positions };
-        let mut held = self.replica.disk.owned.take().unwrap_or_default().intersection(keeps);
-        let mut running = std::mem::take(&mut self.streams.jobs);
+        let retained_positions = if ring_changed { &current } else { &own_positions };
+        let mut held =
+            self.replica.disk.owned.take().unwrap_or_default().intersection(retained_positions);
+        let mut old_jobs = std::mem::take(&mut self.streams.jobs);
         for OwnershipChange { range, before, after } in self.current_changes() {
             if !before.contains(&id) && !after.contains(&id) {
                 continue;
@@ -78,8 +79,8 @@ impl Node {
             // ring order.
             sort_few_by_key(&mut sources, |node| after.contains(node));
             for range in held.missing(range) {
-                let old = running.remove(&range).filter(|job| job.sources == sources);
-                let job = old.unwrap_or_else(|| FetchJob::new(sources.clone()));
+                let old_job = old_jobs.remove(&range).filter(|job| job.sources == sources);
+                let job = old_job.unwrap_or_else(|| FetchJob::new(sources.clone()));
                 self.streams.jobs.insert(range, job);
             }
         }
@@ -88,8 +89,8 @@ impl Node {
         self.streams.own_positions = Some(own_positions);
         self.streams.fetched.clear();
         self.streams.next_notice = now;
-        let check = now + self.config.settings.gossip.period;
-        self.streams.next_check = self.has_transition().then_some(check);
+        let check_at = now + self.config.settings.gossip.period;
+        self.streams.next_check = self.has_transition().then_some(check_at);
     }
 
     /// Whether the node takes part in a transition.
@@ -102,7 +103,7 @@ impl Node {
         self.streams.now = now;
         self.send_ready_parts(now);
         self.retry_streams(now);
-        if self.streams.next_check.is_none_or(|check| now < check) {
+        if self.streams.next_check.is_none_or(|check_at| now < check_at) {
             return;
         }
         let next = now + self.config.settings.gossip.period;
@@ -115,11 +116,11 @@ impl Node {
     /// Notifies a leaving node of the ranges that this node has fetched. It does so repeatedly,
     /// because the leaver may have been down, or the message lost.
     fn notify_leaver(&mut self, now: Instant) {
-        let own = self.replica.id;
+        let own_id = self.replica.id;
         let Some(&(leaver, _)) = self.cluster_view.transitions().first() else { return };
-        let stays = self.cluster_view.ring().nodes().contains(&leaver);
-        if leaver == own
-            || !stays
+        let is_leaving = self.cluster_view.ring().nodes().contains(&leaver);
+        if leaver == own_id
+            || !is_leaving
             || now < self.streams.next_notice
             || !self.streams.jobs.is_empty()
         {
@@ -127,8 +128,8 @@ impl Node {
         }
         self.streams.next_notice = now + silence_timeout(self.config.request_timeout);
         let changes = self.current_changes().into_iter();
-        let fetched =
-            changes.filter(|change| change.before.contains(&leaver) && change.after.contains(&own));
+        let fetched = changes
+            .filter(|change| change.before.contains(&leaver) && change.after.contains(&own_id));
         let fetched: Vec<Range> =
             RangeSet::of(fetched.map(|change| change.range)).ranges().collect();
         for range in fetched {
@@ -142,16 +143,16 @@ impl Node {
     /// streaming off, the node does not wait: a joining node then owns ranges without their keys, and fetches the
     /// keys once streaming is on.
     pub(crate) fn finish_transition(&mut self, now: Instant) {
-        let waits = self.config.settings.streaming.on;
-        let turn = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
-        if turn != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
+        let must_stream = self.config.settings.streaming.on;
+        let current_mover = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
+        if current_mover != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
             return;
         }
         match self.own_status() {
-            Some(Status::Joining) if !waits || self.streams.jobs.is_empty() => {
+            Some(Status::Joining) if !must_stream || self.streams.jobs.is_empty() => {
                 self.advance_status(now, Status::Normal);
             }
-            Some(Status::Leaving) if !waits || self.is_fully_fetched() => {
+            Some(Status::Leaving) if !must_stream || self.is_fully_fetched() => {
                 self.advance_status(now, Status::Left);
             }
             _ => {}
@@ -163,11 +164,11 @@ impl Node {
     /// was removed.
     fn is_fully_fetched(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
-            let has_it = |node: &NodeId| {
+            let has_fetched = |node: &NodeId| {
                 self.streams.fetched.get(node).is_some_and(|ranges| ranges.covers(range))
             };
             // This node cannot leave if no other node would hold the range.
-            !before.contains(&self.replica.id) || !after.is_empty() && after.iter().all(has_it)
+            !before.contains(&self.replica.id) || !after.is_empty() && after.iter().all(has_fetched)
         })
     }
 }

@@ -15,11 +15,11 @@ struct Record {
     siblings: Siblings,
     /// The counter of the last dot that this node assigned to a write of this key. It cannot be derived from the
     /// siblings, because a node may coordinate a write that it does not store, and it must never reuse a dot.
-    minted: u64,
+    last_counter: u64,
     /// The state of a counter or a set after the node's own last update. It is kept even if the siblings are dropped:
     /// a node that hands a key over and later gets it back must continue from its old entry, or other replicas would
     /// ignore its next updates.
-    updated: Option<Arc<Version>>,
+    last_update: Option<Arc<Version>>,
     /// The last known write time of each actor, for clock truncation. Empty if truncation is off.
     write_times: Vec<(Actor, Instant)>,
     /// Whether the key is listed in `expiring` or `tombstones`. Most keys never are, which saves lookups there.
@@ -30,7 +30,7 @@ impl Record {
     /// Returns the dot for the counter that was just raised.
     #[inline]
     fn newest_dot(&self, actor: Actor, key: &Key) -> Dot {
-        let dot = Dot { actor, counter: self.minted };
+        let dot = Dot { actor, counter: self.last_counter };
         debug_assert!(
             actor.may_reuse_dots()
                 || self.siblings.iter().all(|stored| stored.dot.actor != actor || stored.dot < dot),
@@ -57,9 +57,9 @@ pub(crate) struct Storage {
     /// The same keys in ring order.
     keys: BTreeSet<Key>,
     /// The number of keys that have a value to read.
-    live: u32,
+    live_count: u32,
     /// The number of keys that have only tombstones left.
-    dead: u32,
+    dead_count: u32,
     /// Values that expire, by expiry time.
     expiring: BTreeSet<(Instant, Key)>,
     /// Keys with tombstones, by the time of each tombstone.
@@ -68,8 +68,8 @@ pub(crate) struct Storage {
 
 impl Storage {
     /// Feeds the whole record of a key to a hasher.
-    pub(crate) fn fingerprint(&self, key: &Key, into: &mut impl Hasher) {
-        self.records.get(key).hash(into);
+    pub(crate) fn fingerprint(&self, key: &Key, hasher: &mut impl Hasher) {
+        self.records.get(key).hash(hasher);
     }
 
     /// Returns the record of a key, and creates it if it is missing.
@@ -81,24 +81,24 @@ impl Storage {
     }
 
     /// Assigns a dot to a new write of the key. A dot is never reused.
-    pub(crate) fn mint(&mut self, actor: Actor, key: &Key) -> Dot {
+    pub(crate) fn next_dot(&mut self, actor: Actor, key: &Key) -> Dot {
         let record = self.record(key);
-        record.minted += 1;
+        record.last_counter += 1;
         record.newest_dot(actor, key)
     }
 
-    /// Like [`Storage::mint`], but the dot's counter is also above `known`. That is the actor's entry in a clock,
+    /// Like [`Storage::next_dot`], but the dot's counter is also above `clock_counter`. That is the actor's entry in a clock,
     /// which may be ahead of this node's own counter.
-    pub(crate) fn mint_above(&mut self, actor: Actor, key: &Key, known: u64) -> Dot {
+    pub(crate) fn next_dot_above(&mut self, actor: Actor, key: &Key, clock_counter: u64) -> Dot {
         let record = self.record(key);
-        record.minted = record.minted.max(known) + 1;
+        record.last_counter = record.last_counter.max(clock_counter) + 1;
         record.newest_dot(actor, key)
     }
 
     /// Returns the state to which the node applies its next update of a counter or a set.
     pub(crate) fn state_to_update(&self, key: &Key) -> Siblings {
         let Some(record) = self.records.get(key) else { return Siblings::new() };
-        let mut state = record.updated.clone().map(Siblings::of).unwrap_or_default();
+        let mut state = record.last_update.clone().map(Siblings::of).unwrap_or_default();
         state.merge(&record.siblings, Order::Dotted);
         state
     }
@@ -108,12 +108,12 @@ impl Storage {
         debug_assert!(
             self.records
                 .get(key)
-                .and_then(|record| record.updated.as_ref())
+                .and_then(|record| record.last_update.as_ref())
                 .is_none_or(|previous| previous.dot < version.dot),
             "a dot must never be reused, but the update {} of {key} is not above this node's previous update",
             version.dot
         );
-        self.record(key).updated = Some(Arc::clone(version));
+        self.record(key).last_update = Some(Arc::clone(version));
     }
 
     /// Merges versions into a key.
@@ -138,15 +138,16 @@ impl Storage {
             self.keys.insert(key.clone());
             Record::default()
         });
-        let (was_live, was_there) = (record.siblings.is_live(), !record.siblings.is_empty());
-        let before = record.indexed.then(|| record.siblings.clone());
+        let (was_live, was_stored) = (record.siblings.is_live(), !record.siblings.is_empty());
+        let indexed_versions = record.indexed.then(|| record.siblings.clone());
         let changed = change(&mut record.siblings);
-        let (is_live, is_there) = (record.siblings.is_live(), !record.siblings.is_empty());
-        self.live = self.live + u32::from(is_live) - u32::from(was_live);
-        self.dead = self.dead + u32::from(is_there && !is_live) - u32::from(was_there && !was_live);
+        let (is_live, is_stored) = (record.siblings.is_live(), !record.siblings.is_empty());
+        self.live_count = self.live_count + u32::from(is_live) - u32::from(was_live);
+        self.dead_count =
+            self.dead_count + u32::from(is_stored && !is_live) - u32::from(was_stored && !was_live);
         if changed {
-            for version in before.iter().flat_map(Siblings::iter) {
-                match times(version) {
+            for version in indexed_versions.iter().flat_map(Siblings::iter) {
+                match index_times(version) {
                     (Some(since), _) => _ = self.tombstones.remove(&(since, key.clone())),
                     (None, Some(at)) => _ = self.expiring.remove(&(at, key.clone())),
                     (None, None) => {}
@@ -154,7 +155,7 @@ impl Storage {
             }
             record.indexed = false;
             for version in record.siblings.iter() {
-                record.indexed |= match times(version) {
+                record.indexed |= match index_times(version) {
                     (Some(since), _) => self.tombstones.insert((since, key.clone())),
                     (None, Some(at)) => self.expiring.insert((at, key.clone())),
                     (None, None) => continue,
@@ -162,10 +163,10 @@ impl Storage {
             }
         }
         debug_assert!(
-            (self.live + self.dead) as usize <= self.keys.len(),
+            (self.live_count + self.dead_count) as usize <= self.keys.len(),
             "each key must be counted once, but {} are live and {} dead of {} keys",
-            self.live,
-            self.dead,
+            self.live_count,
+            self.dead_count,
             self.keys.len()
         );
         Change { changed, siblings: record.siblings.len() as u16 }
@@ -176,7 +177,7 @@ impl Storage {
         let write_times = &mut self.record(key).write_times;
         for version in versions.iter() {
             let (actor, written) = (version.dot.actor, version.written);
-            match write_times.iter_mut().find(|(known, _)| *known == actor) {
+            match write_times.iter_mut().find(|(writer, _)| *writer == actor) {
                 Some((_, latest)) => *latest = written.max(*latest),
                 None => write_times.push((actor, written)),
             }
@@ -186,9 +187,9 @@ impl Storage {
     /// Returns the last known time at which an actor wrote to a key, or time zero if none is known.
     pub(crate) fn last_write_time(&self, key: &Key, actor: Actor) -> Instant {
         let record = self.records.get(key);
-        let note_write_times =
-            record.and_then(|record| record.write_times.iter().find(|(known, _)| *known == actor));
-        note_write_times.map_or(Instant::ZERO, |(_, written)| *written)
+        let entry = record
+            .and_then(|record| record.write_times.iter().find(|(writer, _)| *writer == actor));
+        entry.map_or(Instant::ZERO, |(_, written)| *written)
     }
 
     /// Removes and returns the key with the earliest expiry time, if that time is `wall` or earlier.
@@ -201,7 +202,7 @@ impl Storage {
     }
 
     /// Whether any version is a tombstone or expires.
-    pub(crate) fn has_times(&self) -> bool {
+    pub(crate) fn has_expiring_or_tombstones(&self) -> bool {
         !(self.expiring.is_empty() && self.tombstones.is_empty())
     }
 
@@ -243,8 +244,8 @@ impl Storage {
     ) -> impl Iterator<Item = (&Key, &Siblings)> {
         let from = after.map_or(range.start.wrapping_add(1), Key::position);
         // The rest of the range after a key is a range too: from the position of the key on.
-        let left = Range { start: from.wrapping_sub(1), end: range.end };
-        let intervals = left.intervals().into_iter();
+        let remaining = Range { start: from.wrapping_sub(1), end: range.end };
+        let intervals = remaining.intervals().into_iter();
         let keys = intervals.flat_map(|interval| self.within(interval));
         keys.filter(move |(key, _)| {
             after.is_none_or(|after| key.position() != after.position() || *key > after)
@@ -263,17 +264,17 @@ impl Storage {
 
     /// The number of keys that have a value to read.
     pub(crate) const fn live_keys(&self) -> u32 {
-        self.live
+        self.live_count
     }
 
     /// The number of keys that have only tombstones left.
     pub(crate) const fn dead_keys(&self) -> u32 {
-        self.dead
+        self.dead_count
     }
 }
 
 /// Returns the time at which a version became a tombstone, and the time at which it expires. Either may be `None`.
-fn times(version: &Version) -> (Option<Instant>, Option<Instant>) {
+fn index_times(version: &Version) -> (Option<Instant>, Option<Instant>) {
     (version.dead_since(), version.expires)
 }
 
@@ -429,8 +430,8 @@ mod tests {
             let mut last = 0;
             for known in known {
                 let dot = match known {
-                    Some(known) => storage.mint_above(actor, &key, known),
-                    None => storage.mint(actor, &key),
+                    Some(known) => storage.next_dot_above(actor, &key, known),
+                    None => storage.next_dot(actor, &key),
                 };
                 prop_assert!(dot.counter > last.max(known.unwrap_or(0)));
                 last = dot.counter;

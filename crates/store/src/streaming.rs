@@ -41,7 +41,7 @@ pub(crate) struct FetchJob {
     /// The nodes that hold the range, in order of preference.
     pub(crate) sources: PreferenceList,
     /// The number of timeouts so far. Divided by [`TRIES_PER_SOURCE`], it selects the source.
-    failed: u32,
+    timeouts: u32,
     /// The stream, if it has started.
     running: Option<RunningStream>,
 }
@@ -52,7 +52,7 @@ struct RunningStream {
     source: NodeId,
     /// The step of the first request for the next part. The request is repeated with a higher step after each
     /// timeout, and an answer to any of these requests is accepted.
-    first: u32,
+    first_step: u32,
     /// The step of the latest request.
     step: u32,
     deadline: Instant,
@@ -91,12 +91,12 @@ pub(crate) struct Streams {
 
 impl FetchJob {
     pub(crate) const fn new(sources: PreferenceList) -> Self {
-        Self { sources, failed: 0, running: None }
+        Self { sources, timeouts: 0, running: None }
     }
 
     /// Records an answer from the current source, which resets that source's count of tries.
     const fn note_answer(&mut self) {
-        self.failed -= self.failed % TRIES_PER_SOURCE;
+        self.timeouts -= self.timeouts % TRIES_PER_SOURCE;
     }
 }
 
@@ -125,13 +125,13 @@ impl Streams {
     }
 
     /// Returns the time of the next timeout, throttled send or check of the transition.
-    pub(crate) fn next(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         if self.jobs.is_empty() && !self.throttled {
             return self.next_check;
         }
         let running = self.jobs.values().filter_map(|job| job.running);
         let deadline = running.map(|stream| stream.deadline).min();
-        let throttled = self.throttled.then(|| self.throttle.next(self.now));
+        let throttled = self.throttled.then(|| self.throttle.next_token_at(self.now));
         [deadline, throttled, self.next_check].into_iter().flatten().min()
     }
 }
@@ -164,8 +164,8 @@ impl Node {
             let Some(running) = job.running.as_mut().filter(|stream| stream.deadline <= now) else {
                 continue;
             };
-            job.failed += 1;
-            if job.failed.is_multiple_of(TRIES_PER_SOURCE)
+            job.timeouts += 1;
+            if job.timeouts.is_multiple_of(TRIES_PER_SOURCE)
                 || !self.cluster_view.believes_up(running.source)
             {
                 job.running = None;
@@ -175,8 +175,8 @@ impl Node {
             (running.step, running.deadline) = (running.step + 1, deadline);
             let (stream, step, source) = (running.stream, running.step, running.source);
             let after = self.replica.disk.progress.get(&range).cloned();
-            let ask = Message::StreamRequest { stream, step, range, after, done: false };
-            self.replica.send(source, ask);
+            let request = Message::StreamRequest { stream, step, range, after, done: false };
+            self.replica.send(source, request);
         }
         if gave_up {
             self.start_streams(now);
@@ -190,24 +190,26 @@ impl Node {
             return;
         }
         let running = self.streams.jobs.values().filter(|job| job.running.is_some()).count();
-        let mut room = CONCURRENT_FETCHES_MAX.saturating_sub(running);
+        let mut free_slots = CONCURRENT_FETCHES_MAX.saturating_sub(running);
         let deadline = now + silence_timeout(self.config.request_timeout);
         for (&range, job) in self.streams.jobs.iter_mut().filter(|(_, job)| job.running.is_none()) {
-            if room == 0 {
+            if free_slots == 0 {
                 return;
             }
-            let up = |node: &NodeId| self.cluster_view.believes_up(*node);
-            let candidates: PreferenceList = job.sources.iter().copied().filter(up).collect();
-            let turn = (job.failed / TRIES_PER_SOURCE) as usize;
-            let Some(&source) = candidates.get(turn % candidates.len().max(1)) else { continue };
-            room -= 1;
+            let is_up = |node: &NodeId| self.cluster_view.believes_up(*node);
+            let candidates: PreferenceList = job.sources.iter().copied().filter(is_up).collect();
+            let source_index = (job.timeouts / TRIES_PER_SOURCE) as usize;
+            let Some(&source) = candidates.get(source_index % candidates.len().max(1)) else {
+                continue;
+            };
+            free_slots -= 1;
             let stream = self.replica.begin_task();
-            job.running = Some(RunningStream { stream, source, first: 0, step: 0, deadline });
+            job.running = Some(RunningStream { stream, source, first_step: 0, step: 0, deadline });
             let after = self.replica.disk.progress.get(&range).cloned();
             let resumed = after.is_some();
             self.replica.emit(Event::StreamBegan { stream, range, source, resumed });
-            let ask = Message::StreamRequest { stream, step: 0, range, after, done: false };
-            self.replica.send(source, ask);
+            let request = Message::StreamRequest { stream, step: 0, range, after, done: false };
+            self.replica.send(source, request);
         }
     }
 
@@ -224,7 +226,7 @@ impl Node {
         let matches = |job: &FetchJob| {
             job.running.is_some_and(|running| {
                 (running.stream, running.source) == (stream, from)
-                    && (running.first..=running.step).contains(&step)
+                    && (running.first_step..=running.step).contains(&step)
             })
         };
         let found = self.streams.jobs.iter_mut().find(|(_, job)| matches(job));
@@ -243,7 +245,7 @@ impl Node {
             return;
         }
         let step = running.step + 1;
-        (running.first, running.step) = (step, step);
+        (running.first_step, running.step) = (step, step);
         let mut changed = 0;
         for (key, siblings) in items {
             changed += u32::from(self.replica.merge(now, key, siblings).changed);
@@ -289,8 +291,8 @@ impl Node {
         self.send_ready_parts(now);
         if self.streams.requests.iter().any(matches) {
             // An empty part tells the requesting node that this source is still up.
-            let wait = Message::StreamPart { stream, step, items: Vec::new(), last: false };
-            self.replica.send(from, wait);
+            let keep_alive = Message::StreamPart { stream, step, items: Vec::new(), last: false };
+            self.replica.send(from, keep_alive);
         }
     }
 

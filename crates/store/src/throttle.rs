@@ -13,16 +13,16 @@ const SECOND: Duration = Duration::from_secs(1);
 #[derive(Clone, Debug)]
 pub(crate) struct Throttle {
     per_second: u32,
-    /// The contents of the bucket at the time `at`, in millionths of a token.
+    /// The contents of the bucket at the time `updated_at`, in millionths of a token.
     level: u64,
-    at: Instant,
+    updated_at: Instant,
 }
 
 impl Throttle {
     /// Creates a full bucket with `per_second` tokens a second; zero counts as one.
     pub(crate) fn new(per_second: u32, now: Instant) -> Self {
         let per_second = per_second.max(1);
-        Self { per_second, level: capacity(per_second), at: now }
+        Self { per_second, level: capacity(per_second), updated_at: now }
     }
 
     /// Changes the rate from now on. Tokens that a smaller bucket can't hold are lost.
@@ -32,28 +32,28 @@ impl Throttle {
         self.level = self.level.min(capacity(self.per_second));
     }
 
-    /// Takes up to `wanted` tokens and returns how many it took.
-    pub(crate) fn take(&mut self, wanted: u32, now: Instant) -> u32 {
+    /// Takes up to `requested` tokens and returns how many it took.
+    pub(crate) fn take(&mut self, requested: u32, now: Instant) -> u32 {
         self.refill(now);
-        let taken = u64::from(wanted).min(self.level / TOKEN);
+        let taken = u64::from(requested).min(self.level / TOKEN);
         self.level -= taken * TOKEN;
         taken as u32
     }
 
     /// Returns the earliest time at which a token is available, which is `now` if the bucket has a token.
-    pub(crate) fn next(&self, now: Instant) -> Instant {
+    pub(crate) fn next_token_at(&self, now: Instant) -> Instant {
         let missing = TOKEN.saturating_sub(self.level_at(now));
-        now.max(self.at) + Duration::from_us(missing.div_ceil(u64::from(self.per_second)))
+        now.max(self.updated_at) + Duration::from_us(missing.div_ceil(u64::from(self.per_second)))
     }
 
     fn refill(&mut self, now: Instant) {
         self.level = self.level_at(now);
-        self.at = self.at.max(now);
+        self.updated_at = self.updated_at.max(now);
     }
 
     fn level_at(&self, now: Instant) -> u64 {
-        let filling = now.since(self.at).min(SECOND).as_us();
-        (self.level + filling * u64::from(self.per_second)).min(capacity(self.per_second))
+        let elapsed_us = now.since(self.updated_at).min(SECOND).as_us();
+        (self.level + elapsed_us * u64::from(self.per_second)).min(capacity(self.per_second))
     }
 }
 
@@ -77,7 +77,7 @@ mod tests {
         let mut throttle = Throttle::new(4, at(50));
         assert_eq!(throttle.take(3, at(50)), 3);
         assert_eq!(throttle.take(3, at(50)), 1);
-        assert_eq!(throttle.next(at(50)), at(250_050));
+        assert_eq!(throttle.next_token_at(at(50)), at(250_050));
         assert_eq!(throttle.take(3, at(250_049)), 0);
         assert_eq!(throttle.take(3, at(250_050)), 1);
         assert_eq!(
@@ -149,7 +149,7 @@ mod tests {
             let mut throttle = Throttle::new(rate, at(start));
             throttle.take(wanted, at(start));
             let now = start + passes;
-            let next = throttle.next(at(now));
+            let next = throttle.next_token_at(at(now));
             prop_assert!(next >= at(now));
             if next > at(now) {
                 prop_assert_eq!(throttle.clone().take(1, at(next.as_us() - 1)), 0);
@@ -166,13 +166,13 @@ mod tests {
             let mut throttle = Throttle::new(rate, at(u64::MAX));
             prop_assert_eq!(throttle.take(u32::MAX, at(0)), rate.max(1));
             prop_assert_eq!(throttle.take(u32::MAX, at(u64::MAX)), 0);
-            prop_assert_eq!(throttle.next(at(0)), at(u64::MAX));
+            prop_assert_eq!(throttle.next_token_at(at(0)), at(u64::MAX));
             let mut throttle = Throttle::new(rate, at(0));
             for (us, number, sets) in calls {
                 if sets {
                     throttle.set_rate(number, at(us));
                 }
-                prop_assert!(throttle.next(at(us)) >= at(us));
+                prop_assert!(throttle.next_token_at(at(us)) >= at(us));
                 prop_assert!(throttle.take(number, at(us)) <= number);
             }
         }

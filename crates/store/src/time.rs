@@ -216,7 +216,7 @@ struct TooLong;
 /// Parses a number and its unit, or returns `None` if the text is not a duration.
 fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     let text = text.trim();
-    let split = text.find(|c: char| !c.is_ascii_digit() && c != '.')?;
+    let split = text.find(|character: char| !character.is_ascii_digit() && character != '.')?;
     let (number, unit) = text.split_at(split);
     let (_, length) = UNITS.iter().find(|(name, _)| *name == unit.trim())?;
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
@@ -228,7 +228,7 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     // Only digits are left, so parsing can fail only if the number is too large.
     let us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*length));
     let us = us.zip(millionths.checked_mul(*length));
-    let us = us.and_then(|(us, rest)| us.checked_add(rest / 1_000_000));
+    let us = us.and_then(|(us, fraction_scaled)| us.checked_add(fraction_scaled / 1_000_000));
     Some(us.map(Duration).ok_or(TooLong))
 }
 
@@ -245,7 +245,7 @@ impl Serialize for Duration {
 impl<'de> Deserialize<'de> for Duration {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
-            deserializer.deserialize_str(Written)
+            deserializer.deserialize_str(DurationVisitor)
         } else {
             u64::deserialize(deserializer).map(Self)
         }
@@ -253,9 +253,9 @@ impl<'de> Deserialize<'de> for Duration {
 }
 
 /// A serde visitor that reads a duration with its unit.
-struct Written;
+struct DurationVisitor;
 
-impl de::Visitor<'_> for Written {
+impl de::Visitor<'_> for DurationVisitor {
     type Value = Duration;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

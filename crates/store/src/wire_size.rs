@@ -11,19 +11,19 @@ use crate::version::{Siblings, Version};
 use crate::{Disk, Key, Message, Range};
 
 /// The kind, cause and step of a message.
-const ENVELOPE: u64 = 1 + 8 + 4;
+const ENVELOPE_BYTES: u64 = 1 + 8 + 4;
 /// The start and end of a range.
-const RANGE: u64 = 16;
+const RANGE_BYTES: u64 = 16;
 /// A tree node with its hash.
-const HASH: u64 = 4 + 8;
+const HASH_BYTES: u64 = 4 + 8;
 /// The digest of a key's versions.
-const DIGEST: u64 = 8;
+const DIGEST_BYTES: u64 = 8;
 /// A dot: node, disk generation and counter.
-const DOT: u64 = 2 + 2 + 8;
+const DOT_BYTES: u64 = 2 + 2 + 8;
 /// An entry of a counter: node, disk generation and two totals.
-const COUNT: u64 = 2 + 2 + 8 + 8;
+const COUNTER_ENTRY_BYTES: u64 = 2 + 2 + 8 + 8;
 /// A version's write time and expiry time.
-const TIMES: u64 = 8 + 8;
+const TIMESTAMPS_BYTES: u64 = 8 + 8;
 
 /// The size of an anti-entropy message's content.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -56,17 +56,18 @@ pub struct BucketSize {
 impl Message {
     /// Returns the size of an anti-entropy message's content, or `None` for any other message.
     pub fn payload_size(&self) -> Option<PayloadSize> {
-        let mut size = PayloadSize { bytes: ENVELOPE, ..PayloadSize::default() };
+        let mut size = PayloadSize { bytes: ENVELOPE_BYTES, ..PayloadSize::default() };
         match self {
             Self::TreeHashes { trees, .. } => {
                 size.hashes = trees.iter().map(|(_, nodes)| nodes.len() as u32).sum();
-                size.bytes += RANGE * trees.len() as u64 + HASH * u64::from(size.hashes);
+                size.bytes +=
+                    RANGE_BYTES * trees.len() as u64 + HASH_BYTES * u64::from(size.hashes);
             }
             Self::TreeKeys { buckets, .. } => {
                 let keys = || buckets.iter().flat_map(|(_, keys)| keys);
                 size.keys = keys().count() as u32;
                 let listed: u64 = keys().map(|(key, _)| listed_size(key)).sum();
-                size.bytes += RANGE * buckets.len() as u64 + listed;
+                size.bytes += RANGE_BYTES * buckets.len() as u64 + listed;
             }
             Self::TreeVersions { items, wanted, .. } => {
                 (size.items, size.wanted) = (items.len() as u32, wanted.len() as u32);
@@ -83,15 +84,15 @@ impl Message {
     /// Returns the size in bytes of a message of a read or a write, or `None` for any other message.
     pub fn operation_bytes(&self) -> Option<u64> {
         let content = match self {
-            Self::Write { key, siblings, .. } => DOT + item_size(key, siblings),
+            Self::Write { key, siblings, .. } => DOT_BYTES + item_size(key, siblings),
             // One byte says whether a digest is enough.
             Self::Read { key, .. } => key_size(key) + 1,
             Self::ReadAnswer { siblings, .. } => versions_size(siblings),
-            Self::DigestAnswer { .. } => DIGEST,
+            Self::DigestAnswer { .. } => DIGEST_BYTES,
             Self::WriteAck { .. } => 0,
             _ => return None,
         };
-        Some(ENVELOPE + content)
+        Some(ENVELOPE_BYTES + content)
     }
 }
 
@@ -126,7 +127,7 @@ fn key_size(key: &Key) -> u64 {
 
 /// Returns the size of a key with the digest of its versions.
 fn listed_size(key: &Key) -> u64 {
-    key_size(key) + DIGEST
+    key_size(key) + DIGEST_BYTES
 }
 
 /// Returns the size of a key with all its versions.
@@ -141,14 +142,14 @@ fn versions_size(siblings: &Siblings) -> u64 {
 /// Returns the size of a version: its dot, causal past, rank, timestamps and value, and the entries of a counter or
 /// the dots of a set.
 fn version_size(version: &Version) -> u64 {
-    let seen = version.past.vector().iter().count() + version.past.beyond().len();
+    let past_entries = version.past.vector().iter().count() + version.past.beyond().len();
     let value = version.value.as_ref().map_or(0, |value| text_size(value.as_str()));
     let state = match version.state.as_deref() {
-        Some(State::Counter(counter)) => COUNT * counter.entries().len() as u64,
-        Some(State::Set(set)) => DOT * (set.adds().len() + set.deferred()) as u64,
+        Some(State::Counter(counter)) => COUNTER_ENTRY_BYTES * counter.entries().len() as u64,
+        Some(State::Set(set)) => DOT_BYTES * (set.adds().len() + set.deferred()) as u64,
         None => 0,
     };
-    DOT * (1 + seen as u64) + 8 + TIMES + value + state
+    DOT_BYTES * (1 + past_entries as u64) + 8 + TIMESTAMPS_BYTES + value + state
 }
 
 #[cfg(test)]

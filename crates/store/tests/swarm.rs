@@ -93,7 +93,7 @@ fn sizes(rng: &mut Rng) -> Quorum {
 }
 
 /// Places the replicas in two data centres, with and without racks.
-fn place(config: &mut Config, rng: &mut Rng) {
+fn place_replicas(config: &mut Config, rng: &mut Rng) {
     let replicas = [[1, 1], [2, 1], [2, 2]][rng.below(3)].to_vec();
     let racks = if rng.once_in(2) { 7 } else { 0 };
     let racks = (0..racks).map(|_| rng.below(2) as u16).collect();
@@ -115,7 +115,7 @@ impl Swarm {
         let made = if faults.harsh { harsh_settings(&mut rng) } else { settings(&mut rng) };
         let mut config = config(sizes(&mut rng), |settings| *settings = made);
         if rng.once_in(3) {
-            place(&mut config, &mut rng);
+            place_replicas(&mut config, &mut rng);
         }
         Self {
             cluster: TestCluster::of(5, config),

@@ -3,7 +3,7 @@
 use ringside_sorted::{SortedSet, sort_by_key};
 
 use super::problem::{Problem, Source};
-use super::{Cause, Decided, Explanation, explain};
+use super::{Cause, Explanation, SearchResult, explain};
 use crate::register::limits::SearchBudget;
 
 /// Decides a history whose reads have these sure sources. If a value was written several times, each choice is tried.
@@ -11,7 +11,7 @@ pub(super) fn decide(
     problem: &Problem,
     mut sources: Vec<Option<Source>>,
     budget: &mut SearchBudget,
-) -> Decided<Vec<Explanation>> {
+) -> SearchResult<Vec<Explanation>> {
     let mut open = Vec::new();
     for (read, step) in problem.steps.iter().enumerate() {
         if step.reads.is_some() && sources[read].is_none() {
@@ -63,7 +63,7 @@ fn explain_each(
     problem: &Problem,
     sources: &[Option<Source>],
     budget: &mut SearchBudget,
-) -> Decided<Vec<Explanation>> {
+) -> SearchResult<Vec<Explanation>> {
     let readers = SortedSet::of_many(
         problem.steps.iter().filter(|step| step.reads.is_some()).map(|step| step.process),
     );

@@ -132,32 +132,32 @@ pub fn check<K: Ord, V: Ord>(
     model: Model,
     limits: SearchLimits,
 ) -> OrderingVerdict {
-    let whole = Problem::of(history, initial);
+    let problem = Problem::from_history(history, initial);
     let is_cas = |id: &OperationId| {
         history.get(*id).is_some_and(|operation| matches!(operation.call, Call::Cas { .. }))
     };
     if model == Model::Causal
-        && let Some(cas) = whole.steps.iter().map(|step| step.id).find(is_cas)
+        && let Some(cas) = problem.steps.iter().map(|step| step.id).find(is_cas)
     {
         return OrderingVerdict::Unsupported(cas);
     }
-    let mut cause = match decide(&whole, model, &mut SearchBudget::new(limits)) {
+    let mut cause = match decide(&problem, model, &mut SearchBudget::new(limits)) {
         Ok(Ok(explanations)) => return OrderingVerdict::Explained(explanations),
         Ok(Err(cause)) => cause,
         Err(exhausted) => return OrderingVerdict::Unknown(exhausted),
     };
     let mut budget = SearchBudget::new(limits);
     let mut is_minimal = true;
-    let fewest = shrink(&whole.steps, problem::without, |steps| {
+    let minimal_steps = shrink(&problem.steps, problem::remove_with_readers, |steps| {
         let verdict = budget
             .spend(steps.len())
             .and_then(|()| decide(&Problem::new(steps.to_vec()), model, &mut budget));
         is_minimal &= verdict.is_ok();
         matches!(verdict, Ok(Err(_)))
     });
-    let operations = fewest.iter().map(|step| step.id).collect();
-    match decide(&Problem::new(fewest), model, &mut SearchBudget::new(limits)) {
-        Ok(Err(own)) => cause = own,
+    let operations = minimal_steps.iter().map(|step| step.id).collect();
+    match decide(&Problem::new(minimal_steps), model, &mut SearchBudget::new(limits)) {
+        Ok(Err(minimal_cause)) => cause = minimal_cause,
         _ => debug_assert!(
             false,
             "these operations were found to contradict each other within the limits: {cause:?}"
@@ -167,13 +167,17 @@ pub fn check<K: Ord, V: Ord>(
 }
 
 /// The result of a search. The outer error is a limit that was reached; the inner error is a contradiction.
-type Decided<T> = Result<Result<T, Cause>, Exhausted>;
+type SearchResult<T> = Result<Result<T, Cause>, Exhausted>;
 
-fn decide(problem: &Problem, model: Model, budget: &mut SearchBudget) -> Decided<Vec<Explanation>> {
+fn decide(
+    problem: &Problem,
+    model: Model,
+    budget: &mut SearchBudget,
+) -> SearchResult<Vec<Explanation>> {
     if let Some(read) = problem.unwritten_read() {
         return Ok(Err(Cause::Unwritten(read)));
     }
-    let sources = problem.sure_sources();
+    let sources = problem.certain_sources();
     match model {
         Model::Sequential => {
             Ok(explain(problem, &sources, None, budget)?.map(|explanation| vec![explanation]))
@@ -189,17 +193,18 @@ fn explain(
     sources: &[Option<Source>],
     process: Option<u64>,
     budget: &mut SearchBudget,
-) -> Decided<Explanation> {
-    budget.forget();
+) -> SearchResult<Explanation> {
+    budget.release_memory();
     let mut constraints = Constraints::new(problem, sources, process);
-    if let Some(cycle) = constraints.derive(budget)? {
+    if let Some(cycle) = constraints.derive_precedences(budget)? {
         return Ok(Err(if cycle.is_empty() { Cause::NoOrder } else { Cause::Cycle(cycle) }));
     }
     let Some(order) = search::find_order(&constraints, budget)? else {
         return Ok(Err(Cause::NoOrder));
     };
-    let is_shown =
-        |index: &usize| problem.steps[*index].writes.is_some() || constraints.is_checked(*index);
-    let order = order.into_iter().filter(is_shown).map(|index| problem.steps[index].id).collect();
+    let is_relevant =
+        |index: &usize| problem.steps[*index].writes.is_some() || constraints.must_explain(*index);
+    let order =
+        order.into_iter().filter(is_relevant).map(|index| problem.steps[index].id).collect();
     Ok(Ok(Explanation { process, order }))
 }

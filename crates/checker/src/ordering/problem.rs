@@ -42,13 +42,13 @@ pub(super) enum Source {
 pub(super) struct Problem {
     pub(super) steps: Vec<Step>,
     /// For each step, the steps of the same process that directly precede it.
-    pub(super) before: Vec<Vec<usize>>,
+    pub(super) predecessors: Vec<Vec<usize>>,
     /// The steps that write each value.
     writers: BTreeMap<usize, Vec<usize>>,
 }
 
 impl Problem {
-    pub(super) fn of<K: Ord, V: Ord>(history: &History<K, V>, initial: &V) -> Self {
+    pub(super) fn from_history<K: Ord, V: Ord>(history: &History<K, V>, initial: &V) -> Self {
         let keys = SortedSet::of_many(history.operations().iter().map(|operation| &operation.key));
         let keys: Vec<&K> = keys.into_iter().collect();
         let mut values = BTreeMap::new();
@@ -83,7 +83,7 @@ impl Problem {
 
     pub(super) fn new(steps: Vec<Step>) -> Self {
         let mut writers: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-        let mut before: Vec<Vec<usize>> = Vec::new();
+        let mut predecessors: Vec<Vec<usize>> = Vec::new();
         // The steps of each process that no step has followed and then ended.
         let mut latest: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
         for (index, step) in steps.iter().enumerate() {
@@ -93,10 +93,10 @@ impl Problem {
                 .iter()
                 .copied()
                 .filter(has_ended)
-                .flat_map(|other| before[other].clone())
+                .flat_map(|other| predecessors[other].clone())
                 .collect();
             own.retain(|other| !implied.contains(other));
-            before.push(own.iter().copied().filter(has_ended).collect());
+            predecessors.push(own.iter().copied().filter(has_ended).collect());
             if step.is_certain() {
                 own.push(index);
             }
@@ -104,7 +104,7 @@ impl Problem {
                 writers.entry(value).or_default().push(index);
             }
         }
-        Self { steps, before, writers }
+        Self { steps, predecessors, writers }
     }
 
     /// Lists the possible sources of the value that a step read. The list is empty for a plain write.
@@ -130,7 +130,7 @@ impl Problem {
     }
 
     /// For each step, returns its source if it is a successful read with only one possible source.
-    pub(super) fn sure_sources(&self) -> Vec<Option<Source>> {
+    pub(super) fn certain_sources(&self) -> Vec<Option<Source>> {
         let only = |index: usize| {
             let mut sources = self.possible_sources(index);
             let first = sources.next()?;
@@ -142,13 +142,14 @@ impl Problem {
 
 /// Removes a range of steps, and all steps that read a value written by a removed step. If the remaining steps
 /// contradict each other, so does the whole history.
-pub(super) fn without(steps: &[Step], range: Range<usize>) -> Vec<Step> {
-    let mut kept = steps.to_vec();
-    let mut gone = SortedSet::of_many(kept.drain(range).filter_map(|step| step.writes));
-    while !gone.is_empty() {
-        let readers =
-            kept.extract_if(.., |step| step.reads.is_some_and(|value| gone.contains(&value)));
-        gone = SortedSet::of_many(readers.filter_map(|step| step.writes));
+pub(super) fn remove_with_readers(steps: &[Step], range: Range<usize>) -> Vec<Step> {
+    let mut remaining = steps.to_vec();
+    let mut removed_values =
+        SortedSet::of_many(remaining.drain(range).filter_map(|step| step.writes));
+    while !removed_values.is_empty() {
+        let readers = remaining
+            .extract_if(.., |step| step.reads.is_some_and(|value| removed_values.contains(&value)));
+        removed_values = SortedSet::of_many(readers.filter_map(|step| step.writes));
     }
-    kept
+    remaining
 }

@@ -14,25 +14,25 @@ struct Prefix<'search> {
     /// A bit set of the placed steps, followed by the current value of each key.
     state: Vec<u64>,
     /// The index in `state` at which the values of the keys begin.
-    first_value: usize,
+    values_offset: usize,
     /// For each step, the number of its predecessors that are not placed yet.
-    waiting: Vec<u32>,
+    unplaced_predecessors: Vec<u32>,
     /// The unplaced steps whose predecessors are all placed, sorted by the position at which they returned.
     ready: BTreeSet<(u32, usize)>,
     /// For each value, the number of required reads of it that are not placed yet.
-    readers: Vec<u32>,
+    unplaced_reads: Vec<u32>,
     /// For each value, the number of writes of it that are not placed yet.
-    writers: Vec<u32>,
+    unplaced_writes: Vec<u32>,
     /// The number of required steps that are not placed yet.
-    needed: usize,
+    unplaced_required: usize,
 }
 
 /// A point to which the search can backtrack, to try another write next.
-struct Fork {
+struct ChoicePoint {
     /// The number of steps that were placed at this point.
-    length: usize,
+    prefix_length: usize,
     /// The writes that remain to be tried, as a stack.
-    untried: Vec<usize>,
+    untried_writes: Vec<usize>,
 }
 
 /// Returns a valid order as a list of step indices, or `None` if no valid order exists.
@@ -42,35 +42,35 @@ pub(super) fn find_order(
 ) -> Result<Option<Vec<usize>>, Exhausted> {
     let mut prefix = Prefix::new(constraints);
     let mut dead_ends: BTreeSet<Vec<u64>> = BTreeSet::new();
-    let mut forks: Vec<Fork> = Vec::new();
+    let mut choice_points: Vec<ChoicePoint> = Vec::new();
     loop {
         // A read of the current value changes nothing, so it can always be placed at once.
         while let Some(read) = prefix.next_read() {
             budget.spend(prefix.ready.len())?;
             prefix.push(read);
         }
-        if prefix.needed == 0 {
+        if prefix.unplaced_required == 0 {
             return Ok(Some(prefix.order.into_iter().map(|(index, _)| index).collect()));
         }
         budget.spend(1 + prefix.ready.len() + prefix.state.len() / 16)?;
         if !dead_ends.contains(&prefix.state) {
-            forks.push(Fork {
-                length: prefix.order.len(),
-                untried: prefix.next_steps(true).rev().collect(),
+            choice_points.push(ChoicePoint {
+                prefix_length: prefix.order.len(),
+                untried_writes: prefix.next_steps(true).rev().collect(),
             });
         }
         loop {
-            let Some(fork) = forks.last_mut() else { return Ok(None) };
-            while prefix.order.len() > fork.length {
+            let Some(choice_point) = choice_points.last_mut() else { return Ok(None) };
+            while prefix.order.len() > choice_point.prefix_length {
                 prefix.pop();
             }
-            if let Some(write) = fork.untried.pop() {
+            if let Some(write) = choice_point.untried_writes.pop() {
                 prefix.push(write);
                 break;
             }
-            budget.remember(prefix.state.len())?;
+            budget.spend_memory(prefix.state.len())?;
             dead_ends.insert(prefix.state.clone());
-            forks.pop();
+            choice_points.pop();
         }
     }
 }
@@ -78,33 +78,33 @@ pub(super) fn find_order(
 impl<'search> Prefix<'search> {
     fn new(constraints: &'search Constraints<'search>) -> Self {
         let steps = &constraints.problem.steps;
-        let keys = steps.iter().map(|step| step.key + 1).max().unwrap_or_default();
-        let values = steps
+        let key_count = steps.iter().map(|step| step.key + 1).max().unwrap_or_default();
+        let value_count = steps
             .iter()
             .filter_map(|step| step.reads.max(step.writes))
-            .fold(keys, |count, value| count.max(value + 1));
-        let first_value = steps.len().div_ceil(64);
+            .fold(key_count, |count, value| count.max(value + 1));
+        let values_offset = steps.len().div_ceil(64);
         let mut prefix = Self {
             constraints,
             order: Vec::new(),
-            state: std::iter::repeat_n(0, first_value).chain(0..keys as u64).collect(),
-            first_value,
-            waiting: constraints.count_earlier(),
+            state: std::iter::repeat_n(0, values_offset).chain(0..key_count as u64).collect(),
+            values_offset,
+            unplaced_predecessors: constraints.count_predecessors(),
             ready: BTreeSet::new(),
-            readers: vec![0; values],
-            writers: vec![0; values],
-            needed: 0,
+            unplaced_reads: vec![0; value_count],
+            unplaced_writes: vec![0; value_count],
+            unplaced_required: 0,
         };
         for index in 0..steps.len() {
-            prefix.count(index, 1);
-            if prefix.waiting[index] == 0 {
-                prefix.ready.insert(prefix.rank(index));
+            prefix.adjust_counts(index, 1);
+            if prefix.unplaced_predecessors[index] == 0 {
+                prefix.ready.insert(prefix.ready_entry(index));
             }
         }
         prefix
     }
 
-    fn rank(&self, index: usize) -> (u32, usize) {
+    fn ready_entry(&self, index: usize) -> (u32, usize) {
         (self.constraints.problem.steps[index].returned, index)
     }
 
@@ -116,45 +116,47 @@ impl<'search> Prefix<'search> {
     fn next_steps(&self, are_writes: bool) -> impl DoubleEndedIterator<Item = usize> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
-            let value = self.state[self.first_value + step.key] as usize;
-            let is_checked = self.constraints.is_checked(index);
-            if step.writes.is_some() != are_writes || (is_checked && step.reads != Some(value)) {
+            let value = self.state[self.values_offset + step.key] as usize;
+            let must_explain = self.constraints.must_explain(index);
+            if step.writes.is_some() != are_writes || (must_explain && step.reads != Some(value)) {
                 return false;
             }
             // A write must not overwrite a value that a read still needs, unless another write can restore the value.
-            let own = u32::from(is_checked && self.constraints.is_needed[index]);
-            !are_writes || self.readers[value] == own || self.writers[value] > 0
+            let own_reads = u32::from(must_explain && self.constraints.is_required[index]);
+            !are_writes
+                || self.unplaced_reads[value] == own_reads
+                || self.unplaced_writes[value] > 0
         })
     }
 
     /// Updates the counts of unplaced steps. `change` is -1 when the step is placed, and 1 when it becomes unplaced.
-    fn count(&mut self, index: usize, change: i32) {
+    fn adjust_counts(&mut self, index: usize, change: i32) {
         let step = &self.constraints.problem.steps[index];
         if let Some(value) = step.writes {
-            self.writers[value] = self.writers[value].wrapping_add_signed(change);
+            self.unplaced_writes[value] = self.unplaced_writes[value].wrapping_add_signed(change);
         }
-        if self.constraints.is_needed[index] {
-            self.needed = self.needed.wrapping_add_signed(change as isize);
+        if self.constraints.is_required[index] {
+            self.unplaced_required = self.unplaced_required.wrapping_add_signed(change as isize);
             if let Some(value) = step.reads
-                && self.constraints.is_checked(index)
+                && self.constraints.must_explain(index)
             {
-                self.readers[value] = self.readers[value].wrapping_add_signed(change);
+                self.unplaced_reads[value] = self.unplaced_reads[value].wrapping_add_signed(change);
             }
         }
     }
 
     fn push(&mut self, index: usize) {
         let step = &self.constraints.problem.steps[index];
-        let value = &mut self.state[self.first_value + step.key];
+        let value = &mut self.state[self.values_offset + step.key];
         self.order.push((index, *value as usize));
         *value = step.writes.map_or(*value, |written| written as u64);
         self.state[index / 64] ^= 1 << (index % 64);
-        self.count(index, -1);
-        self.ready.remove(&self.rank(index));
-        for &(later, _) in &self.constraints.later[index] {
-            self.waiting[later] -= 1;
-            if self.waiting[later] == 0 {
-                self.ready.insert(self.rank(later));
+        self.adjust_counts(index, -1);
+        self.ready.remove(&self.ready_entry(index));
+        for &(later, _) in &self.constraints.successors[index] {
+            self.unplaced_predecessors[later] -= 1;
+            if self.unplaced_predecessors[later] == 0 {
+                self.ready.insert(self.ready_entry(later));
             }
         }
     }
@@ -163,13 +165,13 @@ impl<'search> Prefix<'search> {
         let Some((index, value)) = self.order.pop() else {
             unreachable!("only a step in the order is taken back")
         };
-        self.state[self.first_value + self.constraints.problem.steps[index].key] = value as u64;
+        self.state[self.values_offset + self.constraints.problem.steps[index].key] = value as u64;
         self.state[index / 64] ^= 1 << (index % 64);
-        self.count(index, 1);
-        self.ready.insert(self.rank(index));
-        for &(later, _) in &self.constraints.later[index] {
-            self.ready.remove(&self.rank(later));
-            self.waiting[later] += 1;
+        self.adjust_counts(index, 1);
+        self.ready.insert(self.ready_entry(index));
+        for &(later, _) in &self.constraints.successors[index] {
+            self.ready.remove(&self.ready_entry(later));
+            self.unplaced_predecessors[later] += 1;
         }
     }
 }

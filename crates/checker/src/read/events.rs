@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::fields::{Fields, Function, KeyLocation, Time};
+use super::fields::{EventFields, Function, KeyLocation, Time};
 use super::{EventOrder, ReadError, RecordedHistory};
 use crate::{Call, Datum, History, OperationId, Phase};
 
@@ -16,31 +16,31 @@ struct OpenCall {
     line: u32,
     time: Option<Time>,
     /// The time and line of the latest invocation among the operations that had ended before this line.
-    after: Option<(Time, u32)>,
+    preceding_invocation: Option<(Time, u32)>,
 }
 
 /// The events that have been read from a file.
 #[derive(Default)]
 pub(super) struct Events {
-    clients: Vec<Fields>,
+    client_events: Vec<EventFields>,
     /// The line and the process of the first event that does not belong to a client, such as a nemesis event.
-    other: Option<(u32, Datum)>,
-    others: u32,
+    first_non_client: Option<(u32, Datum)>,
+    non_client_count: u32,
     /// The names of the fields that were ignored in events without a key.
-    ignored: BTreeSet<String>,
+    ignored_fields: BTreeSet<String>,
 }
 
 impl Events {
     /// Adds the event on a line of the file.
     pub(super) fn add(&mut self, line: u32, datum: Datum) -> Result<(), ReadError> {
-        match Fields::new(line, datum).map_err(|problem| ReadError { line, problem })? {
+        match EventFields::new(line, datum).map_err(|problem| ReadError { line, problem })? {
             Ok(mut fields) => {
-                self.ignored.extend(std::mem::take(&mut fields.ignored));
-                self.clients.push(fields);
+                self.ignored_fields.extend(std::mem::take(&mut fields.ignored_fields));
+                self.client_events.push(fields);
             }
             Err(process) => {
-                self.others += 1;
-                self.other.get_or_insert((line, process));
+                self.non_client_count += 1;
+                self.first_non_client.get_or_insert((line, process));
             }
         }
         Ok(())
@@ -48,21 +48,26 @@ impl Events {
 
     /// Pairs the events into the operations of a history. Operations without a result have an unknown outcome.
     pub(super) fn into_history(mut self, order: EventOrder) -> Result<RecordedHistory, ReadError> {
-        if self.clients.is_empty() {
-            return Err(self.no_operations());
+        if self.client_events.is_empty() {
+            return Err(self.no_operations_error());
         }
         match order {
             EventOrder::Checked => {}
-            EventOrder::Lines => self.clients.iter_mut().for_each(|fields| fields.time = None),
+            EventOrder::Lines => {
+                self.client_events.iter_mut().for_each(|fields| fields.time = None)
+            }
             EventOrder::Times => self.sort_by_time()?,
         }
-        let keys_in_values = keys_in_values(&self.clients)?;
-        let mut builder = Builder {
+        let keys_in_values = keys_in_values(&self.client_events)?;
+        let mut builder = HistoryBuilder {
             // Few files have read-modify-writes, and only those files need the IDs of ended operations.
-            has_modifications: self.clients.iter().any(|fields| fields.modifies.is_some()),
-            ..Builder::default()
+            has_read_modify_writes: self
+                .client_events
+                .iter()
+                .any(|fields| fields.modifies.is_some()),
+            ..HistoryBuilder::default()
         };
-        for mut fields in self.clients {
+        for mut fields in self.client_events {
             let line = fields.line;
             let (key, value) = if keys_in_values {
                 // A failed operation's value need not be a pair. Often it is the reason for the failure.
@@ -70,42 +75,42 @@ impl Events {
             } else {
                 (fields.key.take(), fields.value.take())
             };
-            let added = match fields.phase {
-                Phase::Invoke => builder.invoke(fields, key, value),
-                _ => builder.answer(fields, key.as_ref(), value),
+            let result = match fields.phase {
+                Phase::Invoke => builder.add_invocation(fields, key, value),
+                _ => builder.add_result(fields, key.as_ref(), value),
             };
-            added.map_err(|problem| ReadError { line, problem })?;
+            result.map_err(|problem| ReadError { line, problem })?;
         }
         let ignored_fields =
-            if keys_in_values { Vec::new() } else { self.ignored.into_iter().collect() };
+            if keys_in_values { Vec::new() } else { self.ignored_fields.into_iter().collect() };
         Ok(RecordedHistory { history: builder.history, lines: builder.lines, ignored_fields })
     }
 
     fn sort_by_time(&mut self) -> Result<(), ReadError> {
-        if let Some(event) = self.clients.iter().find(|event| event.time.is_none()) {
+        if let Some(event) = self.client_events.iter().find(|event| event.time.is_none()) {
             return Err(ReadError {
                 line: event.line,
                 problem: "this event has no time to sort it by".to_owned(),
             });
         }
         // Every time is a finite number or a string, so any two times can be compared.
-        self.clients
+        self.client_events
             .sort_by(|one, other| one.time.partial_cmp(&other.time).unwrap_or(Ordering::Equal));
         Ok(())
     }
 
-    fn no_operations(&self) -> ReadError {
-        let Some((line, process)) = &self.other else {
+    fn no_operations_error(&self) -> ReadError {
+        let Some((line, process)) = &self.first_non_client else {
             let problem = "this file has no events, so there is nothing to check";
             return ReadError { line: 1, problem: problem.to_owned() };
         };
-        let problem = match self.others {
+        let problem = match self.non_client_count {
             1 => format!(
                 "the only event in this file belongs to process {process}, and is not a client \
                  operation"
             ),
-            others => format!(
-                "none of the {others} events in this file is a client operation: the first, on this \
+            count => format!(
+                "none of the {count} events in this file is a client operation: the first, on this \
                  line, belongs to process {process}"
             ),
         };
@@ -115,20 +120,21 @@ impl Events {
 
 /// Whether the file puts each key inside the value, as `[key value]`. In such a file every invocation has a pair, even
 /// a read whose result is not known yet.
-fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
+fn keys_in_values(events: &[EventFields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
     let locations: Vec<(KeyLocation, u32)> =
         invocations.map(|event| (event.key_location(), event.line)).collect();
-    let has = |wanted_location| locations.iter().any(|(location, _)| *location == wanted_location);
-    if has(KeyLocation::Unnamed) && !has(KeyLocation::Field) {
+    let uses = |wanted_location| locations.iter().any(|(location, _)| *location == wanted_location);
+    if uses(KeyLocation::NoValue) && !uses(KeyLocation::Field) {
         return Ok(false);
     }
-    let Some(&(expected, first)) = locations.first() else { return Ok(false) };
+    let Some(&(expected, first_line)) = locations.first() else { return Ok(false) };
     match locations.iter().find(|(location, _)| *location != expected) {
         None => Ok(expected == KeyLocation::Value),
         Some(&(_, line)) => {
-            let problem =
-                format!("this event gives its key in a different place than line {first} does");
+            let problem = format!(
+                "this event gives its key in a different place than line {first_line} does"
+            );
             Err(ReadError { line, problem })
         }
     }
@@ -136,52 +142,52 @@ fn keys_in_values(events: &[Fields]) -> Result<bool, ReadError> {
 
 /// A history under construction.
 #[derive(Default)]
-struct Builder {
+struct HistoryBuilder {
     history: History<Datum, Datum>,
     /// The line of each operation's invocation.
     lines: Vec<u32>,
     /// The operations of each process that have no result yet.
-    open: BTreeMap<u64, Vec<OpenCall>>,
+    open_calls: BTreeMap<u64, Vec<OpenCall>>,
     /// For each process, the invocation line and the result line of its last ended operation.
-    ended: BTreeMap<u64, (u32, u32)>,
+    last_ended_lines: BTreeMap<u64, (u32, u32)>,
     /// The numbers assigned to the processes that the file identifies by name.
-    names: BTreeMap<Datum, u64>,
+    process_numbers: BTreeMap<Datum, u64>,
     /// Whether any write in the file is part of a read-modify-write.
-    has_modifications: bool,
+    has_read_modify_writes: bool,
     /// The latest operation with each ID. It is filled only if the file has read-modify-writes.
     by_id: BTreeMap<Datum, OperationId>,
     /// The time and line of the latest invocation among the operations that have ended.
-    latest: Option<(Time, u32)>,
+    latest_invocation: Option<(Time, u32)>,
 }
 
-impl Builder {
+impl HistoryBuilder {
     /// Returns the number of a process. Named processes get numbers from `i64::MAX` downwards, to avoid the numbers
     /// that the file uses.
-    fn number(&mut self, process: Datum) -> u64 {
+    fn process_number(&mut self, process: Datum) -> u64 {
         if let Datum::Int(number @ 0..) = process {
             return number as u64;
         }
-        let next = i64::MAX as u64 - self.names.len() as u64;
+        let next = i64::MAX as u64 - self.process_numbers.len() as u64;
         let history = &mut self.history;
-        *self.names.entry(process).or_insert_with_key(|name| {
+        *self.process_numbers.entry(process).or_insert_with_key(|name| {
             history.name_process(next, name.to_string());
             next
         })
     }
 
-    fn invoke(
+    fn add_invocation(
         &mut self,
-        fields: Fields,
+        fields: EventFields,
         key: Option<Datum>,
         value: Option<Datum>,
     ) -> Result<(), String> {
-        let Fields { line, process, function, id, modifies, time, .. } = fields;
-        let (process, key) = (self.number(process), key.unwrap_or_default());
-        let call = function.call(value)?;
-        let open = self.open.entry(process).or_default();
-        let is_same =
+        let EventFields { line, process, function, id, modifies, time, .. } = fields;
+        let (process, key) = (self.process_number(process), key.unwrap_or_default());
+        let call = function.into_call(value)?;
+        let open_calls = self.open_calls.entry(process).or_default();
+        let is_same_operation =
             |open_call: &&OpenCall| open_call.id == id && (id.is_some() || open_call.key == key);
-        if let Some(earlier) = open.iter().find(is_same) {
+        if let Some(earlier) = open_calls.iter().find(is_same_operation) {
             return Err(format!(
                 "process {} invokes again before line {} has a result",
                 self.history.process_name(process),
@@ -189,18 +195,25 @@ impl Builder {
             ));
         }
         let operation = self.history.invoke(process, key.clone(), call);
-        let identity = id.clone().filter(|_| self.has_modifications);
-        open.push(OpenCall { operation, id, key, line, time, after: self.latest.clone() });
+        let id_to_index = id.clone().filter(|_| self.has_read_modify_writes);
+        open_calls.push(OpenCall {
+            operation,
+            id,
+            key,
+            line,
+            time,
+            preceding_invocation: self.latest_invocation.clone(),
+        });
         self.lines.push(line);
         if let Some(read) = modifies {
-            self.modify(operation, &read)?;
+            self.link_to_read(operation, &read)?;
         }
-        self.by_id.extend(identity.map(|id| (id, operation)));
+        self.by_id.extend(id_to_index.map(|id| (id, operation)));
         Ok(())
     }
 
     /// Records that a write modifies the result of the read with the given ID.
-    fn modify(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
+    fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
         if let Some(read) = self.by_id.get(read) {
             self.history.modifies(write, *read);
         }
@@ -213,14 +226,14 @@ impl Builder {
         ))
     }
 
-    fn answer(
+    fn add_result(
         &mut self,
-        fields: Fields,
+        fields: EventFields,
         key: Option<&Datum>,
         value: Option<Datum>,
     ) -> Result<(), String> {
-        let Fields {
-            line: ended,
+        let EventFields {
+            line: result_line,
             process,
             phase,
             function,
@@ -230,20 +243,20 @@ impl Builder {
             time,
             ..
         } = fields;
-        let process = self.number(process);
-        let found = self.find(process, phase, id.as_ref(), key)?;
-        let open = self.open.entry(process).or_default().swap_remove(found);
-        let (operation, line) = (open.operation, open.line);
-        self.ended.insert(process, (line, ended));
-        self.check_times(open, time.as_ref())?;
+        let process = self.process_number(process);
+        let index = self.find_open_call(process, phase, id.as_ref(), key)?;
+        let open_call = self.open_calls.entry(process).or_default().swap_remove(index);
+        let (operation, line) = (open_call.operation, open_call.line);
+        self.last_ended_lines.insert(process, (line, result_line));
+        self.check_times(open_call, time.as_ref())?;
         let invoked = &self.history.operations()[operation.0 as usize].call;
-        let is_same = match function {
+        let is_same_function = match function {
             Function::Read => matches!(invoked, Call::Read(_)),
             Function::Write => matches!(invoked, Call::Write(_)),
             Function::Delete => *invoked == Call::Write(Datum::Nil),
             Function::Cas => matches!(invoked, Call::Cas { .. }),
         };
-        if !is_same {
+        if !is_same_function {
             let (name, invoked) = (format!("{function:?}").to_lowercase(), invoked.name());
             return Err(format!(
                 "this is the result of a {name}, but line {line} invoked a {invoked}"
@@ -265,7 +278,9 @@ impl Builder {
             }
             (Phase::Ok, invoked) => {
                 let value = value.filter(|value| *value != Datum::Nil);
-                if value.is_some_and(|value| function.call(Some(value)).as_ref() != Ok(invoked)) {
+                if value
+                    .is_some_and(|value| function.into_call(Some(value)).as_ref() != Ok(invoked))
+                {
                     let name = invoked.name();
                     return Err(format!(
                         "this {name} has a different value than it had on line {line}"
@@ -282,24 +297,24 @@ impl Builder {
     /// Rejects an operation that is listed after another operation but, by the timestamps, ended before that operation
     /// began. Smaller disagreements are normal, because a program reads the clock shortly before it writes the line.
     fn check_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
-        if let (Some((began, other)), Some(end)) = (&call.after, end)
+        if let (Some((began, other_line)), Some(end)) = (&call.preceding_invocation, end)
             && end < began
         {
             return Err(format!(
                 "the lines and the times disagree: this operation is listed after the operation on \
-                 line {other}, but ended before that operation began; add --order time to sort the \
+                 line {other_line}, but ended before that operation began; add --order time to sort the \
                  events, or --order lines to ignore the times"
             ));
         }
         let invoked = call.time.map(|time| (time, call.line));
-        if invoked > self.latest {
-            self.latest = invoked;
+        if invoked > self.latest_invocation {
+            self.latest_invocation = invoked;
         }
         Ok(())
     }
 
     /// Returns the index, among a process's open operations, of the operation that a result belongs to.
-    fn find(
+    fn find_open_call(
         &mut self,
         process: u64,
         phase: Phase,
@@ -307,15 +322,15 @@ impl Builder {
         key: Option<&Datum>,
     ) -> Result<usize, String> {
         let name = || self.history.process_name(process);
-        let open = self.open.entry(process).or_default();
-        let fits = |open_call: &OpenCall| match (id, key) {
+        let open_calls = self.open_calls.entry(process).or_default();
+        let is_match = |open_call: &OpenCall| match (id, key) {
             (Some(_), _) => open_call.id.as_ref() == id,
             (None, Some(key)) => open_call.key == *key,
             (None, None) => true,
         };
-        let mut fitting = (0..open.len()).filter(|&index| fits(&open[index]));
-        match (fitting.next(), fitting.next(), &open[..]) {
-            (Some(found), None, _) => Ok(found),
+        let mut matching = (0..open_calls.len()).filter(|&index| is_match(&open_calls[index]));
+        match (matching.next(), matching.next(), &open_calls[..]) {
+            (Some(index), None, _) => Ok(index),
             (Some(_), Some(_), _) => {
                 Err(format!("this result matches several open operations of process {}", name()))
             }
@@ -328,11 +343,11 @@ impl Builder {
                 open_call.key,
                 open_call.line
             )),
-            (None, _, []) if self.ended.contains_key(&process) => {
-                let (invoked, ended) = self.ended[&process];
+            (None, _, []) if self.last_ended_lines.contains_key(&process) => {
+                let (invocation_line, result_line) = self.last_ended_lines[&process];
                 Err(format!(
-                    "process {} has a second result for its operation on line {invoked}, which \
-                     ended on line {ended}",
+                    "process {} has a second result for its operation on line {invocation_line}, which \
+                     ended on line {result_line}",
                     name()
                 ))
             }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::{Call, Datum, Phase};
 
-/// The kind of operation that an event's `f` field names.
+/// The kind of operation that an event's `function_name` field names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Function {
     Read,
@@ -16,7 +16,7 @@ pub(super) enum Function {
 
 impl Function {
     /// Looks up a function by its lower-case name. Returns `None` if it is not an operation on a register.
-    fn named(name: &str) -> Option<Self> {
+    fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "read" | "get" | "r" => Self::Read,
             "write" | "put" | "set" | "w" => Self::Write,
@@ -26,7 +26,7 @@ impl Function {
         })
     }
 
-    pub(super) fn call(self, value: Option<Datum>) -> Result<Call<Datum>, String> {
+    pub(super) fn into_call(self, value: Option<Datum>) -> Result<Call<Datum>, String> {
         match self {
             Self::Read => Ok(Call::Read(None)),
             Self::Delete => Ok(Call::Write(Datum::Nil)),
@@ -51,14 +51,15 @@ pub(super) enum KeyLocation {
     /// The key is inside the value: `[key value]`, or for a cas `[key [from to]]` or `[key from to]`.
     Value,
     /// The event has no key field, and its value is not a pair.
-    Nowhere,
+    NotInValue,
     /// The event is a read or a delete with neither a key field nor a value. This rules out that the file has its keys
     /// inside the values.
-    Unnamed,
+    NoValue,
 }
 
 /// Fields that Jepsen and other tools write, and that are known not to hold the key.
-const NO_KEYS: [&str; 7] = ["index", "error", "exception", "node", "latency", "duration", "final?"];
+const NON_KEY_FIELDS: [&str; 7] =
+    ["index", "error", "exception", "node", "latency", "duration", "final?"];
 
 /// The time of an event: a number in any unit, or a date whose text sorts chronologically.
 #[derive(Clone, Debug, PartialEq, PartialOrd)]
@@ -82,7 +83,7 @@ impl Time {
 }
 
 /// The fields of a client's event.
-pub(super) struct Fields {
+pub(super) struct EventFields {
     pub(super) line: u32,
     pub(super) process: Datum,
     pub(super) phase: Phase,
@@ -99,10 +100,10 @@ pub(super) struct Fields {
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
     /// The names of the unrecognised fields, if this is an invocation without a key. One of them may be the key.
-    pub(super) ignored: Vec<String>,
+    pub(super) ignored_fields: Vec<String>,
 }
 
-impl Fields {
+impl EventFields {
     /// Parses the fields of an event. Returns `Ok(Err(process))` for an event that does not belong to a client, such as
     /// a nemesis event.
     ///
@@ -118,13 +119,13 @@ impl Fields {
                 "{datum} is not an event: an event is a map of process, type, f and value"
             ));
         };
-        let mut fields = Named::new(map);
+        let mut fields = FieldMap::new(map);
         let process = fields.take("process").or_else(|| fields.take("client"));
         let process = process.ok_or("this event has no process")?;
         if is_nemesis(&process) {
             return Ok(Err(process));
         }
-        let phase = match name(fields.take("type"), "type")?.as_str() {
+        let phase = match parse_name(fields.take("type"), "type")?.as_str() {
             "invoke" => Phase::Invoke,
             "ok" => Phase::Ok,
             "fail" => Phase::Fail,
@@ -138,31 +139,37 @@ impl Fields {
         let mut id = fields.take("op");
         let time = ["time", "timestamp", "ts"].into_iter().find_map(|name| fields.take(name));
         let modifies = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
-        let mut has = |name: &str| fields.take(name) == Some(Datum::Bool(true));
-        let (is_partial, is_unordered) = (has("partial"), has("unordered"));
+        let mut take_flag = |name: &str| fields.take(name) == Some(Datum::Bool(true));
+        let (is_partial, is_unordered) = (take_flag("partial"), take_flag("unordered"));
         let is_name = |datum: &Datum| matches!(datum, Datum::Text(_) | Datum::Word(_));
-        let f = fields.take("f").or_else(|| id.take_if(|id| is_name(id)));
-        let f = name(f, "f");
-        let function = f.as_ref().ok().and_then(|f| Function::named(f));
+        let function_name = fields.take("f").or_else(|| id.take_if(|id| is_name(id)));
+        let function_name = parse_name(function_name, "f");
+        let function = function_name
+            .as_ref()
+            .ok()
+            .and_then(|function_name| Function::from_name(function_name));
         if phase == Phase::Info && function.is_none() {
             // This is a tool's log entry, for example about a fault that it injected.
             return Ok(Err(process));
         }
         if value.as_ref().is_some_and(is_transaction) {
-            return Err(refusal("a transaction"));
+            return Err(unsupported_error("a transaction"));
         }
-        let function = match (function, f?) {
+        let function = match (function, function_name?) {
             (Some(function), _) => function,
-            (None, f) => return Err(refuse(&f)),
+            (None, function_name) => return Err(unsupported_function_error(&function_name)),
         };
         if process == Datum::Nil {
             return Err("this event has no process".to_owned());
         }
         if function == Function::Read && value.as_ref().is_some_and(is_balances) {
-            return Err(refusal("a read of several accounts"));
+            return Err(unsupported_error("a read of several accounts"));
         }
-        let ignored =
-            if key.is_none() && phase == Phase::Invoke { fields.rest() } else { Vec::new() };
+        let ignored_fields = if key.is_none() && phase == Phase::Invoke {
+            fields.remaining_names()
+        } else {
+            Vec::new()
+        };
         Ok(Ok(Self {
             line,
             process,
@@ -175,7 +182,7 @@ impl Fields {
             is_partial,
             is_unordered,
             time: time.and_then(Time::new),
-            ignored,
+            ignored_fields,
         }))
     }
 
@@ -185,7 +192,7 @@ impl Fields {
         let is_tuple = match (&self.value, self.function) {
             _ if self.key.is_some() => return KeyLocation::Field,
             (None | Some(Datum::Nil), Function::Read | Function::Delete) => {
-                return KeyLocation::Unnamed;
+                return KeyLocation::NoValue;
             }
             (None, _) => false,
             (Some(Datum::List(list)), Function::Cas) => {
@@ -193,7 +200,7 @@ impl Fields {
             }
             (Some(value), _) => length(value) == 2,
         };
-        if is_tuple { KeyLocation::Value } else { KeyLocation::Nowhere }
+        if is_tuple { KeyLocation::Value } else { KeyLocation::NotInValue }
     }
 
     /// Splits the value into a key and a value, or returns `None` if it has no key.
@@ -210,12 +217,12 @@ impl Fields {
 
 /// An event's map, with access to its fields by name. The names are strings or keywords. Keywords may share a
 /// namespace, which is taken from the `process` field.
-struct Named {
+struct FieldMap {
     map: BTreeMap<Datum, Datum>,
     namespace: String,
 }
 
-impl Named {
+impl FieldMap {
     fn new(map: BTreeMap<Datum, Datum>) -> Self {
         let namespace = map.keys().find_map(|key| match key {
             Datum::Word(word) => word.strip_prefix(':')?.strip_suffix("process"),
@@ -226,12 +233,12 @@ impl Named {
     }
 
     /// Lists the names of the remaining fields that could hold the key.
-    fn rest(&self) -> Vec<String> {
+    fn remaining_names(&self) -> Vec<String> {
         let names = self.map.keys().filter_map(|key| match key {
             Datum::Text(name) | Datum::Word(name) => Some(name.trim_start_matches(':')),
             _ => None,
         });
-        names.filter(|name| !NO_KEYS.contains(name)).map(str::to_owned).collect()
+        names.filter(|name| !NON_KEY_FIELDS.contains(name)).map(str::to_owned).collect()
     }
 
     fn take(&mut self, name: &str) -> Option<Datum> {
@@ -241,13 +248,13 @@ impl Named {
 }
 
 /// Returns the text of a field that must be a name, in lower case and without a keyword's colon.
-fn name(field: Option<Datum>, name: &str) -> Result<String, String> {
+fn parse_name(field: Option<Datum>, field_name: &str) -> Result<String, String> {
     match field {
         Some(Datum::Text(word) | Datum::Word(word)) => {
             Ok(word.trim_start_matches(':').to_lowercase())
         }
-        Some(other) => Err(format!("{name} must be a name, not {other}")),
-        None => Err(format!("this event has no {name}")),
+        Some(other) => Err(format!("{field_name} must be a name, not {other}")),
+        None => Err(format!("this event has no {field_name}")),
     }
 }
 
@@ -260,8 +267,12 @@ fn is_nemesis(process: &Datum) -> bool {
 fn is_transaction(value: &Datum) -> bool {
     let is_operation = |datum: &Datum| match datum {
         Datum::List(list) => match &list[..] {
-            [Datum::Word(f), _] | [Datum::Word(f) | Datum::Text(f), _, _] => {
-                matches!(f.trim_start_matches(':'), "r" | "w" | "read" | "write" | "append")
+            [Datum::Word(function_name), _]
+            | [Datum::Word(function_name) | Datum::Text(function_name), _, _] => {
+                matches!(
+                    function_name.trim_start_matches(':'),
+                    "r" | "w" | "read" | "write" | "append"
+                )
             }
             _ => false,
         },
@@ -283,20 +294,22 @@ fn is_balances(value: &Datum) -> bool {
 
 /// Returns the error message for a function that is not an operation on a register. If the function is well known, the
 /// message names its data type.
-fn refuse(f: &str) -> String {
-    let object = match f {
-        "txn" | "transaction" | "begin" | "commit" => return refusal("a transaction"),
+fn unsupported_function_error(function_name: &str) -> String {
+    let data_type = match function_name {
+        "txn" | "transaction" | "begin" | "commit" => return unsupported_error("a transaction"),
         "append" => "a list",
         "add" | "remove" => "a set or a counter",
         "inc" | "increment" | "incr" | "dec" | "decrement" | "decr" => "a counter",
         "enqueue" | "dequeue" | "drain" | "push" | "pop" | "send" | "poll" => "a queue",
         "acquire" | "release" | "lock" | "unlock" => "a lock",
         "transfer" | "debit" | "credit" | "deposit" | "withdraw" => "a bank account",
-        _ => return refusal(f),
+        _ => return unsupported_error(function_name),
     };
-    refusal(&format!("{f}, an operation on {object}"))
+    unsupported_error(&format!("{function_name}, an operation on {data_type}"))
 }
 
-fn refusal(what: &str) -> String {
-    format!("this is {what}, but Ringside checks only registers: read, write, cas and delete")
+fn unsupported_error(description: &str) -> String {
+    format!(
+        "this is {description}, but Ringside checks only registers: read, write, cas and delete"
+    )
 }

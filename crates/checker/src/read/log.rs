@@ -23,7 +23,7 @@ pub(super) fn read(
         let Some(fields) = fields(text) else { continue };
         let mut map = BTreeMap::new();
         for (name, text) in ["process", "type", "f", "value"].into_iter().zip(fields) {
-            let datum = edn::first(text).ok_or_else(|| ReadError {
+            let datum = edn::parse_first(text).ok_or_else(|| ReadError {
                 line,
                 problem: format!("the {name} of this event, {text}, is not EDN"),
             })?;

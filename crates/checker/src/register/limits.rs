@@ -58,7 +58,7 @@ impl SearchBudget {
     }
 
     /// Charges for storing a state of the given number of 64-bit words, plus the overhead of a tree entry.
-    pub(crate) const fn remember(&mut self, state_length: usize) -> Result<(), Exhausted> {
+    pub(crate) const fn spend_memory(&mut self, state_length: usize) -> Result<(), Exhausted> {
         let Some(left) = self.bytes.checked_sub(8 * state_length as u64 + 40) else {
             return Err(Exhausted::Memory { limit_bytes: self.limits.memory_bytes });
         };
@@ -67,7 +67,7 @@ impl SearchBudget {
     }
 
     /// Frees the memory, when a search ends and another one begins.
-    pub(crate) const fn forget(&mut self) {
+    pub(crate) const fn release_memory(&mut self) {
         self.bytes = self.limits.memory_bytes;
     }
 }

@@ -25,7 +25,7 @@ use crate::{History, OperationId};
 pub use initial::presumed_initial;
 use limits::SearchBudget;
 pub use limits::{Exhausted, SearchLimits};
-use problem::{RegisterOp, UpdateIndex, closure, problem};
+use problem::{RegisterOp, UpdateIndex, register_ops, with_source_updates};
 use search::SearchOutcome;
 pub use witness::{Contradiction, RegisterWitness};
 
@@ -130,22 +130,27 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
     limits: SearchLimits,
     preferred: Method,
 ) -> KeyReport<K> {
-    let ops = problem(history, ids, initial);
+    let ops = register_ops(history, ids, initial);
     let (method, decision) = match preferred {
-        Method::Zones if !zones::applies(&ops) => match zones::refute(&ops) {
-            Some(suspects) => (Method::Zones, Decision::Broken(suspects)),
+        Method::Zones if !zones::applies(&ops) => match zones::check_unique_values(&ops) {
+            Some(suspects) => (Method::Zones, Decision::Violated(suspects)),
             None => (Method::Search, decide(&ops, Method::Search, &mut SearchBudget::new(limits))),
         },
         method => (method, decide(&ops, method, &mut SearchBudget::new(limits))),
     };
     let verdict = match decision {
-        Decision::Fine => Verdict::Linearizable,
+        Decision::Linearizable => Verdict::Linearizable,
         Decision::Unknown(exhausted) => Verdict::Unknown(exhausted),
-        Decision::Broken(suspects) => {
-            let whole = UpdateIndex::new(&ops);
-            let (ops, is_minimal) = smallest(&whole, &suspects, method, limits);
+        Decision::Violated(suspects) => {
+            let all_updates = UpdateIndex::new(&ops);
+            let (ops, is_minimal) = minimise(&all_updates, &suspects, method, limits);
             Verdict::Violated(RegisterWitness::new(
-                history, initial, &whole, &ops, is_minimal, limits,
+                history,
+                initial,
+                &all_updates,
+                &ops,
+                is_minimal,
+                limits,
             ))
         }
     };
@@ -154,43 +159,43 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
 
 /// A verdict whose witness is not yet minimised and described.
 enum Decision {
-    Fine,
+    Linearizable,
     /// These operations are not linearizable by themselves.
-    Broken(Vec<RegisterOp>),
+    Violated(Vec<RegisterOp>),
     Unknown(Exhausted),
 }
 
-fn decide(ops: &[RegisterOp], method: Method, meter: &mut SearchBudget) -> Decision {
+fn decide(ops: &[RegisterOp], method: Method, budget: &mut SearchBudget) -> Decision {
     match method {
-        Method::Zones => zones::check(ops).map_or(Decision::Fine, Decision::Broken),
-        Method::Search => match search::search(ops, meter) {
-            SearchOutcome::Explained => Decision::Fine,
+        Method::Zones => zones::check(ops).map_or(Decision::Linearizable, Decision::Violated),
+        Method::Search => match search::search(ops, budget) {
+            SearchOutcome::Explained => Decision::Linearizable,
             SearchOutcome::Exhausted(exhausted) => Decision::Unknown(exhausted),
-            SearchOutcome::DeadEnd(_) => Decision::Broken(ops.to_vec()),
+            SearchOutcome::DeadEnd(_) => Decision::Violated(ops.to_vec()),
         },
     }
 }
 
 /// Shrinks a set of operations that is not linearizable, for as long as it stays so. Also returns whether the result is
 /// minimal.
-fn smallest(
-    whole: &UpdateIndex,
+fn minimise(
+    all_updates: &UpdateIndex,
     suspects: &[RegisterOp],
     method: Method,
     limits: SearchLimits,
 ) -> (Vec<RegisterOp>, bool) {
-    let mut meter = SearchBudget::new(limits);
+    let mut budget = SearchBudget::new(limits);
     let mut is_minimal = true;
-    let mut is_broken = |part: &[RegisterOp]| match decide(part, method, &mut meter) {
-        Decision::Fine => false,
-        Decision::Broken(_) => true,
+    let mut is_broken = |subset: &[RegisterOp]| match decide(subset, method, &mut budget) {
+        Decision::Linearizable => false,
+        Decision::Violated(_) => true,
         Decision::Unknown(_) => {
             is_minimal = false;
             false
         }
     };
     let suspects = shortest_prefix(suspects, &mut is_broken);
-    let without = |part: &[RegisterOp], range| whole.without(part, range);
+    let without = |subset: &[RegisterOp], range| all_updates.remove_with_dependents(subset, range);
     let ops = crate::shrink::shrink(&suspects, without, is_broken);
     (ops, is_minimal)
 }
@@ -204,18 +209,18 @@ fn shortest_prefix(
     ops: &[RegisterOp],
     mut is_broken: impl FnMut(&[RegisterOp]) -> bool,
 ) -> Vec<RegisterOp> {
-    let part = |length: usize| {
+    let prefix = |length: usize| {
         let end = ops.get(length).map_or(u32::MAX, |op| op.invoked);
-        closure(ops, |op| op.invoked < end)
+        with_source_updates(ops, |op| op.invoked < end)
     };
-    let (mut fine, mut broken) = (0, ops.len());
-    while fine + 1 < broken {
-        let middle = fine.midpoint(broken);
-        if is_broken(&part(middle)) {
-            broken = middle;
+    let (mut valid_length, mut violating_length) = (0, ops.len());
+    while valid_length + 1 < violating_length {
+        let middle = valid_length.midpoint(violating_length);
+        if is_broken(&prefix(middle)) {
+            violating_length = middle;
         } else {
-            fine = middle;
+            valid_length = middle;
         }
     }
-    part(broken)
+    prefix(violating_length)
 }

@@ -59,34 +59,34 @@ impl RegisterOp {
 
 /// Lists the operations on one key in the order of their invocations, with each value replaced by a number. Failed
 /// operations and reads that never returned are left out.
-pub(super) fn problem<K, V: Ord>(
+pub(super) fn register_ops<K, V: Ord>(
     history: &History<K, V>,
     ids: &[OperationId],
     initial: &V,
 ) -> Vec<RegisterOp> {
-    let counted = ids.iter().filter(|id| history.operations()[id.0 as usize].may_count());
+    let unfailed_ids = ids.iter().filter(|id| history.operations()[id.0 as usize].may_count());
     let mut values: Vec<&V> = Vec::with_capacity(ids.len());
-    for &id in counted.clone() {
+    for &id in unfailed_ids.clone() {
         let call = &history.operations()[id.0 as usize].call;
         values.extend(call.observed().into_iter().chain(call.written()));
     }
     sort_by(&mut values, Ord::cmp);
     values.dedup();
     // The initial value gets the number zero. The other values are numbered from one, in sorted order.
-    let first = values.binary_search(&initial);
-    let number = |value: &V| match (values.binary_search(&value), first) {
-        (Ok(index), Ok(first)) if index == first => INITIAL,
-        (Ok(index), Ok(first)) if index > first => index as ValueId,
+    let initial_index = values.binary_search(&initial);
+    let value_id = |value: &V| match (values.binary_search(&value), initial_index) {
+        (Ok(index), Ok(initial_index)) if index == initial_index => INITIAL,
+        (Ok(index), Ok(initial_index)) if index > initial_index => index as ValueId,
         (Ok(index) | Err(index), _) => index as ValueId + 1,
     };
     let mut ops = Vec::with_capacity(ids.len());
-    for &id in counted {
+    for &id in unfailed_ids {
         let operation = &history.operations()[id.0 as usize];
         let effect = match &operation.call {
             Call::Read(None) => continue,
-            Call::Read(Some(value)) => Effect::Read(number(value)),
-            Call::Write(value) => Effect::Write(number(value)),
-            Call::Cas { from, to } => Effect::Cas(number(from), number(to)),
+            Call::Read(Some(value)) => Effect::Read(value_id(value)),
+            Call::Write(value) => Effect::Write(value_id(value)),
+            Call::Cas { from, to } => Effect::Cas(value_id(from), value_id(to)),
         };
         let (invoked, returned) = (operation.invoked, operation.returned());
         ops.push(RegisterOp { id, effect, invoked, returned });
@@ -127,35 +127,40 @@ impl UpdateIndex {
 
     /// Removes a range of operations from a subset. To keep the subset sound, it then removes every operation whose
     /// value may have come from an update that is no longer in the subset.
-    pub(super) fn without(&self, part: &[RegisterOp], range: Range<usize>) -> Vec<RegisterOp> {
-        let mut part = part.to_vec();
-        part.drain(range);
+    pub(super) fn remove_with_dependents(
+        &self,
+        subset: &[RegisterOp],
+        range: Range<usize>,
+    ) -> Vec<RegisterOp> {
+        let mut subset = subset.to_vec();
+        subset.drain(range);
         loop {
-            let is_in_part =
-                |op: &RegisterOp| part.binary_search_by_key(&op.id, |member| member.id).is_ok();
+            let is_in_subset =
+                |op: &RegisterOp| subset.binary_search_by_key(&op.id, |member| member.id).is_ok();
             // Only the values that the subset observes matter, so a small subset takes little time.
-            let observed = SortedSet::of_many(part.iter().filter_map(|op| op.effect.observed()));
+            let observed = SortedSet::of_many(subset.iter().filter_map(|op| op.effect.observed()));
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();
-            let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_part(op)), &part);
+            let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_subset(op)), &subset);
             let is_unsupported = |op: &RegisterOp| {
-                omitted.may_explain(op) || self.origin(op).is_some_and(|origin| !is_in_part(origin))
+                omitted.may_explain(op)
+                    || self.source_update(op).is_some_and(|source| !is_in_subset(source))
             };
-            let rest: Vec<RegisterOp> =
-                part.iter().filter(|op| !is_unsupported(op)).copied().collect();
-            if rest.len() == part.len() {
-                return part;
+            let supported: Vec<RegisterOp> =
+                subset.iter().filter(|op| !is_unsupported(op)).copied().collect();
+            if supported.len() == subset.len() {
+                return subset;
             }
-            part = rest;
+            subset = supported;
         }
     }
 
     /// Returns the update that a subset must contain to show where an operation's value came from. This is the last
     /// update of that value that began before the operation returned, or else the first later update.
-    fn origin(&self, op: &RegisterOp) -> Option<&RegisterOp> {
+    fn source_update(&self, op: &RegisterOp) -> Option<&RegisterOp> {
         let updates = self.updates.get(&op.effect.observed()?)?;
-        let before = updates.partition_point(|update| update.invoked < op.returned);
-        let before = updates[..before].iter().rev().find(|update| update.id != op.id);
-        before.or_else(|| updates.iter().find(|update| update.id != op.id))
+        let begun_count = updates.partition_point(|update| update.invoked < op.returned);
+        let last_begun = updates[..begun_count].iter().rev().find(|update| update.id != op.id);
+        last_begun.or_else(|| updates.iter().find(|update| update.id != op.id))
     }
 }
 
@@ -164,17 +169,20 @@ impl UpdateIndex {
 struct OmittedUpdates(BTreeMap<ValueId, Vec<(u32, u32)>>);
 
 impl OmittedUpdates {
-    fn new<'ops>(gone: impl Iterator<Item = &'ops RegisterOp>, part: &[RegisterOp]) -> Self {
+    fn new<'ops>(
+        omitted_updates: impl Iterator<Item = &'ops RegisterOp>,
+        subset: &[RegisterOp],
+    ) -> Self {
         // For each index in the subset, the earliest return of a successful update at that index or later.
-        let mut first_ends = vec![u32::MAX; part.len() + 1];
-        for (index, op) in part.iter().enumerate().rev() {
+        let mut first_ends = vec![u32::MAX; subset.len() + 1];
+        for (index, op) in subset.iter().enumerate().rev() {
             let end = if op.effect.written().is_some() { op.returned } else { u32::MAX };
             first_ends[index] = end.min(first_ends[index + 1]);
         }
         let mut omitted: BTreeMap<ValueId, Vec<(u32, u32)>> = BTreeMap::new();
-        for op in gone {
+        for op in omitted_updates {
             let Some(value) = op.effect.written() else { continue };
-            let next = part.partition_point(|later| later.invoked <= op.returned);
+            let next = subset.partition_point(|later| later.invoked <= op.returned);
             let updates = omitted.entry(value).or_default();
             let until = updates.last().map_or(0, |(_, until)| *until);
             updates.push((op.invoked, until.max(first_ends[next])));
@@ -186,8 +194,8 @@ impl OmittedUpdates {
     fn may_explain(&self, op: &RegisterOp) -> bool {
         let updates = op.effect.observed().and_then(|value| self.0.get(&value));
         updates.is_some_and(|updates| {
-            let before = updates.partition_point(|(invoked, _)| *invoked < op.returned);
-            before.checked_sub(1).is_some_and(|index| updates[index].1 > op.invoked)
+            let begun_count = updates.partition_point(|(invoked, _)| *invoked < op.returned);
+            begun_count.checked_sub(1).is_some_and(|index| updates[index].1 > op.invoked)
         })
     }
 }
@@ -199,7 +207,7 @@ pub(super) fn count_values(ops: &[RegisterOp]) -> usize {
 }
 
 /// Returns the chosen operations and, transitively, every update that wrote a value that they observe.
-pub(super) fn closure(
+pub(super) fn with_source_updates(
     ops: &[RegisterOp],
     is_chosen: impl Fn(&RegisterOp) -> bool,
 ) -> Vec<RegisterOp> {
@@ -210,12 +218,12 @@ pub(super) fn closure(
             writers[value as usize].push(index);
         }
     }
-    let mut open: Vec<usize> = (0..ops.len()).filter(|&index| chosen[index]).collect();
-    while let Some(index) = open.pop() {
+    let mut pending: Vec<usize> = (0..ops.len()).filter(|&index| chosen[index]).collect();
+    while let Some(index) = pending.pop() {
         let Some(value) = ops[index].effect.observed() else { continue };
         for writer in std::mem::take(&mut writers[value as usize]) {
             if !std::mem::replace(&mut chosen[writer], true) {
-                open.push(writer);
+                pending.push(writer);
             }
         }
     }

@@ -98,7 +98,7 @@ impl<'ops> Remaining<'ops> {
     }
 
     /// Whether a remaining operation finds a value, or may find it.
-    pub(super) fn is_found(&self, value: ValueId) -> bool {
+    pub(super) fn is_observed(&self, value: ValueId) -> bool {
         self.values[value as usize].readers_left > 0
     }
 

@@ -51,27 +51,27 @@ pub(super) struct DeadEnd {
 }
 
 /// The maximum number of operations for which the furthest order is recorded.
-const FEW: usize = 64;
+const MAX_RECORDED_OPS: usize = 64;
 
 /// Searches for an order that explains all results.
-pub(super) fn search(ops: &[RegisterOp], meter: &mut SearchBudget) -> SearchOutcome {
-    search_with(ops, true, meter)
+pub(super) fn search(ops: &[RegisterOp], budget: &mut SearchBudget) -> SearchOutcome {
+    search_with(ops, true, budget)
 }
 
 /// Searches without looking ahead, to find the order that gets furthest. Looking ahead would abandon that order before
 /// it reaches the operation that fails. Use this only for a few operations.
-pub(super) fn furthest(ops: &[RegisterOp], meter: &mut SearchBudget) -> SearchOutcome {
-    search_with(ops, false, meter)
+pub(super) fn search_furthest(ops: &[RegisterOp], budget: &mut SearchBudget) -> SearchOutcome {
+    search_with(ops, false, budget)
 }
 
-fn search_with(ops: &[RegisterOp], looks_ahead: bool, meter: &mut SearchBudget) -> SearchOutcome {
+fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget) -> SearchOutcome {
     let observed = SortedSet::of_many(ops.iter().filter_map(|op| op.effect.observed()));
-    meter.forget();
-    let is_seen =
+    budget.release_memory();
+    let is_observed =
         |op: &RegisterOp| op.effect.written().is_none_or(|value| observed.contains(&value));
     let ops: Vec<RegisterOp> =
-        ops.iter().filter(|op| op.is_certain() || is_seen(op)).copied().collect();
-    Search::new(&ops, looks_ahead).run(meter)
+        ops.iter().filter(|op| op.is_certain() || is_observed(op)).copied().collect();
+    Search::new(&ops, looks_ahead).run(budget)
 }
 
 /// The head of the linked list. The invocation of operation `i` is entry `2 * i + 1`, and its return is entry
@@ -90,11 +90,11 @@ const fn return_entry(op: usize) -> usize {
 struct Choice {
     op: usize,
     /// The register's value before the update.
-    value: ValueId,
+    previous_value: ValueId,
     /// Whether an operation still had to observe that value.
-    owed: bool,
+    needed_observer: bool,
     /// The number of operations that were taken before the update.
-    taken: usize,
+    taken_count: usize,
 }
 
 /// Among equal updates that may come next, the update that returns first.
@@ -109,35 +109,35 @@ struct Search<'ops> {
     ops: &'ops [RegisterOp],
     looks_ahead: bool,
     /// The operations that are not taken yet.
-    left: Remaining<'ops>,
+    remaining: Remaining<'ops>,
     /// For each entry of the linked list, the next entry.
     next: Vec<usize>,
     previous: Vec<usize>,
     /// For each operation, a number that identifies its effect. Equal updates have the same kind.
-    kind: Vec<usize>,
+    kind_of: Vec<usize>,
     /// For each kind, the update that returns first among the updates that may come next.
-    first: Vec<FirstOfKind>,
+    first_of_kind: Vec<FirstOfKind>,
     /// The number of times that the first update of each kind has been determined.
     round: u64,
     /// For each operation, its index in one of the two bit sets below.
-    bit: Vec<usize>,
+    bit_index: Vec<usize>,
     /// A bit set of the taken operations that certainly took effect.
-    done: Vec<u64>,
+    taken_certain: Vec<u64>,
     /// The number of leading words of that bit set in which every bit is set.
-    full: usize,
+    full_prefix_length: usize,
     /// A bit set of the taken operations whose outcome is unknown.
-    unsure: Vec<u64>,
+    taken_uncertain: Vec<u64>,
     /// The taken operations, in order.
     taken: Vec<usize>,
     /// The number of operations that certainly took effect.
-    certain: usize,
+    certain_count: usize,
     /// The number of those operations that are not taken yet.
-    certain_left: usize,
+    certain_remaining: usize,
     /// The register's current value.
     value: ValueId,
     /// Whether an update of unknown outcome wrote the current value, and no operation has observed the value yet.
-    owed: bool,
-    seen: BTreeSet<Box<[u64]>>,
+    needs_observer: bool,
+    visited_states: BTreeSet<Box<[u64]>>,
     furthest: DeadEnd,
 }
 
@@ -145,18 +145,18 @@ impl<'ops> Search<'ops> {
     fn new(ops: &'ops [RegisterOp], looks_ahead: bool) -> Self {
         let mut events: Vec<(u32, usize)> = Vec::with_capacity(2 * ops.len());
         let mut counts = [0, 0];
-        let mut bit = Vec::with_capacity(ops.len());
+        let mut bit_index = Vec::with_capacity(ops.len());
         let mut kinds = BTreeMap::new();
-        let mut kind = Vec::with_capacity(ops.len());
+        let mut kind_of = Vec::with_capacity(ops.len());
         for (index, op) in ops.iter().enumerate() {
             events.push((op.invoked, call_entry(index)));
             if op.is_certain() {
                 events.push((op.returned, return_entry(index)));
             }
             let next = kinds.len();
-            kind.push(*kinds.entry(op.effect).or_insert(next));
+            kind_of.push(*kinds.entry(op.effect).or_insert(next));
             let count = &mut counts[usize::from(!op.is_certain())];
-            bit.push(*count);
+            bit_index.push(*count);
             *count += 1;
         }
         sort_by(&mut events, Ord::cmp);
@@ -171,58 +171,58 @@ impl<'ops> Search<'ops> {
         Self {
             ops,
             looks_ahead,
-            left: Remaining::new(ops),
+            remaining: Remaining::new(ops),
             next,
             previous,
-            kind,
-            first: vec![FirstOfKind::default(); kinds.len()],
+            kind_of,
+            first_of_kind: vec![FirstOfKind::default(); kinds.len()],
             round: 0,
-            bit,
-            done: vec![0; counts[0].div_ceil(64)],
-            full: 0,
-            unsure: vec![0; counts[1].div_ceil(64)],
+            bit_index,
+            taken_certain: vec![0; counts[0].div_ceil(64)],
+            full_prefix_length: 0,
+            taken_uncertain: vec![0; counts[1].div_ceil(64)],
             taken: Vec::new(),
-            certain: counts[0],
-            certain_left: counts[0],
+            certain_count: counts[0],
+            certain_remaining: counts[0],
             value: INITIAL,
-            owed: false,
-            seen: BTreeSet::new(),
+            needs_observer: false,
+            visited_states: BTreeSet::new(),
             furthest: DeadEnd::default(),
         }
     }
 
-    fn run(mut self, meter: &mut SearchBudget) -> SearchOutcome {
+    fn run(mut self, budget: &mut SearchBudget) -> SearchOutcome {
         let mut choices: Vec<Choice> = Vec::new();
-        if let Err(exhausted) = self.take_what_is_free(meter) {
+        if let Err(exhausted) = self.take_forced_ops(budget) {
             return SearchOutcome::Exhausted(exhausted);
         }
         let mut entry = self.begin_choice();
-        while self.certain_left > 0 {
-            if let Err(exhausted) = meter.step() {
+        while self.certain_remaining > 0 {
+            if let Err(exhausted) = budget.step() {
                 return SearchOutcome::Exhausted(exhausted);
             }
             if entry != HEAD && entry % 2 == 1 {
                 let op = entry / 2;
-                if !self.may_come(op) {
+                if !self.may_come_next(op) {
                     entry = self.next[entry];
                     continue;
                 }
-                match self.choose(op, meter) {
+                match self.choose(op, budget) {
                     Ok((choice, true)) => {
                         choices.push(choice);
                         entry = self.begin_choice();
                     }
                     Ok((choice, false)) => {
-                        self.take_back(&choice);
+                        self.undo(&choice);
                         entry = self.next[entry];
                     }
                     Err(exhausted) => return SearchOutcome::Exhausted(exhausted),
                 }
                 continue;
             }
-            self.note_return(entry);
+            self.record_dead_end(entry);
             let Some(choice) = choices.pop() else { return SearchOutcome::DeadEnd(self.furthest) };
-            self.take_back(&choice);
+            self.undo(&choice);
             self.begin_choice();
             entry = self.next[call_entry(choice.op)];
         }
@@ -236,7 +236,7 @@ impl<'ops> Search<'ops> {
         let mut entry = self.next[HEAD];
         while entry != HEAD && entry % 2 == 1 {
             let op = entry / 2;
-            let first = &mut self.first[self.kind[op]];
+            let first = &mut self.first_of_kind[self.kind_of[op]];
             // Updates of unknown outcome tie, so the update that began first stays.
             if first.round < self.round || self.ops[op].returned < self.ops[first.op].returned {
                 *first = FirstOfKind { round: self.round, op };
@@ -247,114 +247,126 @@ impl<'ops> Search<'ops> {
     }
 
     /// Whether an update whose invocation is before the first return may come next.
-    fn may_come(&self, op: usize) -> bool {
+    fn may_come_next(&self, op: usize) -> bool {
         let fits = match self.ops[op].effect {
             Effect::Read(_) => false,
-            Effect::Write(_) => !self.owed,
+            Effect::Write(_) => !self.needs_observer,
             Effect::Cas(from, _) => from == self.value,
         };
-        fits && self.first[self.kind[op]].op == op && (!self.looks_ahead || self.is_promising(op))
+        fits && self.first_of_kind[self.kind_of[op]].op == op
+            && (!self.looks_ahead || self.passes_lookahead(op))
     }
 
     /// Whether the remaining operations can still observe their values if this update is taken.
-    fn is_promising(&self, op: usize) -> bool {
+    fn passes_lookahead(&self, op: usize) -> bool {
         let Some(written) = self.ops[op].effect.written() else { return true };
-        (written == self.value || self.left.may_overwrite(self.value, op))
-            && (self.ops[op].is_certain() || self.left.is_found(written))
+        (written == self.value || self.remaining.may_overwrite(self.value, op))
+            && (self.ops[op].is_certain() || self.remaining.is_observed(written))
     }
 
     /// Whether an operation is a successful write that replaces one unobserved value with another unobserved value.
-    fn is_idle(&self, op: RegisterOp) -> bool {
-        let is_over = |value: ValueId| !self.left.is_found(value);
+    fn is_unobserved_write(&self, op: RegisterOp) -> bool {
+        let is_unobserved = |value: ValueId| !self.remaining.is_observed(value);
         match op.effect {
-            Effect::Write(value) => op.is_certain() && is_over(value) && is_over(self.value),
+            Effect::Write(value) => {
+                op.is_certain() && is_unobserved(value) && is_unobserved(self.value)
+            }
             Effect::Read(_) | Effect::Cas(..) => false,
         }
     }
 
     /// Takes an update, and then all operations that need no choice. Also returns whether the resulting state is new.
-    fn choose(&mut self, op: usize, meter: &mut SearchBudget) -> Result<(Choice, bool), Exhausted> {
-        let choice = Choice { op, value: self.value, owed: self.owed, taken: self.taken.len() };
-        self.lift(op);
+    fn choose(
+        &mut self,
+        op: usize,
+        budget: &mut SearchBudget,
+    ) -> Result<(Choice, bool), Exhausted> {
+        let choice = Choice {
+            op,
+            previous_value: self.value,
+            needed_observer: self.needs_observer,
+            taken_count: self.taken.len(),
+        };
+        self.take(op);
         self.value = self.ops[op].effect.written().unwrap_or(self.value);
-        self.owed = !self.ops[op].is_certain();
-        self.take_what_is_free(meter)?;
-        let state = self.state();
+        self.needs_observer = !self.ops[op].is_certain();
+        self.take_forced_ops(budget)?;
+        let state = self.packed_state();
         let size = state.len();
-        let is_new = self.seen.insert(state);
+        let is_new = self.visited_states.insert(state);
         if is_new {
-            meter.remember(size)?;
+            budget.spend_memory(size)?;
         }
         Ok((choice, is_new))
     }
 
     /// Takes the operations that need no choice: reads of the current value, and writes that no operation observes.
-    fn take_what_is_free(&mut self, meter: &mut SearchBudget) -> Result<(), Exhausted> {
+    fn take_forced_ops(&mut self, budget: &mut SearchBudget) -> Result<(), Exhausted> {
         loop {
-            let before = self.taken.len();
-            self.pass(meter)?;
+            let taken_before = self.taken.len();
+            self.take_forced_ops_once(budget)?;
             // Repeat, because a read that was just taken may have been the last observer of the current value.
-            if !self.looks_ahead || self.taken.len() == before {
+            if !self.looks_ahead || self.taken.len() == taken_before {
                 return Ok(());
             }
         }
     }
 
-    fn pass(&mut self, meter: &mut SearchBudget) -> Result<(), Exhausted> {
+    fn take_forced_ops_once(&mut self, budget: &mut SearchBudget) -> Result<(), Exhausted> {
         let mut entry = self.next[HEAD];
         while entry != HEAD && entry % 2 == 1 {
-            meter.step()?;
+            budget.step()?;
             let op = self.ops[entry / 2];
             if op.effect == Effect::Read(self.value) {
-                self.lift(entry / 2);
-                self.owed = false;
-            } else if self.looks_ahead && self.is_idle(op) {
-                self.lift(entry / 2);
+                self.take(entry / 2);
+                self.needs_observer = false;
+            } else if self.looks_ahead && self.is_unobserved_write(op) {
+                self.take(entry / 2);
                 self.value = op.effect.written().unwrap_or(self.value);
             }
             // A removed entry still links to its successor, but that may be its own return, which is removed too.
             entry = self.next[entry];
-            while entry != HEAD && self.left.is_taken((entry - 1) / 2) {
+            while entry != HEAD && self.remaining.is_taken((entry - 1) / 2) {
                 entry = self.next[entry];
             }
         }
         Ok(())
     }
 
-    fn lift(&mut self, op: usize) {
+    fn take(&mut self, op: usize) {
         self.unlink(call_entry(op));
-        self.left.take(op);
+        self.remaining.take(op);
         self.taken.push(op);
-        let (word, mask) = (self.bit[op] / 64, 1 << (self.bit[op] % 64));
+        let (word, mask) = (self.bit_index[op] / 64, 1 << (self.bit_index[op] % 64));
         if self.ops[op].is_certain() {
             self.unlink(return_entry(op));
-            self.certain_left -= 1;
-            self.done[word] |= mask;
-            while self.done.get(self.full) == Some(&u64::MAX) {
-                self.full += 1;
+            self.certain_remaining -= 1;
+            self.taken_certain[word] |= mask;
+            while self.taken_certain.get(self.full_prefix_length) == Some(&u64::MAX) {
+                self.full_prefix_length += 1;
             }
         } else {
-            self.unsure[word] |= mask;
+            self.taken_uncertain[word] |= mask;
         }
     }
 
     /// Undoes a choice. The operations are put back in reverse order, which restores the links of the list.
-    fn take_back(&mut self, choice: &Choice) {
-        while self.taken.len() > choice.taken {
+    fn undo(&mut self, choice: &Choice) {
+        while self.taken.len() > choice.taken_count {
             let Some(op) = self.taken.pop() else { break };
-            let (word, mask) = (self.bit[op] / 64, 1 << (self.bit[op] % 64));
+            let (word, mask) = (self.bit_index[op] / 64, 1 << (self.bit_index[op] % 64));
             if self.ops[op].is_certain() {
                 self.relink(return_entry(op));
-                self.certain_left += 1;
-                self.done[word] &= !mask;
-                self.full = self.full.min(word);
+                self.certain_remaining += 1;
+                self.taken_certain[word] &= !mask;
+                self.full_prefix_length = self.full_prefix_length.min(word);
             } else {
-                self.unsure[word] &= !mask;
+                self.taken_uncertain[word] &= !mask;
             }
             self.relink(call_entry(op));
-            self.left.put_back(op);
+            self.remaining.put_back(op);
         }
-        (self.value, self.owed) = (choice.value, choice.owed);
+        (self.value, self.needs_observer) = (choice.previous_value, choice.needed_observer);
     }
 
     fn unlink(&mut self, entry: usize) {
@@ -372,28 +384,35 @@ impl<'ops> Search<'ops> {
     /// Packs the state that the rest of the search depends on: the taken operations, and the current value if a
     /// remaining operation observes it. Leading full words and trailing empty words of the bit set are left out, so
     /// that a state of a long history is no larger than a state of a short history.
-    fn state(&self) -> Box<[u64]> {
-        let total = self.certain - self.certain_left;
-        let mut counted = self.full * 64;
-        let significant_bits = self.done[self.full..].iter().take_while(|word| {
-            let is_needed = counted < total;
-            counted += word.count_ones() as usize;
-            is_needed
-        });
+    fn packed_state(&self) -> Box<[u64]> {
+        let taken_count = self.certain_count - self.certain_remaining;
+        let mut counted = self.full_prefix_length * 64;
+        let significant_bits =
+            self.taken_certain[self.full_prefix_length..].iter().take_while(|word| {
+                let is_needed = counted < taken_count;
+                counted += word.count_ones() as usize;
+                is_needed
+            });
         let significant_bits: Vec<u64> = significant_bits.copied().collect();
-        let is_over = self.looks_ahead && !self.left.is_found(self.value);
-        let value =
-            if is_over { u64::MAX } else { u64::from(self.value) << 1 | u64::from(self.owed) };
-        let head = [value, self.full as u64];
-        head.into_iter().chain(self.unsure.iter().copied()).chain(significant_bits).collect()
+        let is_unobserved = self.looks_ahead && !self.remaining.is_observed(self.value);
+        let value = if is_unobserved {
+            u64::MAX
+        } else {
+            u64::from(self.value) << 1 | u64::from(self.needs_observer)
+        };
+        let head = [value, self.full_prefix_length as u64];
+        head.into_iter()
+            .chain(self.taken_uncertain.iter().copied())
+            .chain(significant_bits)
+            .collect()
     }
 
     /// Records the current order if it got further than any earlier order. `entry` is the return that blocks it.
-    fn note_return(&mut self, entry: usize) {
+    fn record_dead_end(&mut self, entry: usize) {
         let Some(op) = entry.checked_sub(1).map(|index| self.ops[index / 2]) else { return };
         if op.returned > self.furthest.position {
             self.furthest.position = op.returned;
-            if self.ops.len() <= FEW {
+            if self.ops.len() <= MAX_RECORDED_OPS {
                 self.furthest.order = self.taken.iter().map(|&op| self.ops[op]).collect();
             }
         }

@@ -70,20 +70,20 @@ impl RegisterWitness {
     pub(super) fn new<K: PartialEq, V: Ord + Display>(
         history: &History<K, V>,
         initial: &V,
-        whole: &UpdateIndex,
+        all_updates: &UpdateIndex,
         ops: &[RegisterOp],
         is_minimal: bool,
         limits: SearchLimits,
     ) -> Self {
-        let explainer = WitnessText { history, initial, whole };
-        let clash = if zones::applies(ops) { zones::explain(ops) } else { None };
-        let (contradiction, why) = match clash {
-            Some(ZoneConflict::NeverWritten { read }) => explainer.never_written(read),
+        let explainer = WitnessExplainer { history, initial, all_updates };
+        let conflict = if zones::applies(ops) { zones::explain(ops) } else { None };
+        let (contradiction, why) = match conflict {
+            Some(ZoneConflict::NeverWritten { read }) => explainer.explain_never_written(read),
             Some(ZoneConflict::BeforeItsWrite { read, write }) => {
-                explainer.before_its_write(read, write)
+                explainer.explain_read_before_write(read, write)
             }
             Some(ZoneConflict::Cycle(pair)) => explainer.explain_cycle(pair),
-            None => explainer.no_order(ops, limits),
+            None => explainer.explain_no_order(ops, limits),
         };
         let operations = ops.iter().map(|op| op.id).collect();
         Self { operations, contradiction, why, is_minimal }
@@ -91,19 +91,19 @@ impl RegisterWitness {
 }
 
 /// The data needed to explain a witness in English.
-struct WitnessText<'history, K, V> {
+struct WitnessExplainer<'history, K, V> {
     history: &'history History<K, V>,
     initial: &'history V,
-    whole: &'history UpdateIndex,
+    all_updates: &'history UpdateIndex,
 }
 
-impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
-    fn name(&self, id: OperationId) -> String {
+impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
+    fn describe(&self, id: OperationId) -> String {
         self.history.describe(id)
     }
 
     /// Returns the text of the value that an operation wrote or found.
-    fn value(&self, id: OperationId) -> String {
+    fn value_text(&self, id: OperationId) -> String {
         let call = &self.history.operations()[id.0 as usize].call;
         call.written().or(call.observed()).map_or_else(String::new, ToString::to_string)
     }
@@ -111,42 +111,46 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
     /// Whether the value that an operation wrote or found was written only once.
     fn is_unique(&self, op: RegisterOp) -> bool {
         let value = op.effect.written().or(op.effect.observed());
-        value.is_none_or(|value| self.whole.times_written(value) < 2)
+        value.is_none_or(|value| self.all_updates.times_written(value) < 2)
     }
 
-    fn never_written(&self, read: RegisterOp) -> (Contradiction, String) {
+    fn explain_never_written(&self, read: RegisterOp) -> (Contradiction, String) {
         let operation = &self.history.operations()[read.id.0 as usize];
-        let wrote = |call: &Call<V>| {
+        let writes_the_value = |call: &Call<V>| {
             call.written().is_some_and(|value| Some(value) == operation.call.observed())
         };
         // A write that began after the read ended cannot be the source of its value, whether it failed or not.
-        let is_origin = |write: &Operation<K, V>| {
+        let is_failed_source = |write: &Operation<K, V>| {
             write.key == operation.key
                 && !write.may_count()
                 && write.invoked < operation.returned()
-                && wrote(&write.call)
+                && writes_the_value(&write.call)
         };
-        let mut all = self.history.operations().iter().zip(0..);
-        let failed = all.find(|(write, _)| is_origin(write));
+        let mut operations = self.history.operations().iter().zip(0..);
+        let failed = operations.find(|(write, _)| is_failed_source(write));
         let failed = failed.map(|(_, number)| OperationId(number));
-        let name = self.name(read.id);
+        let name = self.describe(read.id);
         let why = match failed {
             None => format!("{name} returned a value that was never written"),
             Some(id) => {
                 format!(
                     "{name} returned a value that only {} wrote, and that write failed",
-                    self.name(id)
+                    self.describe(id)
                 )
             }
         };
         (Contradiction::NeverWritten { read: read.id, failed }, why)
     }
 
-    fn before_its_write(&self, read: RegisterOp, write: RegisterOp) -> (Contradiction, String) {
+    fn explain_read_before_write(
+        &self,
+        read: RegisterOp,
+        write: RegisterOp,
+    ) -> (Contradiction, String) {
         let why = format!(
             "{} ended before {} began, and {}",
-            self.name(read.id),
-            self.name(write.id),
+            self.describe(read.id),
+            self.describe(write.id),
             if self.is_unique(write) {
                 "no other operation wrote that value"
             } else {
@@ -159,38 +163,42 @@ impl<K: PartialEq, V: Ord + Display> WitnessText<'_, K, V> {
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
         let (first, then) = (pair.first.map(|op| op.id), pair.then.id);
         let (second, again) = (pair.second.id, pair.again.id);
-        let (one, other) = (self.value(again), self.value(then));
+        let (value_a, value_b) = (self.value_text(again), self.value_text(then));
         let beginning = first.map_or_else(
-            || format!("the register began with {one}"),
-            |first| format!("{} ended before {} began", self.name(first), self.name(then)),
+            || format!("the register began with {value_a}"),
+            |first| format!("{} ended before {} began", self.describe(first), self.describe(then)),
         );
-        let unique = if self.is_unique(pair.then) && self.is_unique(pair.again) {
+        let uniqueness_clause = if self.is_unique(pair.then) && self.is_unique(pair.again) {
             "each was written only once"
         } else {
             "no other write of either explains it"
         };
         let why = format!(
-            "{beginning}, so {one} came before {other}; {} ended before {} began, so {other} came \
-             before {one}; and {unique}",
-            self.name(second),
-            self.name(again)
+            "{beginning}, so {value_a} came before {value_b}; {} ended before {} began, so {value_b} came \
+             before {value_a}; and {uniqueness_clause}",
+            self.describe(second),
+            self.describe(again)
         );
         (Contradiction::TwoOrders { first, then, second, again }, why)
     }
 
-    fn no_order(&self, ops: &[RegisterOp], limits: SearchLimits) -> (Contradiction, String) {
+    fn explain_no_order(
+        &self,
+        ops: &[RegisterOp],
+        limits: SearchLimits,
+    ) -> (Contradiction, String) {
         let SearchOutcome::DeadEnd(furthest) =
-            search::furthest(ops, &mut SearchBudget::new(limits))
+            search::search_furthest(ops, &mut SearchBudget::new(limits))
         else {
             let why = format!("no order explains these {} operations", ops.len());
             return (Contradiction::NoOrder { order: Vec::new(), stuck: None }, why);
         };
         let stuck = ops.iter().find(|op| op.returned == furthest.position).map(|op| op.id);
         let order: Vec<OperationId> = furthest.order.iter().map(|op| op.id).collect();
-        let last = order.iter().rev().find_map(|id| self.history.get(*id)?.call.written());
-        let value = last.unwrap_or(self.initial);
-        let names: Vec<String> = order.iter().map(|id| self.name(*id)).collect();
-        let next = stuck.map_or_else(String::new, |id| self.name(id));
+        let last_written = order.iter().rev().find_map(|id| self.history.get(*id)?.call.written());
+        let value = last_written.unwrap_or(self.initial);
+        let names: Vec<String> = order.iter().map(|id| self.describe(*id)).collect();
+        let next = stuck.map_or_else(String::new, |id| self.describe(id));
         let why = if names.is_empty() {
             format!("the register began with {value}, and {next} cannot come first")
         } else {

@@ -51,26 +51,26 @@ pub(super) struct ZonePair {
 /// Whether the zone check can decide these operations: there is no cas, and no value was written twice. The initial
 /// value counts as written once.
 pub(super) fn applies(ops: &[RegisterOp]) -> bool {
-    apart(ops).into_iter().all(|is_apart| is_apart)
+    unique_values(ops).into_iter().all(|is_unique| is_unique)
 }
 
 /// Returns, for each value, whether it was written at most once and never by a cas. The initial value counts as written
 /// once.
-fn apart(ops: &[RegisterOp]) -> Vec<bool> {
-    let mut is_apart = vec![true; count_values(ops)];
-    let mut is_written = vec![false; is_apart.len()];
+fn unique_values(ops: &[RegisterOp]) -> Vec<bool> {
+    let mut is_unique = vec![true; count_values(ops)];
+    let mut is_written = vec![false; is_unique.len()];
     is_written[INITIAL as usize] = true;
     for op in ops {
         match op.effect {
             Effect::Read(_) => {}
             Effect::Write(value) => {
-                let again = std::mem::replace(&mut is_written[value as usize], true);
-                is_apart[value as usize] &= !again;
+                let was_written = std::mem::replace(&mut is_written[value as usize], true);
+                is_unique[value as usize] &= !was_written;
             }
-            Effect::Cas(_, value) => is_apart[value as usize] = false,
+            Effect::Cas(_, value) => is_unique[value as usize] = false,
         }
     }
-    is_apart
+    is_unique
 }
 
 /// A write and the reads of its value.
@@ -93,17 +93,17 @@ impl Cluster {
     }
 
     /// Returns the position by which the value had certainly been written.
-    fn end(&self) -> u32 {
+    fn first_end(&self) -> u32 {
         if self.is_initial { 0 } else { self.first_to_end.map_or(u32::MAX, |op| op.returned) }
     }
 
     /// Returns the position until which the value had certainly not been overwritten.
-    fn begin(&self) -> u32 {
+    fn last_begin(&self) -> u32 {
         self.last_to_begin.map_or(0, |op| op.invoked)
     }
 
     fn is_forward(&self) -> bool {
-        self.end() < self.begin()
+        self.first_end() < self.last_begin()
     }
 
     /// Lists the operations that bound the zone, and the write.
@@ -118,26 +118,27 @@ impl Cluster {
 pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let clusters = match clusters(ops) {
         Ok(clusters) => clusters,
-        Err(clash) => return Some(clash),
+        Err(conflict) => return Some(conflict),
     };
     let mut forward: Vec<&Cluster> =
         clusters.iter().filter(|cluster| cluster.is_forward()).collect();
-    sort_by_key(&mut forward, |cluster| cluster.end());
-    let overlapping = forward.windows(2).filter(|pair| pair[1].end() < pair[0].begin());
-    let mut clashes: Vec<Vec<RegisterOp>> =
-        overlapping.map(|pair| union(pair[0], pair[1])).collect();
-    if clashes.is_empty() {
+    sort_by_key(&mut forward, |cluster| cluster.first_end());
+    let overlapping = forward.windows(2).filter(|pair| pair[1].first_end() < pair[0].last_begin());
+    let mut conflicts: Vec<Vec<RegisterOp>> =
+        overlapping.map(|pair| bounding_ops(pair[0], pair[1])).collect();
+    if conflicts.is_empty() {
         // The forward zones are disjoint, so a backward zone can lie only within the last forward zone that begins
         // before it.
         for inner in clusters.iter().filter(|cluster| !cluster.is_forward()) {
-            let after = forward.partition_point(|outer| outer.end() < inner.begin());
-            let outer = after.checked_sub(1).map(|index| forward[index]);
-            if let Some(outer) = outer.filter(|outer| inner.end() < outer.begin()) {
-                clashes.push(union(outer, inner));
+            let begun_count =
+                forward.partition_point(|outer| outer.first_end() < inner.last_begin());
+            let outer = begun_count.checked_sub(1).map(|index| forward[index]);
+            if let Some(outer) = outer.filter(|outer| inner.first_end() < outer.last_begin()) {
+                conflicts.push(bounding_ops(outer, inner));
             }
         }
     }
-    clashes.into_iter().min_by_key(Vec::len)
+    conflicts.into_iter().min_by_key(Vec::len)
 }
 
 /// Groups operations into clusters, by value. If a read has no write, or ended before its write began, returns the
@@ -164,7 +165,7 @@ fn clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterOp>> {
     Ok(clusters)
 }
 
-fn union(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
+fn bounding_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
     let mut ops: Vec<RegisterOp> = a.bounds().chain(b.bounds()).collect();
     sort_few_by_key(&mut ops, |op| op.id);
     ops.dedup();
@@ -177,13 +178,13 @@ fn union(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
 /// The operations on those values must be linearizable by themselves: if all other operations are removed from a valid
 /// order, each read still follows its write. So a contradiction among them is a violation of the whole history. Finding
 /// no contradiction proves nothing.
-pub(super) fn refute(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
-    let is_apart = apart(ops);
-    let concerns = |op: &&RegisterOp| {
+pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
+    let is_unique = unique_values(ops);
+    let has_unique_value = |op: &&RegisterOp| {
         let value = op.effect.written().or(op.effect.observed());
-        value.is_none_or(|value| is_apart[value as usize])
+        value.is_none_or(|value| is_unique[value as usize])
     };
-    check(&ops.iter().filter(concerns).copied().collect::<Vec<_>>())
+    check(&ops.iter().filter(has_unique_value).copied().collect::<Vec<_>>())
 }
 
 /// Classifies the contradiction in the few operations that [`check`] returned. In a pair, cluster A is the cluster
@@ -191,8 +192,8 @@ pub(super) fn refute(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
 pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
     let clusters = match clusters(ops) {
         Ok(clusters) => clusters,
-        Err(clash) => {
-            return match clash[..] {
+        Err(conflict) => {
+            return match conflict[..] {
                 [read] => Some(ZoneConflict::NeverWritten { read }),
                 [write, read] => Some(ZoneConflict::BeforeItsWrite { read, write }),
                 _ => None,
@@ -200,15 +201,18 @@ pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
         }
     };
     let mut order: Vec<ValueId> = (0..clusters.len() as ValueId).collect();
-    sort_by_key(&mut order, |&value| clusters[value as usize].end());
+    sort_by_key(&mut order, |&value| clusters[value as usize].first_end());
     for &a in &order {
         for &b in &order {
-            let (one, other) = (&clusters[a as usize], &clusters[b as usize]);
-            if a == b || one.end() >= other.begin() || other.end() >= one.begin() {
+            let (cluster_a, cluster_b) = (&clusters[a as usize], &clusters[b as usize]);
+            if a == b
+                || cluster_a.first_end() >= cluster_b.last_begin()
+                || cluster_b.first_end() >= cluster_a.last_begin()
+            {
                 continue;
             }
-            let first = if one.is_initial { None } else { one.first_to_end };
-            let parts = (other.last_to_begin, other.first_to_end, one.last_to_begin);
+            let first = if cluster_a.is_initial { None } else { cluster_a.first_to_end };
+            let parts = (cluster_b.last_to_begin, cluster_b.first_to_end, cluster_a.last_to_begin);
             if let (Some(then), Some(second), Some(again)) = parts {
                 return Some(ZoneConflict::Cycle(ZonePair { first, then, second, again }));
             }

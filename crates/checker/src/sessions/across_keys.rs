@@ -33,7 +33,7 @@ struct EarlierOp {
 
 /// A write that a session has seen, and the read that found it.
 #[derive(Clone, Copy)]
-struct Seen {
+struct SeenWrite {
     key: usize,
     write: SessionOp,
     read: OperationId,
@@ -81,7 +81,10 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
     }
 
     /// Returns the first read that is older than what its session had seen on another key.
-    pub(super) fn broken<V: Display>(&self, history: &History<K, V>) -> Option<SessionWitness<K>> {
+    pub(super) fn find_violation<V: Display>(
+        &self,
+        history: &History<K, V>,
+    ) -> Option<SessionWitness<K>> {
         let mut boundaries: Vec<(u32, usize, &SessionOp)> = Vec::new();
         for (index, (_, key)) in self.keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
@@ -91,7 +94,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         sort_by_key(&mut boundaries, |(position, ..)| *position);
         // The last writes of each other session that a session has seen, on two different keys: one of them is on
         // another key than the next read.
-        let mut seen: BTreeMap<u64, BTreeMap<u64, Vec<Seen>>> = BTreeMap::new();
+        let mut seen: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
         for (position, index, op) in boundaries {
             let seen = seen.entry(op.process).or_default();
             if position == op.invoked {
@@ -106,7 +109,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
             let write = op.read.and_then(|version| self.writers[index].get(&version));
             if let Some(&write) = write.filter(|write| write.process != op.process) {
                 let seen = seen.entry(write.process).or_default();
-                seen.push(Seen { key: index, write, read: op.id });
+                seen.push(SeenWrite { key: index, write, read: op.id });
                 sort_by_key(seen, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
                 let newest = seen[0].key;
                 let other = seen.iter().position(|seen_write| seen_write.key != newest);
@@ -120,11 +123,16 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
     }
 
     /// Returns what came before a write that a session has seen, if what it reads now is older.
-    fn older(&self, index: usize, op: &SessionOp, seen: &Seen) -> Option<(EarlierOp, Seen)> {
+    fn older(
+        &self,
+        index: usize,
+        op: &SessionOp,
+        seen: &SeenWrite,
+    ) -> Option<(EarlierOp, SeenWrite)> {
         let earlier = self.earlier.get(&(seen.write.process, index))?;
         let before = earlier.partition_point(|earlier_op| earlier_op.returned < seen.write.invoked);
         let earlier = earlier[..before].last()?;
-        let written = op.origin.or(self.keys[index].1.written[op.read? as usize])?;
+        let written = op.source_span.or(self.keys[index].1.write_spans[op.read? as usize])?;
         (written.end < earlier.began).then_some((*earlier, *seen))
     }
 
@@ -134,7 +142,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         index: usize,
         op: &SessionOp,
         earlier: EarlierOp,
-        seen: Seen,
+        seen: SeenWrite,
     ) -> SessionWitness<K> {
         let (key, other) = (self.keys[index].0, self.keys[seen.key].0);
         let name = |id: OperationId| history.describe(id);

@@ -5,7 +5,7 @@ use std::fmt::Display;
 
 use super::Guarantee;
 use super::versions::{INITIAL, KeyOps, SessionOp, VersionId};
-use super::without_version_order::{OrderingRule, origin, rules};
+use super::without_version_order::{OrderingRule, placeholder_write, rules};
 use crate::{History, OperationId};
 
 /// A constraint: one version is no newer than another one, for a reason.
@@ -33,7 +33,7 @@ struct Subject {
 }
 
 /// Describes a cycle of constraints, one after the other. The operations must be few.
-pub(super) fn cycle<K, V: Ord + Display>(
+pub(super) fn describe_cycle<K, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
     key: &KeyOps,
@@ -82,7 +82,7 @@ pub(super) fn cycle<K, V: Ord + Display>(
         }
     };
     let edges = edges(ops, guarantee);
-    shortest(key, &edges, guarantee)
+    shortest_cycle(key, &edges, guarantee)
         .iter()
         .map(|edge| sentence(edge))
         .collect::<Vec<_>>()
@@ -102,14 +102,14 @@ fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
     }
     for rule in rules(guarantee) {
         let own = ops.iter().map(|op| (*op, false));
-        let origins = ops.iter().filter_map(origin).map(|op| (op, true));
+        let origins = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
         let all: Vec<(SessionOp, bool)> =
             if rule == OrderingRule::Time { own.chain(origins).collect() } else { own.collect() };
         for (earlier, is_origin) in &all {
             let one = Subject { id: earlier.id, is_origin: *is_origin };
             for (later, is_origin) in &all {
                 let other = Subject { id: later.id, is_origin: *is_origin };
-                if let Some((older, newer)) = rule.pair(earlier, later) {
+                if let Some((older, newer)) = rule.ordered_versions(earlier, later) {
                     edges.push(Constraint {
                         older,
                         newer,
@@ -124,7 +124,7 @@ fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
 }
 
 /// Returns the shortest cycle that begins with a constraint of the guarantee itself.
-fn shortest<'edges>(
+fn shortest_cycle<'edges>(
     key: &KeyOps,
     edges: &'edges [Constraint],
     guarantee: Guarantee,

@@ -61,7 +61,7 @@ use crate::register::{self, SearchLimits, Verdict};
 use crate::{Call, Completion, History, OperationId};
 
 use across_keys::AcrossKeys;
-use versions::{Doubt, KeyOps, SessionOp, SourceAssumption};
+use versions::{Ambiguity, KeyOps, SessionOp, SourceAssumption};
 pub use with_version_order::check_with_version_order;
 
 /// One of the four guarantees.
@@ -97,7 +97,7 @@ impl Guarantee {
     }
 
     /// The guarantee relates an earlier and a later operation. Returns whether each of the two is a write.
-    const fn is_about_writes(self) -> (bool, bool) {
+    const fn pair_is_write(self) -> (bool, bool) {
         match self {
             Self::ReadYourWrites => (true, false),
             Self::MonotonicReads => (false, false),
@@ -108,7 +108,7 @@ impl Guarantee {
 
     /// Whether the guarantee constrains the order of writes. The other two guarantees constrain what reads return.
     const fn constrains_writes(self) -> bool {
-        self.is_about_writes().1
+        self.pair_is_write().1
     }
 }
 
@@ -157,8 +157,9 @@ pub struct SessionReport<K> {
 impl<K> SessionReport<K> {
     /// Returns the verdict on a guarantee.
     pub fn of(&self, guarantee: Guarantee) -> &GuaranteeVerdict<K> {
-        let [first, rest @ ..] = &self.judgements;
-        rest.iter()
+        let [first, others @ ..] = &self.judgements;
+        others
+            .iter()
             .find(|(candidate, _)| *candidate == guarantee)
             .map_or(&first.1, |(_, verdict)| verdict)
     }
@@ -168,14 +169,18 @@ impl<K> SessionReport<K> {
     /// A read guarantee counts as kept only if both write guarantees hold too, because an apparent violation of a write
     /// guarantee may really be a violation of the read guarantee.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
-        let is_ordered = || {
-            let of_writes =
+        let write_guarantees_hold = || {
+            let write_verdicts =
                 self.judgements.iter().filter(|(guarantee, _)| guarantee.constrains_writes());
-            of_writes.into_iter().all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
+            write_verdicts
+                .into_iter()
+                .all(|(_, verdict)| matches!(verdict, GuaranteeVerdict::Holds))
         };
         match self.of(guarantee) {
             GuaranteeVerdict::Broken(_) => Some(false),
-            GuaranteeVerdict::Holds if guarantee.constrains_writes() || is_ordered() => Some(true),
+            GuaranteeVerdict::Holds if guarantee.constrains_writes() || write_guarantees_hold() => {
+                Some(true)
+            }
             _ => None,
         }
     }
@@ -183,10 +188,10 @@ impl<K> SessionReport<K> {
     /// Whether all four guarantees hold. A contested guarantee gives `Some(false)`, because either it or monotonic
     /// reads is broken. Returns `None` if some guarantee is undecided and none is broken or contested.
     pub fn all_hold(&self) -> Option<bool> {
-        let is_bad = |verdict: &GuaranteeVerdict<K>| {
+        let is_violated = |verdict: &GuaranteeVerdict<K>| {
             matches!(verdict, GuaranteeVerdict::Broken(_) | GuaranteeVerdict::Contested(_))
         };
-        if self.judgements.iter().any(|(_, verdict)| is_bad(verdict)) {
+        if self.judgements.iter().any(|(_, verdict)| is_violated(verdict)) {
             return Some(false);
         }
         self.judgements
@@ -213,55 +218,62 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     siblings: impl Fn(&V) -> &[V],
 ) -> SessionReport<K> {
     let by_key = history.by_key();
-    let versions =
-        |ids: &[OperationId], origin| KeyOps::new(history, ids, initial, &siblings, origin);
-    let keys: Vec<(&K, KeyOps)> =
-        by_key.iter().map(|(key, ids)| (*key, versions(ids, SourceAssumption::Open))).collect();
-    let register = OnceCell::new();
+    let key_ops =
+        |ids: &[OperationId], assumption| KeyOps::new(history, ids, initial, &siblings, assumption);
+    let keys: Vec<(&K, KeyOps)> = by_key
+        .iter()
+        .map(|(key, ids)| (*key, key_ops(ids, SourceAssumption::Placeholder)))
+        .collect();
+    let register_report = OnceCell::new();
     // A linearizable key keeps all four guarantees.
     let is_linearizable = |index: usize| {
         let check_registers = || register::check(history, initial, SearchLimits::default());
-        register.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable
+        register_report.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable
     };
     let verdicts = Guarantee::ALL.map(|guarantee| {
         let witnesses = keys.iter().filter_map(|(key, ops)| {
-            let suspects = without_version_order::cycle(ops, &ops.ops, guarantee)?;
-            Some(smallest(history, initial, key, ops, &suspects, guarantee))
+            let suspects = without_version_order::find_cycle(ops, &ops.ops, guarantee)?;
+            Some(minimal_witness(history, initial, key, ops, &suspects, guarantee))
         });
-        let smallest = witnesses.min_by_key(|witness| witness.operations.len());
-        let across = || AcrossKeys::new(&keys, guarantee).broken(history);
+        let smallest_witness = witnesses.min_by_key(|witness| witness.operations.len());
+        let across_keys = || AcrossKeys::new(&keys, guarantee).find_violation(history);
         let verdict = if guarantee.constrains_writes() {
-            smallest.or_else(across).map(GuaranteeVerdict::Contested)
+            smallest_witness.or_else(across_keys).map(GuaranteeVerdict::Contested)
         } else {
-            smallest.map(|witness| broken_unless_between_processes(history, witness))
+            smallest_witness.map(|witness| verdict_for_witness(history, witness))
         };
-        let undecided = || {
+        let find_undecided = || {
             let mut keys = by_key.iter().zip(&keys).enumerate();
             keys.find_map(|(index, ((key, ids), (_, ops)))| {
-                let unordered = || {
-                    let operation = ops.unordered(history, guarantee.constrains_writes())?;
+                let find_unordered = || {
+                    let operation = ops.first_unordered(history, guarantee.constrains_writes())?;
                     // Only the store knows when a write of unknown outcome took effect. The history does not record it.
-                    let is_known = |id: &OperationId| {
+                    let has_known_outcome = |id: &OperationId| {
                         history
                             .get(*id)
                             .is_some_and(|operation| !matches!(operation.end, Completion::Info(_)))
                     };
-                    (!(ids.iter().all(is_known) && is_linearizable(index)))
-                        .then(|| unordered(history, key, operation))
+                    (!(ids.iter().all(has_known_outcome) && is_linearizable(index)))
+                        .then(|| unordered_verdict(history, key, operation))
                 };
-                let Some(doubt) = ops.doubt else { return unordered() };
-                let explains = |origin| {
-                    let ops = versions(ids, origin);
-                    without_version_order::cycle(&ops, &ops.ops, guarantee).is_none()
+                let Some(ambiguity) = ops.ambiguity else { return find_unordered() };
+                let holds_assuming = |assumption| {
+                    let ops = key_ops(ids, assumption);
+                    without_version_order::find_cycle(&ops, &ops.ops, guarantee).is_none()
                 };
-                let is_repeated = matches!(doubt, Doubt::Repeated(_));
+                let is_repeated = matches!(ambiguity, Ambiguity::RepeatedValue(_));
                 let holds = is_repeated
-                    && (explains(SourceAssumption::Newest) || explains(SourceAssumption::Settled))
+                    && (holds_assuming(SourceAssumption::LastBegun)
+                        || holds_assuming(SourceAssumption::LastEnded))
                     || is_linearizable(index);
-                if holds { unordered() } else { Some(undecided(history, key, doubt)) }
+                if holds {
+                    find_unordered()
+                } else {
+                    Some(ambiguous_verdict(history, key, ambiguity))
+                }
             })
         };
-        (guarantee, verdict.or_else(undecided).unwrap_or(GuaranteeVerdict::Holds))
+        (guarantee, verdict.or_else(find_undecided).unwrap_or(GuaranteeVerdict::Holds))
     });
     SessionReport { judgements: verdicts }
 }
@@ -271,21 +283,23 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
 /// The verdict is undecided if the witness has reads by two processes, and one of those reads is marked as unordered.
 /// Then no single session shows a violation. The run that wrote the history checks each session separately, with more
 /// information.
-fn broken_unless_between_processes<K: Clone, V: Display>(
+fn verdict_for_witness<K: Clone, V: Display>(
     history: &History<K, V>,
     witness: SessionWitness<K>,
 ) -> GuaranteeVerdict<K> {
     let operations = witness.operations.iter().filter_map(|id| Some((*id, history.get(*id)?)));
     let reads = operations.filter(|(_, operation)| matches!(operation.call, Call::Read(_)));
-    let mut marked = reads.clone().filter(|(_, read)| read.is_unordered);
-    match marked.find(|(_, read)| reads.clone().any(|(_, other)| other.process != read.process)) {
-        Some((read, _)) => unordered(history, &witness.key, read),
+    let mut unordered_reads = reads.clone().filter(|(_, read)| read.is_unordered);
+    match unordered_reads
+        .find(|(_, read)| reads.clone().any(|(_, other)| other.process != read.process))
+    {
+        Some((read, _)) => unordered_verdict(history, &witness.key, read),
         None => GuaranteeVerdict::Broken(witness),
     }
 }
 
 /// Shrinks a contradiction to a minimal witness, and describes it.
-fn smallest<K: Clone, V: Ord + Display>(
+fn minimal_witness<K: Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
     key: &K,
@@ -294,48 +308,51 @@ fn smallest<K: Clone, V: Ord + Display>(
     guarantee: Guarantee,
 ) -> SessionWitness<K> {
     let without = |ops: &[SessionOp], range: Range<usize>| {
-        let mut rest = ops.to_vec();
-        rest.drain(range);
-        rest
+        let mut remaining = ops.to_vec();
+        remaining.drain(range);
+        remaining
     };
     let is_broken =
-        |part: &[SessionOp]| without_version_order::cycle(ops, part, guarantee).is_some();
-    let few = crate::shrink::shrink(suspects, without, is_broken);
-    let why = explanation::cycle(history, initial, ops, &few, guarantee);
-    let operations = few.iter().map(|op| op.id).collect();
+        |subset: &[SessionOp]| without_version_order::find_cycle(ops, subset, guarantee).is_some();
+    let minimal_ops = crate::shrink::shrink(suspects, without, is_broken);
+    let why = explanation::describe_cycle(history, initial, ops, &minimal_ops, guarantee);
+    let operations = minimal_ops.iter().map(|op| op.id).collect();
     SessionWitness { key: key.clone(), operations, why }
 }
 
 /// Returns an undecided verdict for an operation that the store does not order after everything its process had seen.
-fn unordered<K: Clone, V: Display>(
+fn unordered_verdict<K: Clone, V: Display>(
     history: &History<K, V>,
     key: &K,
     operation: OperationId,
 ) -> GuaranteeVerdict<K> {
     let name = history.describe(operation);
-    let is_known = history.get(operation).is_some_and(|operation| operation.returned() != u32::MAX);
-    let takes = if is_known {
+    let has_succeeded =
+        history.get(operation).is_some_and(|operation| operation.returned() != u32::MAX);
+    let opening = if has_succeeded {
         "the store does not consider"
     } else {
         "it is not known whether the store considers"
     };
-    let why = format!("{takes} {name} newer than everything that its process had seen");
+    let why = format!("{opening} {name} newer than everything that its process had seen");
     GuaranteeVerdict::Undecided { key: key.clone(), read: operation, why }
 }
 
-fn undecided<K: Clone, V: Display>(
+fn ambiguous_verdict<K: Clone, V: Display>(
     history: &History<K, V>,
     key: &K,
-    doubt: Doubt,
+    ambiguity: Ambiguity,
 ) -> GuaranteeVerdict<K> {
-    let (read, problem) = match doubt {
-        Doubt::Repeated(read) => (read, "returned a value that could come from several writes"),
-        Doubt::Siblings(read) => (
+    let (read, problem) = match ambiguity {
+        Ambiguity::RepeatedValue(read) => {
+            (read, "returned a value that could come from several writes")
+        }
+        Ambiguity::Siblings(read) => (
             read,
             "returned siblings, and a history does not record which writes each sibling includes",
         ),
-        Doubt::NeverWritten(read) => (read, "returned a value that was never written"),
-        Doubt::BesideDelete(read) => (
+        Ambiguity::NeverWritten(read) => (read, "returned a value that was never written"),
+        Ambiguity::TombstoneSibling(read) => (
             read,
             "returned a tombstone with the value, and a history does not record which delete \
                  wrote it",

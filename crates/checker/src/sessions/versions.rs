@@ -28,7 +28,7 @@ pub(super) struct SessionOp {
     /// The position of the return, or [`u32::MAX`] if the outcome is unknown.
     pub(super) returned: u32,
     /// If the value that the operation read could come from several writes, the span that covers all those writes.
-    pub(super) origin: Option<Span>,
+    pub(super) source_span: Option<Span>,
 }
 
 impl SessionOp {
@@ -40,37 +40,37 @@ impl SessionOp {
 
 /// The reason why the version that a read returned cannot be identified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Doubt {
+pub(super) enum Ambiguity {
     /// The read returned a value that could come from several writes.
-    Repeated(OperationId),
+    RepeatedValue(OperationId),
     /// The read returned siblings.
     Siblings(OperationId),
     /// The read returned a value that was never written.
     NeverWritten(OperationId),
     /// The read found a tombstone as a sibling of its value.
-    BesideDelete(OperationId),
+    TombstoneSibling(OperationId),
 }
 
 /// The write that a read is assumed to have returned, when its value could come from several writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SourceAssumption {
     /// No assumption. The read gets a placeholder version, written at some time within the span of those writes.
-    Open,
+    Placeholder,
     /// The last write that began before the read returned.
-    Newest,
+    LastBegun,
     /// The last write that ended before the read began, or else the first write.
-    Settled,
+    LastEnded,
 }
 
 /// The operations on one key, with their versions.
 #[derive(Debug)]
 pub(super) struct KeyOps {
     pub(super) ops: Vec<SessionOp>,
-    pub(super) doubt: Option<Doubt>,
+    pub(super) ambiguity: Option<Ambiguity>,
     /// For each version, the numbers of its values. A version that stands for a read of siblings has several values.
     values: Vec<Vec<u32>>,
     /// For each version, the span of its write, or `None` if the write is not known.
-    pub(super) written: Vec<Option<Span>>,
+    pub(super) write_spans: Vec<Option<Span>>,
 }
 
 /// A write of a value.
@@ -89,56 +89,64 @@ impl KeyOps {
         ids: &[OperationId],
         initial: &V,
         siblings: impl Fn(&V) -> &[V],
-        origin: SourceAssumption,
+        assumption: SourceAssumption,
     ) -> Self {
         let mut key = Self {
             ops: Vec::with_capacity(ids.len()),
-            doubt: None,
+            ambiguity: None,
             values: Vec::new(),
-            written: Vec::new(),
+            write_spans: Vec::new(),
         };
         let writes = key.add_writes(history, ids, initial);
-        let all = history.operations();
+        let operations = history.operations();
         let mut unwritten: BTreeMap<&V, VersionId> = BTreeMap::new();
         for index in 0..key.ops.len() {
             let op = key.ops[index];
-            let is_partial = all[op.id.0 as usize].is_partial;
-            let Some(value) = all[op.id.0 as usize].call.observed() else {
+            let is_partial = operations[op.id.0 as usize].is_partial;
+            let Some(value) = operations[op.id.0 as usize].call.observed() else {
                 continue;
             };
             // A delete is a write of the initial value.
-            let mut parts: Vec<&V> = siblings(value).iter().collect();
+            let mut sibling_values: Vec<&V> = siblings(value).iter().collect();
             if is_partial {
-                parts.extend(parts.is_empty().then_some(value));
-                parts.push(initial);
+                sibling_values.extend(sibling_values.is_empty().then_some(value));
+                sibling_values.push(initial);
             }
             let is_written = |value: &&V| writes.contains_key(value);
             // A value that was written several times, but only after the read returned, counts as never written.
-            let may_be_found = |(_, writes): &&(u32, Vec<Write>)| {
-                writes.len() == 1 || in_time(writes, &op).next().is_some()
+            let has_source = |(_, writes): &&(u32, Vec<Write>)| {
+                writes.len() == 1 || possible_sources(writes, &op).next().is_some()
             };
             let (read, span) = if let Some((number, writes)) =
-                writes.get(value).filter(|_| !is_partial).filter(may_be_found)
+                writes.get(value).filter(|_| !is_partial).filter(has_source)
             {
-                key.read(*number, writes, &op, origin)
-            } else if !parts.is_empty() && parts.iter().all(is_written) {
-                key.add_doubt(if is_partial {
-                    Doubt::BesideDelete(op.id)
+                key.version_read(*number, writes, &op, assumption)
+            } else if !sibling_values.is_empty() && sibling_values.iter().all(is_written) {
+                key.record_ambiguity(if is_partial {
+                    Ambiguity::TombstoneSibling(op.id)
                 } else {
-                    Doubt::Siblings(op.id)
+                    Ambiguity::Siblings(op.id)
                 });
-                let found = parts.iter().filter_map(|value| writes.get(value));
-                let found: Vec<&(u32, Vec<Write>)> = found.collect();
-                let spans = found.iter().flat_map(|(_, writes)| in_time(writes, &op));
-                let span = hull(spans.map(|write| write.span));
-                (key.add(found.iter().map(|(number, _)| *number).collect(), None), span)
+                let sibling_writes = sibling_values.iter().filter_map(|value| writes.get(value));
+                let sibling_writes: Vec<&(u32, Vec<Write>)> = sibling_writes.collect();
+                let spans =
+                    sibling_writes.iter().flat_map(|(_, writes)| possible_sources(writes, &op));
+                let span = covering_span(spans.map(|write| write.span));
+                (
+                    key.add_version(
+                        sibling_writes.iter().map(|(number, _)| *number).collect(),
+                        None,
+                    ),
+                    span,
+                )
             } else {
-                key.add_doubt(Doubt::NeverWritten(op.id));
+                key.record_ambiguity(Ambiguity::NeverWritten(op.id));
                 let next = (writes.len() + unwritten.len()) as u32;
-                let version = unwritten.entry(value).or_insert_with(|| key.add(vec![next], None));
+                let version =
+                    unwritten.entry(value).or_insert_with(|| key.add_version(vec![next], None));
                 (*version, None)
             };
-            (key.ops[index].read, key.ops[index].origin) = (Some(read), span);
+            (key.ops[index].read, key.ops[index].source_span) = (Some(read), span);
         }
         key.ops.retain(|op| op.read.is_some() || op.written.is_some());
         key
@@ -155,7 +163,7 @@ impl KeyOps {
         let mut write = |key: &mut Self, value, span| {
             let next = writes.len() as u32;
             let (number, writes) = writes.entry(value).or_insert((next, Vec::new()));
-            let version = key.add(vec![*number], Some(span));
+            let version = key.add_version(vec![*number], Some(span));
             writes.push(Write { version, span });
             version
         };
@@ -174,7 +182,7 @@ impl KeyOps {
                 written,
                 invoked: operation.invoked,
                 returned: operation.returned(),
-                origin: None,
+                source_span: None,
             });
         }
         writes
@@ -182,71 +190,76 @@ impl KeyOps {
 
     /// Returns the first operation that took effect and is marked as unordered. Looks at writes if `is_write` is set,
     /// and otherwise at reads.
-    pub(super) fn unordered<K, V>(
+    pub(super) fn first_unordered<K, V>(
         &self,
         history: &History<K, V>,
         is_write: bool,
     ) -> Option<OperationId> {
         let is_unordered = |op: &SessionOp| {
-            let is_meant = op.read.is_none() == is_write;
-            is_meant && history.get(op.id).is_some_and(|operation| operation.is_unordered)
+            let is_selected_kind = op.read.is_none() == is_write;
+            is_selected_kind && history.get(op.id).is_some_and(|operation| operation.is_unordered)
         };
         let mut suspects = self.ops.iter().filter(|op| is_unordered(op));
-        let is_found = |op: &SessionOp| self.ops.iter().any(|other| other.read == op.written);
-        suspects.find(|op| op.returned != u32::MAX || is_found(op)).map(|op| op.id)
+        let is_observed = |op: &SessionOp| self.ops.iter().any(|other| other.read == op.written);
+        suspects.find(|op| op.returned != u32::MAX || is_observed(op)).map(|op| op.id)
     }
 
     /// Records the first ambiguity of the key. A repeated value is replaced by any other kind of ambiguity, because an
     /// assumption about the source can resolve only repeated values.
-    fn add_doubt(&mut self, doubt: Doubt) {
-        let is_settled = matches!(self.doubt, None | Some(Doubt::Repeated(_)));
-        if self.doubt.is_none() || is_settled && !matches!(doubt, Doubt::Repeated(_)) {
-            self.doubt = Some(doubt);
+    fn record_ambiguity(&mut self, ambiguity: Ambiguity) {
+        let is_replaceable = matches!(self.ambiguity, None | Some(Ambiguity::RepeatedValue(_)));
+        if self.ambiguity.is_none()
+            || is_replaceable && !matches!(ambiguity, Ambiguity::RepeatedValue(_))
+        {
+            self.ambiguity = Some(ambiguity);
         }
     }
 
-    fn add(&mut self, values: Vec<u32>, written: Option<Span>) -> VersionId {
+    fn add_version(&mut self, values: Vec<u32>, write_span: Option<Span>) -> VersionId {
         self.values.push(values);
-        self.written.push(written);
+        self.write_spans.push(write_span);
         self.values.len() as u32 - 1
     }
 
     /// Returns the version that an operation read. If that is a placeholder for several possible writes, also returns
     /// the span of those writes.
-    fn read(
+    fn version_read(
         &mut self,
         value: u32,
         writes: &[Write],
         op: &SessionOp,
-        origin: SourceAssumption,
+        assumption: SourceAssumption,
     ) -> (VersionId, Option<Span>) {
         if let [only] = writes {
             return (only.version, None);
         }
-        let candidates: Vec<&Write> = in_time(writes, op).collect();
+        let candidates: Vec<&Write> = possible_sources(writes, op).collect();
         if let [only] = candidates[..] {
             return (only.version, None);
         }
-        self.add_doubt(Doubt::Repeated(op.id));
-        let settled = candidates.iter().rfind(|write| write.span.end < op.invoked);
-        let assumed = match origin {
-            SourceAssumption::Open => None,
-            SourceAssumption::Newest => candidates.last(),
-            SourceAssumption::Settled => settled.or(candidates.first()),
+        self.record_ambiguity(Ambiguity::RepeatedValue(op.id));
+        let last_ended = candidates.iter().rfind(|write| write.span.end < op.invoked);
+        let assumed = match assumption {
+            SourceAssumption::Placeholder => None,
+            SourceAssumption::LastBegun => candidates.last(),
+            SourceAssumption::LastEnded => last_ended.or(candidates.first()),
         };
         if let Some(write) = assumed {
             return (write.version, None);
         }
-        (self.add(vec![value], None), hull(candidates.iter().map(|write| write.span)))
+        (
+            self.add_version(vec![value], None),
+            covering_span(candidates.iter().map(|write| write.span)),
+        )
     }
 
-    pub(super) fn versions(&self) -> u32 {
+    pub(super) fn version_count(&self) -> u32 {
         self.values.len() as u32
     }
 
     /// Whether two versions certainly differ.
     pub(super) fn differ(&self, one: VersionId, other: VersionId) -> bool {
-        let is_known = |version: VersionId| self.written[version as usize].is_some();
+        let is_known = |version: VersionId| self.write_spans[version as usize].is_some();
         let values = |version: VersionId| &self.values[version as usize];
         one != other
             && (is_known(one) && is_known(other)
@@ -255,16 +268,18 @@ impl KeyOps {
 }
 
 /// Returns the writes that an operation may have read: the other writes that began before it returned.
-fn in_time<'writes>(
+fn possible_sources<'writes>(
     writes: &'writes [Write],
     op: &SessionOp,
 ) -> impl Iterator<Item = &'writes Write> {
-    let (returned, own) = (op.returned, op.written);
-    writes.iter().filter(move |write| write.span.begin < returned && Some(write.version) != own)
+    let (returned, own_version) = (op.returned, op.written);
+    writes
+        .iter()
+        .filter(move |write| write.span.begin < returned && Some(write.version) != own_version)
 }
 
 /// Returns the shortest span that covers all the given spans, or `None` if there are no spans.
-fn hull(spans: impl Iterator<Item = Span>) -> Option<Span> {
+fn covering_span(spans: impl Iterator<Item = Span>) -> Option<Span> {
     spans.reduce(|one, other| Span {
         begin: one.begin.min(other.begin),
         end: one.end.max(other.end),
@@ -273,17 +288,17 @@ fn hull(spans: impl Iterator<Item = Span>) -> Option<Span> {
 
 /// Returns the operations that took effect: the successful operations and, transitively, the updates of unknown outcome
 /// whose versions they read.
-pub(super) fn effective(ops: &[SessionOp]) -> Vec<SessionOp> {
-    let unsure = ops.iter().enumerate().filter(|(_, op)| op.returned == u32::MAX);
+pub(super) fn effective_ops(ops: &[SessionOp]) -> Vec<SessionOp> {
+    let uncertain_ops = ops.iter().enumerate().filter(|(_, op)| op.returned == u32::MAX);
     let writers: BTreeMap<VersionId, usize> =
-        unsure.filter_map(|(index, op)| Some((op.written?, index))).collect();
+        uncertain_ops.filter_map(|(index, op)| Some((op.written?, index))).collect();
     let mut took_effect: Vec<bool> = ops.iter().map(|op| op.returned != u32::MAX).collect();
-    let mut open: Vec<usize> = (0..ops.len()).filter(|&index| took_effect[index]).collect();
-    while let Some(index) = open.pop() {
+    let mut pending: Vec<usize> = (0..ops.len()).filter(|&index| took_effect[index]).collect();
+    while let Some(index) = pending.pop() {
         let writer = ops[index].read.and_then(|version| writers.get(&version));
         if let Some(&writer) = writer.filter(|&&writer| !took_effect[writer]) {
             took_effect[writer] = true;
-            open.push(writer);
+            pending.push(writer);
         }
     }
     ops.iter().zip(took_effect).filter_map(|(op, took_effect)| took_effect.then_some(*op)).collect()

@@ -35,7 +35,7 @@ pub fn check_with_version_order<K: Ord + Clone, V: Display>(
     let verdicts = Guarantee::ALL.map(|guarantee| {
         let checker = GuaranteeCheck { history, includes: &includes, guarantee };
         let broken = keys.iter().find_map(|(key, ids)| {
-            let (earlier, later) = checker.broken(ids)?;
+            let (earlier, later) = checker.find_violation(ids)?;
             let operations = vec![earlier, later];
             Some(SessionWitness {
                 key: (*key).clone(),
@@ -61,14 +61,14 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
 
     /// Returns the version by which an operation counts as the earlier or the later one of a pair.
     fn version(&self, id: OperationId, is_later: bool) -> Option<&V> {
-        let (earlier, later) = self.guarantee.is_about_writes();
+        let (earlier, later) = self.guarantee.pair_is_write();
         let call = &self.get(id).call;
         if if is_later { later } else { earlier } { call.written() } else { call.observed() }
     }
 
     /// Finds a pair of operations in which the later version does not include the earlier version. Returns the pair
     /// that became certain first, so that the answer stays the same while the history grows.
-    fn broken(&self, ids: &[OperationId]) -> Option<(OperationId, OperationId)> {
+    fn find_violation(&self, ids: &[OperationId]) -> Option<(OperationId, OperationId)> {
         let mut boundaries: Vec<(u32, OperationId)> = Vec::with_capacity(2 * ids.len());
         for &id in ids {
             let operation = self.get(id);
@@ -79,7 +79,7 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
         }
         sort_by(&mut boundaries, Ord::cmp);
         // The versions of each session, without those that a later one of the session includes.
-        let mut had: BTreeMap<u64, Vec<OperationId>> = BTreeMap::new();
+        let mut session_versions: BTreeMap<u64, Vec<OperationId>> = BTreeMap::new();
         let mut first: Option<(u32, (OperationId, OperationId))> = None;
         for (position, id) in boundaries {
             if first.is_some_and(|(certain, _)| certain <= position) {
@@ -88,14 +88,15 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
             let operation = self.get(id);
             let is_later = position == operation.invoked;
             let Some(version) = self.version(id, is_later) else { continue };
-            let had = had.entry(operation.process).or_default();
+            let session_versions = session_versions.entry(operation.process).or_default();
             let is_included = |older_id: OperationId| {
                 self.version(older_id, false).is_none_or(|older| (self.includes)(version, older))
             };
             if !is_later {
-                had.retain(|&older_id| !is_included(older_id));
-                had.push(id);
-            } else if let Some(&earlier) = had.iter().find(|&&older_id| !is_included(older_id))
+                session_versions.retain(|&older_id| !is_included(older_id));
+                session_versions.push(id);
+            } else if let Some(&earlier) =
+                session_versions.iter().find(|&&older_id| !is_included(older_id))
                 && let Some(certain) = self.certain_at(id, ids)
                 && first.is_none_or(|(before, _)| certain < before)
             {

@@ -27,7 +27,7 @@ use ringside_sorted::{sort_by, sort_by_key};
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Guarantee;
-use super::versions::{INITIAL, KeyOps, SessionOp, VersionId, effective};
+use super::versions::{INITIAL, KeyOps, SessionOp, VersionId, effective_ops};
 
 /// A rule that orders the versions of pairs of operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,17 +40,17 @@ pub(super) enum OrderingRule {
 
 /// Returns the two rules used to check a guarantee: the guarantee itself, and the rule that it is checked against.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
-    let evidence = if guarantee.constrains_writes() {
+    let reference_rule = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
     } else {
         OrderingRule::Time
     };
-    [OrderingRule::Session(guarantee), evidence]
+    [OrderingRule::Session(guarantee), reference_rule]
 }
 
 impl OrderingRule {
     /// If the rule orders two operations, returns their versions, the older first. The two versions may be equal.
-    pub(super) fn pair(
+    pub(super) fn ordered_versions(
         self,
         earlier: &SessionOp,
         later: &SessionOp,
@@ -58,8 +58,8 @@ impl OrderingRule {
         if earlier.returned >= later.invoked || self.scope(earlier) != self.scope(later) {
             return None;
         }
-        let (from, to) = self.is_about_writes();
-        Some((earlier.version(from)?, later.version(to)?))
+        let (earlier_is_write, later_is_write) = self.pair_is_write();
+        Some((earlier.version(earlier_is_write)?, later.version(later_is_write)?))
     }
 
     /// Returns the session of an operation, or `None` if the rule applies across sessions. The rule relates only
@@ -71,9 +71,9 @@ impl OrderingRule {
         }
     }
 
-    const fn is_about_writes(self) -> (bool, bool) {
+    const fn pair_is_write(self) -> (bool, bool) {
         match self {
-            Self::Session(guarantee) => guarantee.is_about_writes(),
+            Self::Session(guarantee) => guarantee.pair_is_write(),
             Self::Time => (true, true),
         }
     }
@@ -90,43 +90,46 @@ struct Boundary {
 /// there are several cycles, it picks the cycle with the fewest operations.
 ///
 /// `ops` may be a subset of the operations on the key.
-pub(super) fn cycle(
+pub(super) fn find_cycle(
     key: &KeyOps,
     ops: &[SessionOp],
     guarantee: Guarantee,
 ) -> Option<Vec<SessionOp>> {
-    let ops = &effective(ops)[..];
-    let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key.versions() as usize];
+    let ops = &effective_ops(ops)[..];
+    let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key.version_count() as usize];
     // The register's initial version is older than all other versions.
-    edges[INITIAL as usize] = (INITIAL + 1..key.versions()).collect();
+    edges[INITIAL as usize] = (INITIAL + 1..key.version_count()).collect();
     for op in ops {
         if let (Some(read), Some(written)) = (op.read, op.written) {
             edges[read as usize].push(written);
         }
     }
-    let own = boundaries(ops);
+    let op_boundaries = boundaries(ops);
     for rule in rules(guarantee) {
         match rule {
-            OrderingRule::Session(_) => add_chains(&mut edges, &own, rule),
+            OrderingRule::Session(_) => add_chains(&mut edges, &op_boundaries, rule),
             OrderingRule::Time => {
-                let all: Vec<SessionOp> =
-                    ops.iter().copied().chain(ops.iter().filter_map(origin)).collect();
-                add_chains(&mut edges, &boundaries(&all), rule);
+                let with_sources: Vec<SessionOp> =
+                    ops.iter().copied().chain(ops.iter().filter_map(placeholder_write)).collect();
+                add_chains(&mut edges, &boundaries(&with_sources), rule);
             }
         }
     }
-    let components = components(&edges);
+    let components = strongly_connected_components(&edges);
 
-    let guilty = guilty(key, &own, &components, guarantee);
-    guilty.iter().map(|component| suspects(ops, &components, *component)).min_by_key(Vec::len)
+    let violating = violating_components(key, &op_boundaries, &components, guarantee);
+    violating
+        .iter()
+        .map(|component| ops_in_component(ops, &components, *component))
+        .min_by_key(Vec::len)
 }
 
 /// If an operation read a placeholder version, returns an imaginary write of that version that spans all the possible
 /// real writes.
-pub(super) fn origin(op: &SessionOp) -> Option<SessionOp> {
-    let span = op.origin?;
+pub(super) fn placeholder_write(op: &SessionOp) -> Option<SessionOp> {
+    let span = op.source_span?;
     let (invoked, returned) = (span.begin, span.end);
-    Some(SessionOp { read: None, written: op.read, invoked, returned, origin: None, ..*op })
+    Some(SessionOp { read: None, written: op.read, invoked, returned, source_span: None, ..*op })
 }
 
 /// Lists the beginnings and ends of operations, in the order of the history.
@@ -144,20 +147,20 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
 
 /// Lists the operations on the versions of a component. For each update of unknown outcome among them, it also lists
 /// the reads that prove that the update took effect.
-fn suspects(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
+fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| components[version as usize] == component;
-    let mut proven: BTreeSet<VersionId> = BTreeSet::new();
+    let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();
     loop {
         let is_suspect = |op: &&SessionOp| {
             [op.read, op.written].into_iter().flatten().any(is_inside)
-                || op.read.is_some_and(|version| proven.contains(&version))
+                || op.read.is_some_and(|version| uncertain_versions.contains(&version))
         };
         let suspects: Vec<SessionOp> = ops.iter().filter(is_suspect).copied().collect();
-        let unsure = suspects.iter().filter(|op| op.returned == u32::MAX);
-        let before = proven.len();
-        let more: Vec<VersionId> = unsure.filter_map(|op| op.written).collect();
-        proven.extend(more);
-        if proven.len() == before {
+        let uncertain_ops = suspects.iter().filter(|op| op.returned == u32::MAX);
+        let previous_count = uncertain_versions.len();
+        let new_versions: Vec<VersionId> = uncertain_ops.filter_map(|op| op.written).collect();
+        uncertain_versions.extend(new_versions);
+        if uncertain_versions.len() == previous_count {
             return suspects;
         }
     }
@@ -165,61 +168,66 @@ fn suspects(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<Sessio
 
 /// Adds the constraints of a rule as chains of moments: one chain per session, or a single chain for the time rule.
 fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: OrderingRule) {
-    let (from, to) = rule.is_about_writes();
+    let (earlier_is_write, later_is_write) = rule.pair_is_write();
     let mut chains: BTreeMap<Option<u64>, u32> = BTreeMap::new();
     for Boundary { op, is_end } in boundaries {
         let chain = rule.scope(op);
         if *is_end {
-            let Some(version) = op.version(from) else { continue };
-            let link = edges.len() as u32;
+            let Some(version) = op.version(earlier_is_write) else { continue };
+            let moment = edges.len() as u32;
             edges.push(Vec::new());
-            edges[version as usize].push(link);
-            if let Some(before) = chains.insert(chain, link) {
-                edges[before as usize].push(link);
+            edges[version as usize].push(moment);
+            if let Some(previous_moment) = chains.insert(chain, moment) {
+                edges[previous_moment as usize].push(moment);
             }
-        } else if let (Some(version), Some(link)) = (op.version(to), chains.get(&chain)) {
-            edges[*link as usize].push(version);
+        } else if let (Some(version), Some(moment)) =
+            (op.version(later_is_write), chains.get(&chain))
+        {
+            edges[*moment as usize].push(version);
         }
     }
 }
 
 /// The maximum number of earlier versions, per session and component, that a new version is compared with.
-const COMPARED_MAX: usize = 8;
+const MAX_COMPARED_VERSIONS: usize = 8;
 
 /// Lists the components in which a constraint of the guarantee connects two different versions.
-fn guilty(
+fn violating_components(
     key: &KeyOps,
     boundaries: &[Boundary],
     components: &[u32],
     guarantee: Guarantee,
 ) -> Vec<u32> {
-    let (from, to) = guarantee.is_about_writes();
+    let (earlier_is_write, later_is_write) = guarantee.pair_is_write();
     // A sample of the versions that each session has read or written so far in each component. If all versions are
     // known, two different versions are enough, because at least one of them differs from the next version.
-    let mut had: BTreeMap<(u64, u32), Vec<VersionId>> = BTreeMap::new();
-    let mut guilty = Vec::new();
+    let mut session_versions: BTreeMap<(u64, u32), Vec<VersionId>> = BTreeMap::new();
+    let mut violating = Vec::new();
     for Boundary { op, is_end } in boundaries {
-        let Some(version) = op.version(if *is_end { from } else { to }) else { continue };
+        let Some(version) = op.version(if *is_end { earlier_is_write } else { later_is_write })
+        else {
+            continue;
+        };
         let component = components[version as usize];
-        let versions = had.entry((op.process, component)).or_default();
+        let versions = session_versions.entry((op.process, component)).or_default();
         if *is_end {
-            if versions.len() < COMPARED_MAX && !versions.contains(&version) {
+            if versions.len() < MAX_COMPARED_VERSIONS && !versions.contains(&version) {
                 versions.push(version);
             }
         } else if versions.iter().any(|earlier| key.differ(*earlier, version)) {
-            guilty.push(component);
+            violating.push(component);
         }
     }
-    sort_by(&mut guilty, Ord::cmp);
-    guilty.dedup();
-    guilty
+    sort_by(&mut violating, Ord::cmp);
+    violating.dedup();
+    violating
 }
 
 /// Returns the number of the strongly connected component of each vertex.
-fn components(edges: &[Vec<u32>]) -> Vec<u32> {
+fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     const NONE: u32 = u32::MAX;
     let count = edges.len();
-    let (mut index, mut low) = (vec![NONE; count], vec![0; count]);
+    let (mut index, mut low_link) = (vec![NONE; count], vec![0; count]);
     let mut component = vec![NONE; count];
     let (mut next_index, mut next_component) = (0, 0);
     let mut path: Vec<usize> = Vec::new();
@@ -232,29 +240,29 @@ fn components(edges: &[Vec<u32>]) -> Vec<u32> {
         let mut calls = vec![(root, 0)];
         while let Some((vertex, edge)) = calls.pop() {
             if edge == 0 {
-                (index[vertex], low[vertex]) = (next_index, next_index);
+                (index[vertex], low_link[vertex]) = (next_index, next_index);
                 next_index += 1;
                 path.push(vertex);
             } else {
                 let child = edges[vertex][edge - 1] as usize;
-                low[vertex] = low[vertex].min(low[child]);
+                low_link[vertex] = low_link[vertex].min(low_link[child]);
             }
-            let mut at = edge;
+            let mut next_edge = edge;
             let mut child = None;
-            while let Some(&to) = edges[vertex].get(at) {
-                at += 1;
+            while let Some(&to) = edges[vertex].get(next_edge) {
+                next_edge += 1;
                 let to = to as usize;
                 if index[to] == NONE {
                     child = Some(to);
                     break;
                 }
                 if component[to] == NONE {
-                    low[vertex] = low[vertex].min(index[to]);
+                    low_link[vertex] = low_link[vertex].min(index[to]);
                 }
             }
             if let Some(child) = child {
-                calls.extend([(vertex, at), (child, 0)]);
-            } else if low[vertex] == index[vertex] {
+                calls.extend([(vertex, next_edge), (child, 0)]);
+            } else if low_link[vertex] == index[vertex] {
                 while let Some(member) = path.pop() {
                     component[member] = next_component;
                     if member == vertex {

@@ -17,10 +17,10 @@ enum Undo {
     Restart(NodeId),
     Resume(NodeId),
     Heal(Vec<Link>),
-    Slow { node: NodeId, was: Duration, by: Duration },
+    Slow { node: NodeId, previous: Duration, by: Duration },
     Unclog(NodeId, NodeId),
-    Loss { was: f64, burst: f64 },
-    Duplication { was: f64, burst: f64 },
+    Loss { previous: f64, burst: f64 },
+    Duplication { previous: f64, burst: f64 },
     Swizzle(u64),
 }
 
@@ -39,7 +39,7 @@ pub(super) struct Chaos {
     /// The number of the next fault.
     ordinal: u64,
     /// How to end each active fault, by the fault's number.
-    in_force: SortedMap<u64, Undo>,
+    active_faults: SortedMap<u64, Undo>,
 }
 
 impl Cluster {
@@ -49,11 +49,11 @@ impl Cluster {
     pub fn set_chaos(&mut self, intensity: f64) {
         self.chaos.intensity = intensity;
         self.chaos.epoch += 1;
-        self.record(Intervention::Chaos(intensity));
+        self.record_intervention(Intervention::Chaos(intensity));
         if intensity > 0.0 {
             self.schedule_fault();
         } else {
-            while let Some((_, undo)) = self.chaos.in_force.pop_first() {
+            while let Some((_, undo)) = self.chaos.active_faults.pop_first() {
                 self.undo(undo);
             }
         }
@@ -71,7 +71,7 @@ impl Cluster {
 
     /// The number of active random faults.
     pub fn chaos_faults(&self) -> usize {
-        self.chaos.in_force.len()
+        self.chaos.active_faults.len()
     }
 
     /// Starts the next fault, unless the intensity was set again after the fault was scheduled.
@@ -86,14 +86,14 @@ impl Cluster {
         let Some(planned) = plan_fault(self.chaos_seed(), ordinal, &nodes) else { return };
         // The fault has no effect if, for example, its node is already down.
         if let Ok(Some(undo)) = self.apply_fault(ordinal, planned.fault) {
-            self.chaos.in_force.insert(ordinal, undo);
-            self.queue.push(self.now + planned.lasts, QueuedEvent::FaultEnd(ordinal));
+            self.chaos.active_faults.insert(ordinal, undo);
+            self.queue.push(self.now + planned.duration, QueuedEvent::FaultEnd(ordinal));
         }
     }
 
     /// Ends a fault, unless it has ended already.
     pub(super) fn end_fault(&mut self, ordinal: u64) {
-        if let Some(undo) = self.chaos.in_force.remove(&ordinal) {
+        if let Some(undo) = self.chaos.active_faults.remove(&ordinal) {
             self.undo(undo);
         }
     }
@@ -110,7 +110,7 @@ impl Cluster {
     /// Applies a fault through the same methods as interventions. Returns the action that ends the fault, or `None`
     /// if the fault has no effect.
     fn apply_fault(&mut self, ordinal: u64, fault: Fault) -> Result<Option<Undo>, ClusterError> {
-        let in_force = &self.chaos.in_force;
+        let active_faults = &self.chaos.active_faults;
         let channels = &self.network.channels;
         let (loss, duplication) = (channels.loss, channels.duplication);
         Ok(Some(match fault {
@@ -123,48 +123,50 @@ impl Cluster {
                 self.pause(node)?;
                 Undo::Resume(node)
             }
-            Fault::Cut(from, to) => Undo::Heal(self.cut_all(&[(from, to)])),
+            Fault::Cut(from, to) => Undo::Heal(self.cut_known_links(&[(from, to)])),
             Fault::Isolate(node) => {
                 let links = self.links_across(&[node])?;
-                Undo::Heal(self.cut_all(&links))
+                Undo::Heal(self.cut_known_links(&links))
             }
             Fault::Partition(side) => {
                 let links = self.links_across(&side)?;
-                Undo::Heal(self.cut_all(&links))
+                Undo::Heal(self.cut_known_links(&links))
             }
             // Allow one such fault at a time. Otherwise ending the second fault would restore the first fault's
             // value.
-            Fault::Slow(node, _) if in_force.values().any(|undo| undo.slows(node)) => {
+            Fault::Slow(node, _) if active_faults.values().any(|undo| undo.slows(node)) => {
                 return Ok(None);
             }
             Fault::Slow(node, by) => {
-                let was = self.host_mut(node)?.slow_by;
+                let previous = self.host_mut(node)?.slow_by;
                 self.slow(node, by)?;
-                Undo::Slow { node, was, by }
+                Undo::Slow { node, previous, by }
             }
             Fault::Clog(from, to) => {
                 self.clog(from, to)?;
                 Undo::Unclog(from, to)
             }
-            Fault::Loss(_) if in_force.values().any(|undo| matches!(undo, Undo::Loss { .. })) => {
+            Fault::Loss(_)
+                if active_faults.values().any(|undo| matches!(undo, Undo::Loss { .. })) =>
+            {
                 return Ok(None);
             }
             Fault::Loss(burst) => {
                 self.set_loss(burst);
-                Undo::Loss { was: loss, burst }
+                Undo::Loss { previous: loss, burst }
             }
             Fault::Duplication(_)
-                if in_force.values().any(|undo| matches!(undo, Undo::Duplication { .. })) =>
+                if active_faults.values().any(|undo| matches!(undo, Undo::Duplication { .. })) =>
             {
                 return Ok(None);
             }
             Fault::Duplication(burst) => {
                 self.set_duplication(burst);
-                Undo::Duplication { was: duplication, burst }
+                Undo::Duplication { previous: duplication, burst }
             }
-            Fault::Swizzle(nodes, every) => {
+            Fault::Swizzle(nodes, interval) => {
                 let seed = self.chaos_seed().child(ordinal).child(purpose::SWIZZLE);
-                Undo::Swizzle(self.begin_swizzle(&nodes, every, seed)?)
+                Undo::Swizzle(self.begin_swizzle(&nodes, interval, seed)?)
             }
         }))
     }
@@ -182,20 +184,20 @@ impl Cluster {
                 }
                 Ok(())
             }
-            Undo::Slow { node, was, by } => match self.host_mut(node) {
-                Ok(host) if host.slow_by == by => self.slow(node, was),
+            Undo::Slow { node, previous, by } => match self.host_mut(node) {
+                Ok(host) if host.slow_by == by => self.slow(node, previous),
                 _ => Ok(()),
             },
             Undo::Unclog(from, to) => self.unclog(from, to),
-            Undo::Loss { was, burst } => {
+            Undo::Loss { previous, burst } => {
                 if self.network.channels.loss.to_bits() == burst.to_bits() {
-                    self.set_loss(was);
+                    self.set_loss(previous);
                 }
                 Ok(())
             }
-            Undo::Duplication { was, burst } => {
+            Undo::Duplication { previous, burst } => {
                 if self.network.channels.duplication.to_bits() == burst.to_bits() {
-                    self.set_duplication(was);
+                    self.set_duplication(previous);
                 }
                 Ok(())
             }

@@ -8,7 +8,7 @@ use ringside_store::{
 };
 
 use super::{Cluster, Handling, ObservationKind, QueuedEvent, purpose};
-use crate::clients::{Modification, add_shown};
+use crate::clients::{Modification, add_response_writes};
 use crate::journal::{EntryKind, Outcome};
 use crate::message::Payload;
 use crate::workload::{Arrival, ArrivalKind, Arrivals};
@@ -83,13 +83,15 @@ impl Cluster {
     ) -> Result<RequestId, ClusterError> {
         self.check_request(operation, key, value.as_ref(), through)?;
         let id = self.clients.next_request(client);
-        let own = client.person().map(NodeId::of_person);
-        let own = own.filter(|own| self.hosts.get(*own).is_some());
-        let through = match (through, own) {
-            (None, Some(own)) if operation.is_update() => self.reachable_replica(id, own, key),
+        let own_node = client.person().map(NodeId::of_person);
+        let own_node = own_node.filter(|own_node| self.hosts.get(*own_node).is_some());
+        let through = match (through, own_node) {
+            (None, Some(own_node)) if operation.is_update() => {
+                self.reachable_replica(id, own_node, key)
+            }
             _ => through,
         };
-        let through = through.or(own);
+        let through = through.or(own_node);
         self.start_operation(ClientOperation {
             id,
             operation,
@@ -117,11 +119,11 @@ impl Cluster {
 
     /// Returns the first replica that a person can reach from their own node. An update goes straight to that
     /// replica, because only a replica can apply it.
-    fn reachable_replica(&self, id: RequestId, own: NodeId, key: &Key) -> Option<NodeId> {
+    fn reachable_replica(&self, id: RequestId, own_node: NodeId, key: &Key) -> Option<NodeId> {
         let handling = self.handlings.get(&id);
         self.preference_list(key).into_iter().find(|replica| {
             self.check_live(*replica).is_ok()
-                && !self.cuts().contains(&(own, *replica))
+                && !self.cuts().contains(&(own_node, *replica))
                 && handling.is_none_or(|handling| {
                     !handling.lost_to.contains(replica) && !handling.late_to.contains(replica)
                 })
@@ -144,7 +146,7 @@ impl Cluster {
     ) -> Result<RequestId, ClusterError> {
         self.check_request(operation, key, value.as_ref(), through)?;
         if handling != Handling::default() {
-            self.handlings.insert(self.clients.coming_request(client), handling);
+            self.handlings.insert(self.clients.peek_next_request(client), handling);
         }
         self.request_as(client, operation, key, value, None, through)
     }
@@ -207,36 +209,36 @@ impl Cluster {
     /// all. Writes on the two sides of a later partition then have a common parent.
     pub fn inform_people(&mut self, key: &Key) {
         let replicas = self.preference_list(key);
-        let mut held = Context::new();
+        let mut stored_writes = Context::new();
         for view in self.nodes().filter(|view| replicas.contains(&view.id)) {
             if let Some(siblings) = view.disk.get(key) {
-                held.merge(&siblings.context());
+                stored_writes.merge(&siblings.context());
             }
         }
         for client in (0..NodeId::MAX_PEOPLE).map(ClientId::of_person) {
-            self.clients.hear(client, key, &held);
+            self.clients.offer_writes(client, key, &stored_writes);
             self.inform_client(client, key);
         }
     }
 
     fn inform_client(&mut self, client: ClientId, key: &Key) {
-        if let Some(heard) = self.clients.inform(client, key) {
-            let writes = Box::new(heard);
+        if let Some(shared) = self.clients.inform(client, key) {
+            let writes = Box::new(shared);
             self.observe_client(ObservationKind::Told { client, key: key.clone(), writes });
         }
     }
 
     /// Offers the writes that one of the user's clients has seen to the other clients that it can reach.
-    fn spread(&mut self, from: ClientId, key: &Key, seen: &Context) {
+    fn share_writes(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();
         for to in clients {
-            let is_reached = match (from.node(), to.node()) {
+            let is_reachable = match (from.node(), to.node()) {
                 (Some(from), Some(to)) => !self.cuts().contains(&(from, to)),
                 // `ClientId::USER` is on neither side of a partition, so it shares writes only while no link is cut.
                 _ => self.cuts().is_empty(),
             };
-            if is_reached && to != from {
-                self.clients.hear(to, key, seen);
+            if is_reachable && to != from {
+                self.clients.offer_writes(to, key, seen);
             }
         }
     }
@@ -248,7 +250,7 @@ impl Cluster {
     /// Refuses invalid key counts and exponents; the workload is unchanged then.
     pub fn set_workload(&mut self, workload: Option<Workload>) -> Result<(), PopularityError> {
         self.start_workload(workload.clone())?;
-        self.record(Intervention::Load(workload));
+        self.record_intervention(Intervention::Load(workload));
         Ok(())
     }
 
@@ -275,14 +277,14 @@ impl Cluster {
 
     fn schedule_arrival(&mut self) {
         if let Some(workload) = &self.workload {
-            let at = self.now + workload.gap(self.arrived);
+            let at = self.now + workload.gap(self.arrival_count);
             self.queue.push(at, QueuedEvent::Arrival { epoch: self.workload_epoch });
         }
     }
 
     /// Starts the workload's next operation.
     pub(super) fn start_next_operation(&mut self) {
-        let ordinal = self.arrived;
+        let ordinal = self.arrival_count;
         let Some(workload) = &mut self.workload else {
             debug_assert!(
                 false,
@@ -290,14 +292,14 @@ impl Cluster {
             );
             return;
         };
-        let Arrival { client, kind, key, blind } = workload.arrival(ordinal, &self.inserted);
+        let Arrival { client, kind, key, blind } = workload.arrival(ordinal, &self.inserted_keys);
         let (key, ttl) = (workload.key(key), workload.workload().ttl);
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
         let id = client.request(ordinal);
         if kind == ArrivalKind::Insert {
-            self.inserted.begin(id);
+            self.inserted_keys.begin(id);
         }
-        self.arrived += 1;
+        self.arrival_count += 1;
         self.schedule_arrival();
         let operation = kind.operation();
         if let Some(data_type) = key.data_type().filter(|_| kind != ArrivalKind::Get) {
@@ -313,14 +315,14 @@ impl Cluster {
                 through: None,
             });
         }
-        let puts = operation == Operation::Put;
+        let is_put = operation == Operation::Put;
         self.start_operation(ClientOperation {
             id,
             operation,
             key,
             // Values are unique, so that a checker can tell which write a read returned.
-            value: puts.then(|| Workload::value(ordinal)),
-            ttl: ttl.filter(|_| puts),
+            value: is_put.then(|| Workload::value(ordinal)),
+            ttl: ttl.filter(|_| is_put),
             basis: blind.then(Siblings::new),
             modification: (kind == ArrivalKind::Modify).then_some(Modification { ttl }),
             through: None,
@@ -343,7 +345,7 @@ impl Cluster {
             (Operation::Put | Operation::Delete, _) => {
                 Request::Delete { key: key.clone(), context: context() }
             }
-            (_, value) => self.update(id, operation, &key, value.as_ref()),
+            (_, value) => self.update_request(id, operation, &key, value.as_ref()),
         };
         let candidates = match through {
             Some(node) => PreferenceList::from_slice(&[node]),
@@ -354,7 +356,7 @@ impl Cluster {
         if let Some(siblings) = basis {
             self.observe_client(ObservationKind::Basis { request: id, siblings });
         }
-        self.clients.wait(id, request, candidates, modification);
+        self.clients.add_pending(id, request, candidates, modification);
         if !self.options_of(id).postpones_timeout {
             self.start_client_timeout(id);
         }
@@ -362,7 +364,7 @@ impl Cluster {
     }
 
     /// Builds the request for an update. A remove carries the adds that its client has seen.
-    fn update(
+    fn update_request(
         &mut self,
         id: RequestId,
         operation: Operation,
@@ -393,20 +395,20 @@ impl Cluster {
     /// Returns the nodes that may coordinate a request, in the order in which the client tries them.
     fn candidates(&self, id: RequestId, key: &Key) -> PreferenceList {
         let seed = self.seed.child(purpose::COORDINATOR);
-        let any = || PreferenceList::from_slice(self.ring().nodes());
+        let all_nodes = || PreferenceList::from_slice(self.ring().nodes());
         let (mut candidates, seed) = match self.coordinator {
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest => {
                 (self.preference_list(key), seed.child(id.0))
             }
-            CoordinatorChoice::Any => (any(), seed.child(id.0)),
+            CoordinatorChoice::Any => (all_nodes(), seed.child(id.0)),
             CoordinatorChoice::Apart => {
-                let (replicas, mut others) = (self.preference_list(key), any());
+                let (replicas, mut others) = (self.preference_list(key), all_nodes());
                 others.retain(|node| !replicas.contains(node));
                 (if others.is_empty() { replicas } else { others }, seed.child(id.0))
             }
             CoordinatorChoice::Fixed => {
                 let client = u64::from(ClientId::of(id).0);
-                (any(), self.seed.child(purpose::FIXED_COORDINATOR).child(client))
+                (all_nodes(), self.seed.child(purpose::FIXED_COORDINATOR).child(client))
             }
         };
         if !candidates.is_empty() {
@@ -439,20 +441,20 @@ impl Cluster {
     /// client begins its put.
     pub(super) fn finish(&mut self, id: RequestId, outcome: Outcome) {
         let Some(pending) = self.clients.remove(id) else { return };
-        self.inserted.end(id);
+        self.inserted_keys.end(id);
         let put = match (pending.modification, &outcome) {
             (Some(modification), Outcome::Answered(Response::Found { siblings, .. })) => {
-                Some(modified(id, pending.request.key(), siblings, modification))
+                Some(modifying_put(id, pending.request.key(), siblings, modification))
             }
             _ => None,
         };
         if let Outcome::Answered(response) = &outcome {
             let (client, key) = (ClientId::of(id), pending.request.key());
-            self.clients.learn(id, &pending.request, response);
+            self.clients.learn_from_response(id, &pending.request, response);
             if client == ClientId::USER || client.node().is_some() {
                 let mut seen = Context::new();
-                add_shown(&mut seen, response);
-                self.spread(client, key, &seen);
+                add_response_writes(&mut seen, response);
+                self.share_writes(client, key, &seen);
             }
         }
         self.journal.write(self.now, EntryKind::Returned { request: id, outcome });
@@ -485,7 +487,7 @@ impl Cluster {
 
 /// Returns the put of a read-modify-write whose get has returned `siblings`. The put replaces exactly these versions,
 /// even if its client has seen others.
-fn modified(
+fn modifying_put(
     read: RequestId,
     key: &Key,
     siblings: &Siblings,
@@ -495,7 +497,7 @@ fn modified(
         id: ClientId::modification_of(read),
         operation: Operation::Put,
         key: key.clone(),
-        value: Some(Workload::modified(ClientId::ordinal(read), siblings)),
+        value: Some(Workload::modified_value(ClientId::ordinal(read), siblings)),
         ttl,
         basis: Some(siblings.clone()),
         modification: None,

@@ -18,7 +18,7 @@ impl Cluster {
         let host = self.host_mut(id)?;
         let State::Up(_) = host.state else { return Err(ClusterError::IsDown(id)) };
         let waiting = host.stop();
-        self.record(Intervention::Crash(id));
+        self.record_intervention(Intervention::Crash(id));
         self.lose_mailbox(&waiting);
         Ok(())
     }
@@ -30,7 +30,7 @@ impl Cluster {
     /// Refuses a node that runs or is unknown; nothing has changed then.
     pub fn restart(&mut self, id: NodeId) -> Result<(), ClusterError> {
         self.start(id)?;
-        self.record(Intervention::Restart(id));
+        self.record_intervention(Intervention::Restart(id));
         self.drain(id);
         Ok(())
     }
@@ -49,24 +49,24 @@ impl Cluster {
         // A node that restarts empty must not reuse the names of its earlier writes.
         let generation = host.disk().generation().saturating_add(1);
         host.state = State::Down(Box::new(Disk::new(id, generation, members)));
-        self.record(Intervention::Wipe(id));
+        self.record_intervention(Intervention::Wipe(id));
         self.lose_mailbox(&waiting);
         Ok(())
     }
 
     /// Writes into the journal that a scheduled command was refused.
     pub fn note_refusal(&mut self, reason: &str) {
-        self.record(Intervention::Refused(reason.to_owned()));
+        self.record_intervention(Intervention::Refused(reason.to_owned()));
     }
 
     /// Writes into the journal that a command was planned for later. The caller will give it then.
     pub fn note_plan(&mut self, at: Instant, what: &str) {
-        self.record(Intervention::Planned { at, what: what.to_owned() });
+        self.record_intervention(Intervention::Planned { at, what: what.to_owned() });
     }
 
     /// Writes into the journal that a planned command was cancelled.
     pub fn note_cancelled(&mut self, what: &str) {
-        self.record(Intervention::Cancelled(what.to_owned()));
+        self.record_intervention(Intervention::Cancelled(what.to_owned()));
     }
 
     pub(super) fn check_node(&self, id: NodeId) -> Result<(), ClusterError> {

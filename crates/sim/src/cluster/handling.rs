@@ -47,7 +47,7 @@ impl Cluster {
     /// begin once none of its messages is late any more.
     pub fn deliver_late(&mut self, nodes: &[NodeId]) {
         let is_named = |node: &NodeId| nodes.is_empty() || nodes.contains(node);
-        let late = self.held.values().filter(|packet| {
+        let late = self.held_messages.values().filter(|packet| {
             let envelope = packet.envelope;
             let handling = self.handlings.get(&envelope.request);
             !packet.clogged

@@ -20,7 +20,7 @@ pub(super) enum State {
 pub(super) struct Host {
     pub(super) state: State,
     /// The time of the earliest queued wake-up, kept to avoid queueing the same wake-up twice.
-    pub(super) wake: Option<Instant>,
+    pub(super) next_wake: Option<Instant>,
     /// The messages that have reached the node and are not handled yet. Pausing the node pauses its mailbox.
     pub(super) mailbox: Mailbox<Packet>,
     /// The extra time that the node takes to handle each message.
@@ -77,7 +77,7 @@ impl IndexMut<NodeId> for Hosts {
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastObserved {
     /// The revision number of the node's hints.
-    pub(super) hints: u64,
+    pub(super) hints_revision: u64,
     pub(super) ring: Option<Arc<Ring>>,
 }
 
@@ -111,7 +111,7 @@ impl Host {
     pub(super) fn new(node: Node, clock: Clock) -> Self {
         Self {
             state: State::Up(Box::new(node)),
-            wake: None,
+            next_wake: None,
             mailbox: Mailbox::default(),
             slow_by: Duration::ZERO,
             clock,
@@ -167,7 +167,7 @@ impl Host {
                 self.state = State::Down(Box::new(node.into_disk()));
             }
         }
-        self.wake = None;
+        self.next_wake = None;
         self.missed_settings = false;
         self.mailbox.clear()
     }

@@ -22,7 +22,7 @@ impl Cluster {
     /// then.
     pub fn partition(&mut self, side: &[NodeId]) -> Result<(), ClusterError> {
         let links = self.links_across(side)?;
-        self.cut_all(&links);
+        self.cut_known_links(&links);
         Ok(())
     }
 
@@ -42,7 +42,7 @@ impl Cluster {
     /// Refuses unknown nodes, and a link of a node to itself; nothing has changed then.
     pub fn cut(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
         links.iter().try_for_each(|&link| self.check_link(link))?;
-        self.cut_all(links);
+        self.cut_known_links(links);
         Ok(())
     }
 
@@ -70,7 +70,7 @@ impl Cluster {
     /// Restores every link: heals all cuts, unclogs all clogged links, and resets slowed and lossy links.
     pub fn heal(&mut self) {
         self.network.heal();
-        self.record(Intervention::Heal);
+        self.record_intervention(Intervention::Heal);
         let clogs: Vec<Link> = self.clogs().iter().copied().collect();
         for (from, to) in clogs {
             self.release_clog(from, to);
@@ -132,12 +132,12 @@ impl Cluster {
         if !self.network.clog(from, to) {
             return Err(ClusterError::IsClogged(from, to));
         }
-        self.record(Intervention::Clog { from, to });
+        self.record_intervention(Intervention::Clog { from, to });
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
         for due in self.queue.take_where(|due| due.link() == Some(ends)) {
             if let QueuedEvent::Message(mut packet) = due {
                 packet.hold(self.now, true);
-                self.held.insert(packet.envelope.id, packet);
+                self.held_messages.insert(packet.envelope.id, packet);
             }
         }
         Ok(())
@@ -160,37 +160,37 @@ impl Cluster {
     /// Changes the latency of messages between nodes sent from now on.
     pub fn set_latency(&mut self, latency: Latency) {
         self.network.channels.latency = latency.clone();
-        self.record(Intervention::Latency(latency));
+        self.record_intervention(Intervention::Latency(latency));
     }
 
     /// Changes the latencies of the messages of writes and reads sent from now on.
     pub fn set_legs(&mut self, legs: Legs) {
         self.network.channels.legs = legs.clone();
-        self.record(Intervention::Legs(Box::new(legs)));
+        self.record_intervention(Intervention::Legs(Box::new(legs)));
     }
 
     /// Changes the regions, for messages sent from now on.
     pub fn set_regions(&mut self, regions: Option<Regions>) {
         self.network.channels.regions = regions;
-        self.record(Intervention::Regions(regions));
+        self.record_intervention(Intervention::Regions(regions));
     }
 
     /// Sets the loss rate for messages sent between nodes from now on.
     pub fn set_loss(&mut self, loss: f64) {
         self.network.channels.loss = loss;
-        self.record(Intervention::Loss(loss));
+        self.record_intervention(Intervention::Loss(loss));
     }
 
     /// Sets the duplication rate for messages sent between nodes from now on.
     pub fn set_duplication(&mut self, duplication: f64) {
         self.network.channels.duplication = duplication;
-        self.record(Intervention::Duplication(duplication));
+        self.record_intervention(Intervention::Duplication(duplication));
     }
 
     /// Sets the reordering rate for messages sent between nodes from now on. A reordered message is delayed twice.
     pub fn set_reordering(&mut self, reordering: f64) {
         self.network.channels.reordering = reordering;
-        self.record(Intervention::Reordering(reordering));
+        self.record_intervention(Intervention::Reordering(reordering));
     }
 
     /// The links that are cut, by sender and receiver.
@@ -212,8 +212,8 @@ impl Cluster {
     pub(super) fn links_across(&self, side: &[NodeId]) -> Result<Vec<Link>, ClusterError> {
         side.iter().try_for_each(|&node| self.check_node(node))?;
         let side: SortedSet<NodeId> = side.iter().copied().collect();
-        let all = self.hosts.ids().into_iter();
-        let others: Vec<NodeId> = all.filter(|node| !side.contains(node)).collect();
+        let all_nodes = self.hosts.ids().into_iter();
+        let others: Vec<NodeId> = all_nodes.filter(|node| !side.contains(node)).collect();
         if side.is_empty() || others.is_empty() {
             return Err(ClusterError::OneSided);
         }
@@ -222,51 +222,51 @@ impl Cluster {
     }
 
     /// Cuts links between known nodes. Returns the links that were not already cut.
-    pub(super) fn cut_all(&mut self, links: &[Link]) -> Vec<Link> {
-        let mut cut = links.to_vec();
-        cut.retain(|&(from, to)| self.network.cut(from, to));
-        self.record(Intervention::Cut(cut.clone()));
-        self.lose_what_is_cut();
-        cut
+    pub(super) fn cut_known_links(&mut self, links: &[Link]) -> Vec<Link> {
+        let mut newly_cut = links.to_vec();
+        newly_cut.retain(|&(from, to)| self.network.cut(from, to));
+        self.record_intervention(Intervention::Cut(newly_cut.clone()));
+        self.drop_messages_on_cut_links();
+        newly_cut
     }
 
     /// Heals links between known nodes.
     pub(super) fn heal_known_links(&mut self, links: &[Link]) {
         let mut healed = links.to_vec();
         healed.retain(|&(from, to)| self.network.heal_link(from, to));
-        self.record(Intervention::Mend(healed));
+        self.record_intervention(Intervention::Mend(healed));
     }
 
     fn slow_down(&mut self, (from, to): Link, by: Duration) {
         let impairment = self.network.impairment(from, to);
         self.network.set_impairment(from, to, LinkImpairment { slower: by, ..impairment });
-        self.record(Intervention::SlowLink { from, to, by });
+        self.record_intervention(Intervention::SlowLink { from, to, by });
     }
 
     fn make_lossy(&mut self, (from, to): Link, share: Option<f64>) {
         let impairment = self.network.impairment(from, to);
         self.network.set_impairment(from, to, LinkImpairment { loss: share, ..impairment });
-        self.record(Intervention::LossyLink { from, to, share });
+        self.record_intervention(Intervention::LossyLink { from, to, share });
     }
 
     /// Unclogs a link, and releases the messages that wait on it.
     fn release_clog(&mut self, from: NodeId, to: NodeId) {
         self.network.unclog(from, to);
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
-        let stuck = self.held.iter().filter(|(_, packet)| {
+        let stuck = self.held_messages.iter().filter(|(_, packet)| {
             packet.clogged && (packet.envelope.from, packet.envelope.to) == ends
         });
         let stuck: Vec<MessageId> = stuck.map(|(&id, _)| id).collect();
-        let mut freed = Vec::new();
+        let mut packets = Vec::new();
         for id in stuck {
-            freed.extend(self.held.remove(&id));
+            packets.extend(self.held_messages.remove(&id));
         }
-        for packet in &mut freed {
+        for packet in &mut packets {
             packet.release(self.now);
         }
-        let released = freed.iter().map(|packet| (packet.envelope.id, packet.arrives)).collect();
-        self.record(Intervention::Unclog { from, to, released });
-        for packet in freed {
+        let released = packets.iter().map(|packet| (packet.envelope.id, packet.arrives)).collect();
+        self.record_intervention(Intervention::Unclog { from, to, released });
+        for packet in packets {
             self.queue_or_lose(packet);
         }
     }
@@ -278,7 +278,7 @@ impl Cluster {
     }
 
     /// Drops the messages in flight on cut links.
-    fn lose_what_is_cut(&mut self) {
+    fn drop_messages_on_cut_links(&mut self) {
         let network = &self.network;
         let is_cut =
             |due: &QueuedEvent| due.link().is_some_and(|(from, to)| network.is_cut(from, to));

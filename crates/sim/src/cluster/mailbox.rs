@@ -10,7 +10,7 @@ pub(super) enum Admission<T> {
     /// The mailbox was free, so the caller gets the message back to serve it at once.
     Free(T),
     /// The message was queued. The number is the length of the queue, including this message.
-    Waits(u32),
+    Queued(u32),
     /// The mailbox is full.
     Refused(T),
 }
@@ -19,7 +19,7 @@ pub(super) enum Admission<T> {
 #[derive(Clone, Debug)]
 struct InService<T> {
     message: T,
-    ends: Instant,
+    ends_at: Instant,
 }
 
 /// The messages that have reached a node and are not handled yet, oldest first.
@@ -37,12 +37,12 @@ pub(super) struct Mailbox<T> {
     /// that an outdated end-of-service event can be recognized.
     turn: u64,
     /// The time at which the mailbox was paused, or `None` if it is not paused.
-    paused: Option<Instant>,
+    paused_since: Option<Instant>,
 }
 
 impl<T> Default for Mailbox<T> {
     fn default() -> Self {
-        Self { waiting: VecDeque::new(), service: None, turn: 0, paused: None }
+        Self { waiting: VecDeque::new(), service: None, turn: 0, paused_since: None }
     }
 }
 
@@ -50,7 +50,7 @@ impl<T> Mailbox<T> {
     /// Whether the next message can be handled at once: no message is waiting or in service, and the mailbox is not
     /// paused.
     pub(super) fn is_free(&self) -> bool {
-        self.paused.is_none() && self.service.is_none() && self.waiting.is_empty()
+        self.paused_since.is_none() && self.service.is_none() && self.waiting.is_empty()
     }
 
     /// Accepts a message, unless `capacity` messages are already waiting.
@@ -62,17 +62,17 @@ impl<T> Mailbox<T> {
             return Admission::Refused(message);
         }
         self.waiting.push_back(message);
-        Admission::Waits(self.waiting())
+        Admission::Queued(self.waiting())
     }
 
     /// Begins the service of a message, and returns the number of its turn.
-    pub(super) fn begin(&mut self, message: T, ends: Instant) -> u64 {
+    pub(super) fn begin(&mut self, message: T, ends_at: Instant) -> u64 {
         debug_assert!(
             self.service.is_none(),
             "a node must serve one message at a time, but turn {} has not ended",
             self.turn
         );
-        self.service = Some(InService { message, ends });
+        self.service = Some(InService { message, ends_at });
         self.turn += 1;
         self.turn
     }
@@ -80,7 +80,7 @@ impl<T> Mailbox<T> {
     /// Ends the service of this turn and returns its message, or `None` if the turn is no longer in
     /// progress.
     pub(super) fn end(&mut self, turn: u64) -> Option<T> {
-        if self.paused.is_some() || turn != self.turn {
+        if self.paused_since.is_some() || turn != self.turn {
             return None;
         }
         self.service.take().map(|service| service.message)
@@ -88,7 +88,7 @@ impl<T> Mailbox<T> {
 
     /// Removes the message that has waited longest, if the mailbox is neither serving nor paused.
     pub(super) fn next(&mut self) -> Option<T> {
-        if self.paused.is_some() || self.service.is_some() {
+        if self.paused_since.is_some() || self.service.is_some() {
             return None;
         }
         self.waiting.pop_front()
@@ -96,32 +96,32 @@ impl<T> Mailbox<T> {
 
     /// Pauses the mailbox. Returns `false` if it was paused already.
     pub(super) fn pause(&mut self, now: Instant) -> bool {
-        let running = self.paused.is_none();
-        self.paused.get_or_insert(now);
-        running
+        let was_running = self.paused_since.is_none();
+        self.paused_since.get_or_insert(now);
+        was_running
     }
 
     /// Resumes the mailbox, or returns `None` if it was not paused. A service in progress gets a new turn number and
     /// a later end time.
     pub(super) fn resume(&mut self, now: Instant) -> Option<Resumed> {
-        let paused = self.paused.take()?;
+        let paused_since = self.paused_since.take()?;
         let Some(service) = &mut self.service else { return Some(Resumed { service: None }) };
-        let left: Duration = service.ends.since(paused);
-        service.ends = now + left;
+        let remaining: Duration = service.ends_at.since(paused_since);
+        service.ends_at = now + remaining;
         self.turn += 1;
-        Some(Resumed { service: Some((self.turn, service.ends)) })
+        Some(Resumed { service: Some((self.turn, service.ends_at)) })
     }
 
     /// Empties the mailbox and ends its pause. Returns its messages, oldest first.
     pub(super) fn clear(&mut self) -> Vec<T> {
-        self.paused = None;
+        self.paused_since = None;
         self.turn += 1;
-        let finish_service = self.service.take().map(|service| service.message);
-        finish_service.into_iter().chain(self.waiting.drain(..)).collect()
+        let in_service = self.service.take().map(|service| service.message);
+        in_service.into_iter().chain(self.waiting.drain(..)).collect()
     }
 
     pub(super) const fn is_paused(&self) -> bool {
-        self.paused.is_some()
+        self.paused_since.is_some()
     }
 
     pub(super) const fn is_serving(&self) -> bool {
@@ -252,7 +252,7 @@ mod tests {
                         }
                         match driven.mailbox.accept((number, takes), capacity) {
                             Admission::Free(message) => driven.serve(message, now),
-                            Admission::Waits(waiting) => {
+                            Admission::Queued(waiting) => {
                                 prop_assert_eq!(waiting as usize, naive.waiting());
                             }
                             Admission::Refused(_) => prop_assert!(refused),

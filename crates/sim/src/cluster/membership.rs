@@ -37,7 +37,7 @@ impl Cluster {
         } else if self.hosts[id].mailbox.is_paused() {
             return Err(ClusterError::IsPaused(id));
         }
-        self.record(Intervention::Join(id));
+        self.record_intervention(Intervention::Join(id));
         self.drive(id, Node::join);
         Ok(())
     }
@@ -58,7 +58,7 @@ impl Cluster {
         if self.ring().nodes().iter().all(|&other| other == id) {
             return Err(ClusterError::LastNode(id));
         }
-        self.record(Intervention::Leave(id));
+        self.record_intervention(Intervention::Leave(id));
         self.drive(id, Node::leave);
         Ok(())
     }
@@ -86,7 +86,7 @@ impl Cluster {
         if !remover.and_then(|remover| status(remover, id)).is_some_and(is_in) {
             return Err(ClusterError::NotMember(id));
         }
-        self.record(Intervention::Remove { node: id, by });
+        self.record_intervention(Intervention::Remove { node: id, by });
         self.drive(by, |node, now| node.remove(now, id));
         Ok(())
     }
@@ -94,7 +94,7 @@ impl Cluster {
     /// The ring, in the view of the lowest-numbered node that is up and in it. With every node
     /// stopped it is the ring at the start of the run.
     pub fn ring(&self) -> &Arc<Ring> {
-        self.reference_node(None).map_or(&self.first_ring, Node::ring)
+        self.reference_node(None).map_or(&self.initial_ring, Node::ring)
     }
 
     /// Returns the nodes of a key's replicas, in ring order, in the same view as [`Cluster::ring`].

@@ -14,15 +14,15 @@ impl Cluster {
     ///
     /// Refuses a message that is not in flight; nothing has changed then.
     pub fn hold(&mut self, id: MessageId) -> Result<(), ClusterError> {
-        if self.held.get(&id).is_some_and(|packet| packet.clogged) {
+        if self.held_messages.get(&id).is_some_and(|packet| packet.clogged) {
             return Err(ClusterError::AtClog(id));
         }
         let Some(QueuedEvent::Message(mut packet)) = self.take_message(id) else {
             return Err(ClusterError::NotInFlight(id));
         };
         packet.hold(self.now, false);
-        self.held.insert(id, packet);
-        self.record(Intervention::Hold(id));
+        self.held_messages.insert(id, packet);
+        self.record_intervention(Intervention::Hold(id));
         Ok(())
     }
 
@@ -33,13 +33,15 @@ impl Cluster {
     ///
     /// Refuses a message that is not held; nothing has changed then.
     pub fn release(&mut self, id: MessageId) -> Result<(), ClusterError> {
-        let packet = self.held.get(&id).ok_or(ClusterError::NotHeld(id))?;
+        let packet = self.held_messages.get(&id).ok_or(ClusterError::NotHeld(id))?;
         if packet.clogged {
             return Err(ClusterError::AtClog(id));
         }
-        let Some(mut packet) = self.held.remove(&id) else { return Err(ClusterError::NotHeld(id)) };
+        let Some(mut packet) = self.held_messages.remove(&id) else {
+            return Err(ClusterError::NotHeld(id));
+        };
         packet.release(self.now);
-        self.record(Intervention::Release(id, packet.arrives));
+        self.record_intervention(Intervention::Release(id, packet.arrives));
         let (from, to) = (packet.envelope.from, packet.envelope.to);
         if self.network.is_clogged(from, to) {
             self.queue_or_clog(packet);
@@ -55,7 +57,7 @@ impl Cluster {
     ///
     /// Refuses a message that is neither; nothing has changed then.
     pub fn drop_message(&mut self, id: MessageId) -> Result<(), ClusterError> {
-        let envelope = match (self.held.remove(&id), self.take_message(id)) {
+        let envelope = match (self.held_messages.remove(&id), self.take_message(id)) {
             (Some(packet), _) | (None, Some(QueuedEvent::Message(packet))) => packet.envelope,
             _ => return Err(ClusterError::NotInFlight(id)),
         };
@@ -75,10 +77,10 @@ impl Cluster {
         if matches!(packet.envelope.kind, MessageKind::Request | MessageKind::Reply) {
             return Err(ClusterError::ClientMessage(id));
         }
-        let copy = packet.duplicate(MessageId(self.sent), self.now);
-        self.sent += 1;
+        let copy = packet.duplicate(MessageId(self.messages_sent), self.now);
+        self.messages_sent += 1;
         let (message, arrives) = (copy.envelope, copy.arrives);
-        self.record(Intervention::Duplicate { message: id, copy: message.id });
+        self.record_intervention(Intervention::Duplicate { message: id, copy: message.id });
         self.journal.write(self.now, EntryKind::Sent { message, arrives });
         if self.network.is_cut(message.from, message.to) {
             self.lose(message, Loss::Cut);
@@ -95,7 +97,7 @@ impl Cluster {
     /// Refuses a message that is neither; nothing has changed then.
     pub fn delay(&mut self, id: MessageId, by: Duration) -> Result<(), ClusterError> {
         let now = self.now;
-        let arrives = if let Some(packet) = self.held.get_mut(&id) {
+        let arrives = if let Some(packet) = self.held_messages.get_mut(&id) {
             packet.delay(now, by);
             packet.arrives
         } else {
@@ -104,10 +106,10 @@ impl Cluster {
             };
             packet.delay(now, by);
             let arrives = packet.arrives;
-            self.queue.push(packet.due(), QueuedEvent::Message(packet));
+            self.queue.push(packet.due_at(), QueuedEvent::Message(packet));
             arrives
         };
-        self.record(Intervention::Delay { message: id, by, arrives });
+        self.record_intervention(Intervention::Delay { message: id, by, arrives });
         Ok(())
     }
 
@@ -116,7 +118,7 @@ impl Cluster {
         if self.network.is_cut(packet.envelope.from, packet.envelope.to) {
             self.lose(packet.envelope, Loss::Cut);
         } else {
-            self.queue.push(packet.due(), QueuedEvent::Message(packet));
+            self.queue.push(packet.due_at(), QueuedEvent::Message(packet));
         }
     }
 
@@ -130,6 +132,6 @@ impl Cluster {
             QueuedEvent::Message(packet) => Some(packet),
             _ => None,
         });
-        queued.chain(self.held.values()).find(|packet| packet.envelope.id == id)
+        queued.chain(self.held_messages.values()).find(|packet| packet.envelope.id == id)
     }
 }

@@ -101,17 +101,17 @@ pub struct Cluster {
     /// The keys that have a data type or an explicit position.
     declared_keys: Arc<[Key]>,
     /// The ring at the start of the run.
-    first_ring: Arc<Ring>,
+    initial_ring: Arc<Ring>,
     /// The configuration of every node.
     config: NodeConfig,
     service: Service,
     network: Network,
     /// The messages that are held, by an intervention or on a clogged link.
-    held: SortedMap<MessageId, Packet>,
+    held_messages: SortedMap<MessageId, Packet>,
     /// The requests whose messages have scripted handling.
     handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
-    sent: u64,
+    messages_sent: u64,
     swizzles: Swizzles,
     chaos: Chaos,
     clients: Clients,
@@ -123,10 +123,10 @@ pub struct Cluster {
     /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
     workload_epoch: u64,
     /// The number of workload operations started so far.
-    arrived: u64,
+    arrival_count: u64,
     /// The keys that workloads have inserted. They stay when the workload changes.
-    inserted: InsertedKeys,
-    handled: u64,
+    inserted_keys: InsertedKeys,
+    events_handled: u64,
     seed: Seed,
     journal: Journal,
     /// The observations not taken yet, or `None` while the cluster is not watched.
@@ -143,7 +143,7 @@ impl Cluster {
         let seed = Seed::new(config.seed);
         let ids = (0..config.nodes).map(NodeId);
         let placement = config.placement;
-        let first_ring = config.partitioning.ring(ids.clone()).with_placement(placement.clone());
+        let initial_ring = config.partitioning.ring(ids.clone()).with_placement(placement.clone());
         let node_config = NodeConfig {
             quorum: config.levels.sizes(config.quorum, placement.as_deref()),
             levels: config.levels,
@@ -171,13 +171,13 @@ impl Cluster {
             queue: Queue::default(),
             hosts: Hosts { members, people },
             declared_keys: config.declared_keys.into(),
-            first_ring: Arc::new(first_ring),
+            initial_ring: Arc::new(initial_ring),
             config: node_config,
             service: config.service,
             network: Network::new(config.channels, seed.child(purpose::CHANNELS)),
-            held: SortedMap::new(),
+            held_messages: SortedMap::new(),
             handlings: SortedMap::new(),
-            sent: 0,
+            messages_sent: 0,
             swizzles: Swizzles::default(),
             chaos: Chaos::default(),
             clients: Clients::default(),
@@ -186,9 +186,9 @@ impl Cluster {
             client_wake: None,
             workload: None,
             workload_epoch: 0,
-            arrived: 0,
-            inserted: InsertedKeys::default(),
-            handled: 0,
+            arrival_count: 0,
+            inserted_keys: InsertedKeys::default(),
+            events_handled: 0,
             seed,
             journal: Journal::default(),
             observations: None,
@@ -211,13 +211,13 @@ impl Cluster {
     /// Returns `true` if the virtual time has reached `until`. Otherwise the virtual time is that of the last handled
     /// event, and the caller should call again.
     pub fn advance(&mut self, until: Instant, max_entries: u64) -> bool {
-        let stop = self.journal.written().saturating_add(max_entries);
-        while self.journal.written() < stop {
-            let Some((at, due)) = self.queue.pop_until(until) else {
+        let entry_limit = self.journal.written().saturating_add(max_entries);
+        while self.journal.written() < entry_limit {
+            let Some((at, event)) = self.queue.pop_until(until) else {
                 self.now = self.now.max(until);
                 return true;
             };
-            self.handle(at, due);
+            self.handle(at, event);
         }
         false
     }
@@ -231,11 +231,11 @@ impl Cluster {
     /// Like [`Cluster::step`], but gives up after `max_events` events. Periodic timers, such as the check for hints
     /// to deliver, can fire forever without writing an entry.
     pub fn step_within(&mut self, until: Instant, max_events: u64) -> bool {
-        let before = self.journal.written();
+        let written_before = self.journal.written();
         for _ in 0..max_events {
-            let Some((at, due)) = self.queue.pop_until(until) else { return false };
-            self.handle(at, due);
-            if self.journal.written() > before {
+            let Some((at, event)) = self.queue.pop_until(until) else { return false };
+            self.handle(at, event);
+            if self.journal.written() > written_before {
                 return true;
             }
         }
@@ -245,7 +245,7 @@ impl Cluster {
     /// The number of events handled so far: arrivals of messages and operations, wake-ups and
     /// deadlines.
     pub const fn handled(&self) -> u64 {
-        self.handled
+        self.events_handled
     }
 
     /// The journal.
@@ -276,8 +276,8 @@ impl Cluster {
     /// Returns the key with this name. A declared key has its declared type and position; any other key is at the
     /// hash of its name.
     pub fn key(&self, name: &str) -> Key {
-        let placed = self.declared_keys.iter().find(|key| key.name() == name);
-        placed.cloned().unwrap_or_else(|| Key::new(name))
+        let declared = self.declared_keys.iter().find(|key| key.name() == name);
+        declared.cloned().unwrap_or_else(|| Key::new(name))
     }
 
     /// The way in which the ring is divided among the nodes.
@@ -312,23 +312,23 @@ impl Cluster {
     }
 
     /// Like [`Cluster::in_flight`], with each message's contents and key. For an anti-entropy message that carries
-    /// many keys, only `wanted` is reported.
+    /// many keys, only `key_of_interest` is reported.
     pub fn in_flight_with_contents(
         &self,
-        wanted: Option<&Key>,
+        key_of_interest: Option<&Key>,
     ) -> impl Iterator<Item = (InFlight, Contents, Option<&Key>)> {
         self.packets().map(move |packet| {
-            let (contents, key) = packet.payload.contents(wanted);
+            let (contents, key) = packet.payload.contents(key_of_interest);
             (packet.in_flight(), contents, key)
         })
     }
 
     fn packets(&self) -> impl Iterator<Item = &Packet> {
-        let queued = self.queue.iter().filter_map(|due| match due {
+        let queued = self.queue.iter().filter_map(|event| match event {
             QueuedEvent::Message(packet) => Some(packet),
             _ => None,
         });
-        queued.chain(self.held.values()).map(|packet| -> &Packet { packet })
+        queued.chain(self.held_messages.values()).map(|packet| -> &Packet { packet })
     }
 
     /// Returns the earliest timeout of an operation and whose it is (the coordinator's or the client's), or `None` if
@@ -344,19 +344,19 @@ impl Cluster {
     }
 
     /// Moves the virtual time to an event, and handles the event.
-    fn handle(&mut self, at: Instant, due: QueuedEvent) {
+    fn handle(&mut self, at: Instant, event: QueuedEvent) {
         debug_assert!(
             at >= self.now,
-            "time must never go back, but at {} an event is due at {at}: {due:?}",
+            "time must never go back, but at {} an event is due at {at}: {event:?}",
             self.now
         );
         self.now = at;
-        self.handled += 1;
-        match due {
+        self.events_handled += 1;
+        match event {
             QueuedEvent::Message(packet) => self.arrive(packet),
             QueuedEvent::Wake(node) => {
                 let host = &mut self.hosts[node];
-                host.wake = None;
+                host.next_wake = None;
                 // A paused node handles its timeouts when it resumes.
                 if host.is_live() {
                     self.drive(node, Node::handle_timeout);
@@ -411,8 +411,8 @@ impl Cluster {
         // Timers of a paused node may have expired meanwhile; they are handled now, not in the
         // past.
         let Some(at) = node.poll_timeout().map(|at| at.max(self.now)) else { return };
-        if host.wake.is_none_or(|queued| at < queued) {
-            host.wake = Some(at);
+        if host.next_wake.is_none_or(|queued| at < queued) {
+            host.next_wake = Some(at);
             self.queue.push(at, QueuedEvent::Wake(id));
         }
     }
@@ -423,7 +423,7 @@ impl Cluster {
     }
 
     /// Writes an intervention into the journal.
-    fn record(&mut self, intervention: Intervention) {
+    fn record_intervention(&mut self, intervention: Intervention) {
         self.observe_intervention(&intervention);
         self.journal.write(self.now, EntryKind::Intervention(intervention));
     }

@@ -180,8 +180,8 @@ impl Cluster {
             observations.push(before, at, ObservationKind::Hinted { node: id, key, siblings });
         }
         let hints = node.disk().hints();
-        if hints.revision() != host.last_observed.hints {
-            host.last_observed.hints = hints.revision();
+        if hints.revision() != host.last_observed.hints_revision {
+            host.last_observed.hints_revision = hints.revision();
             let (held, bytes, oldest) = (hints.len(), hints.bytes(), hints.oldest());
             let (node, kept, adopted) = (id, hints.kept(), hints.adopted());
             let kind = ObservationKind::Hints { node, held, bytes, oldest, kept, adopted };
@@ -211,7 +211,7 @@ impl Cluster {
         let Some(observations) = &mut self.observations else { return };
         match intervention {
             Intervention::Wipe(node) => {
-                self.hosts[*node].last_observed.hints = 0;
+                self.hosts[*node].last_observed.hints_revision = 0;
                 observations.push(before, at, ObservationKind::Wiped(*node));
             }
             // The joining node may become the node whose ring `Cluster::ring` returns, even if its own ring is

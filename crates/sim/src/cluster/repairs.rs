@@ -9,7 +9,7 @@ impl Cluster {
     /// Makes all hints wait for [`Cluster::deliver_hints`] from now on.
     pub fn hold_hints(&mut self) {
         self.config.holds_hints = true;
-        self.record(Intervention::HoldHints);
+        self.record_intervention(Intervention::HoldHints);
         self.reconfigure_all();
     }
 
@@ -20,7 +20,7 @@ impl Cluster {
 
     /// Lets every running node deliver its hints to the replicas that it believes to be up.
     pub fn deliver_hints(&mut self) {
-        self.record(Intervention::DeliverHints);
+        self.record_intervention(Intervention::DeliverHints);
         for id in self.hosts.ids() {
             if self.hosts[id].is_live() {
                 self.drive(id, Node::deliver_hints);
@@ -40,7 +40,7 @@ impl Cluster {
         if !arcs.iter().any(|(_, replicas)| replicas.contains(&id) && replicas.contains(&peer)) {
             return Err(ClusterError::NoSharedRange(id, peer));
         }
-        self.record(Intervention::Sync(id, peer));
+        self.record_intervention(Intervention::Sync(id, peer));
         self.drive(id, |node, now| node.exchange_with(now, peer));
         Ok(())
     }

@@ -17,7 +17,7 @@ impl Cluster {
     /// on. Messages that wait already stay.
     pub fn set_service(&mut self, service: Service) {
         self.service = service.clone();
-        self.record(Intervention::Service(service));
+        self.record_intervention(Intervention::Service(service));
     }
 
     /// Makes a node take longer for each message; zero restores its usual time.
@@ -29,7 +29,7 @@ impl Cluster {
     /// Refuses a node that is unknown; nothing has changed then.
     pub fn slow(&mut self, id: NodeId, by: Duration) -> Result<(), ClusterError> {
         self.host_mut(id)?.slow_by = by;
-        self.record(Intervention::Slow { node: id, by });
+        self.record_intervention(Intervention::Slow { node: id, by });
         Ok(())
     }
 
@@ -48,7 +48,7 @@ impl Cluster {
         if !host.mailbox.pause(now) {
             return Err(ClusterError::IsPaused(id));
         }
-        self.record(Intervention::Pause(id));
+        self.record_intervention(Intervention::Pause(id));
         Ok(())
     }
 
@@ -69,7 +69,7 @@ impl Cluster {
         if let Some((turn, ends)) = resumed.service {
             self.queue.push(ends, QueuedEvent::Served { node: id, turn });
         }
-        self.record(Intervention::Resume(id));
+        self.record_intervention(Intervention::Resume(id));
         if missed_settings {
             self.reconfigure(id);
         }
@@ -97,7 +97,7 @@ impl Cluster {
         }
         match host.mailbox.accept(packet, capacity) {
             Admission::Free(packet) => self.serve(node, packet),
-            Admission::Waits(waiting) => {
+            Admission::Queued(waiting) => {
                 self.journal.write(self.now, EntryKind::Queued { message, waiting });
             }
             Admission::Refused(packet) => self.refuse(&packet, Loss::Full),

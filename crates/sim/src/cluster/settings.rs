@@ -29,9 +29,9 @@ impl Cluster {
         self.config.quorum = quorum;
         if self.config.levels != Levels::default() {
             self.config.levels = Levels::default();
-            self.record(Intervention::Levels { levels: self.config.levels, quorum });
+            self.record_intervention(Intervention::Levels { levels: self.config.levels, quorum });
         }
-        self.record(Intervention::Quorum(quorum));
+        self.record_intervention(Intervention::Quorum(quorum));
         self.reconfigure_all();
         Ok(())
     }
@@ -53,7 +53,7 @@ impl Cluster {
             Levels { read: levels.read.or(before.read), write: levels.write.or(before.write) };
         let quorum = levels.sizes(self.config.quorum, self.placement());
         (self.config.levels, self.config.quorum) = (levels, quorum);
-        self.record(Intervention::Levels { levels, quorum });
+        self.record_intervention(Intervention::Levels { levels, quorum });
         self.reconfigure_all();
         Ok(())
     }
@@ -62,14 +62,14 @@ impl Cluster {
     /// with.
     pub fn set_settings(&mut self, settings: Settings) {
         self.config.settings = Arc::new(settings.clone());
-        self.record(Intervention::Settings(Box::new(settings)));
+        self.record_intervention(Intervention::Settings(Box::new(settings)));
         self.reconfigure_all();
     }
 
     /// Changes which node clients ask, for operations that begin from now on.
     pub fn set_coordinator(&mut self, choice: CoordinatorChoice) {
         self.coordinator = choice;
-        self.record(Intervention::Coordinator(choice));
+        self.record_intervention(Intervention::Coordinator(choice));
     }
 
     /// Makes a node's wall clock wrong, from now on. Its timers stay right: they depend on
@@ -85,7 +85,7 @@ impl Cluster {
         if let super::State::Up(node) = &mut host.state {
             node.set_clock(clock);
         }
-        self.record(Intervention::Clock { node, skew });
+        self.record_intervention(Intervention::Clock { node, skew });
         Ok(())
     }
 

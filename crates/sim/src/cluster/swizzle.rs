@@ -64,7 +64,7 @@ impl Cluster {
         let steps = plan(nodes, seed).into();
         let (isolated, cut) = (SortedSet::new(), SortedSet::new());
         self.swizzles.running.insert(id, Swizzle { steps, every, isolated, cut });
-        self.record(Intervention::Swizzle { nodes: nodes.to_vec(), every });
+        self.record_intervention(Intervention::Swizzle { nodes: nodes.to_vec(), every });
         self.step_swizzle(id);
         Ok(id)
     }
@@ -89,7 +89,7 @@ impl Cluster {
             Some(Step::Isolate(node)) => {
                 swizzle.isolated.insert(node);
                 let links = self.links_across(&[node]).unwrap_or_default();
-                let cut = self.cut_all(&links);
+                let cut = self.cut_known_links(&links);
                 if let Some(swizzle) = self.swizzles.running.get_mut(&id) {
                     swizzle.cut.extend(cut);
                 }

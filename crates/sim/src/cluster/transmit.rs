@@ -15,7 +15,7 @@ pub(super) struct Packet {
     pub(super) sent: Instant,
     pub(super) arrives: Instant,
     /// The time since which the message is held, or `None` if it is moving.
-    pub(super) held: Option<Instant>,
+    pub(super) held_since: Option<Instant>,
     /// Whether the message is held by a clogged link, rather than by [`Cluster::hold`].
     pub(super) clogged: bool,
     /// The reason why the message will be lost halfway, or `None` if it will arrive.
@@ -28,7 +28,7 @@ pub(super) struct Packet {
 
 impl Packet {
     /// Returns the time at which the message arrives, or is lost halfway.
-    pub(super) fn due(&self) -> Instant {
+    pub(super) fn due_at(&self) -> Instant {
         if self.lost.is_some() {
             let delay = self.arrives.since(self.sent);
             self.sent + Duration::from_us(delay.as_us() / 2)
@@ -39,14 +39,14 @@ impl Packet {
 
     /// Holds the message where it is.
     pub(super) const fn hold(&mut self, now: Instant, clogged: bool) {
-        self.held = Some(now);
+        self.held_since = Some(now);
         self.clogged = clogged;
     }
 
     /// Releases a held message, which continues from where it stopped. Its send and arrival times both move forward
     /// by the time that it was held.
     pub(super) fn release(&mut self, now: Instant) {
-        let waited = now.since(self.held.take().unwrap_or(now));
+        let waited = now.since(self.held_since.take().unwrap_or(now));
         self.sent = self.sent + waited;
         self.arrives = self.arrives + waited;
         self.clogged = false;
@@ -56,14 +56,16 @@ impl Packet {
     /// between its endpoints in pictures. The send time cannot precede the start of the run, so the point may shift a
     /// little.
     pub(super) fn delay(&mut self, now: Instant, by: Duration) {
-        let here = self.held.unwrap_or(now);
-        let (elapsed, left) = (here.since(self.sent), self.arrives.since(here));
+        let reference_time = self.held_since.unwrap_or(now);
+        let (elapsed, remaining) =
+            (reference_time.since(self.sent), self.arrives.since(reference_time));
         self.arrives = self.arrives + by;
-        if left > Duration::ZERO {
-            let longer = u128::from(self.arrives.since(here).as_us());
-            let elapsed = u128::from(elapsed.as_us()) * longer / u128::from(left.as_us());
+        if remaining > Duration::ZERO {
+            let new_remaining = u128::from(self.arrives.since(reference_time).as_us());
+            let elapsed =
+                u128::from(elapsed.as_us()) * new_remaining / u128::from(remaining.as_us());
             let elapsed = u64::try_from(elapsed).unwrap_or(u64::MAX);
-            self.sent = Instant::from_us(here.as_us().saturating_sub(elapsed));
+            self.sent = Instant::from_us(reference_time.as_us().saturating_sub(elapsed));
         }
     }
 
@@ -71,8 +73,17 @@ impl Packet {
     pub(super) fn duplicate(&self, id: MessageId, now: Instant) -> Self {
         let envelope = Envelope { id, ..self.envelope };
         let arrives = now + self.arrives.since(self.sent);
-        let (held, clogged, lost, is_duplicate) = (None, false, None, true);
-        Self { envelope, sent: now, arrives, held, clogged, lost, is_duplicate, ..self.clone() }
+        let (held_since, clogged, lost, is_duplicate) = (None, false, None, true);
+        Self {
+            envelope,
+            sent: now,
+            arrives,
+            held_since,
+            clogged,
+            lost,
+            is_duplicate,
+            ..self.clone()
+        }
     }
 
     pub(super) const fn identity(&self) -> Identity {
@@ -90,7 +101,7 @@ impl Packet {
             to,
             sent: self.sent,
             arrives: self.arrives,
-            held: self.held,
+            held: self.held_since,
         }
     }
 }
@@ -135,11 +146,11 @@ impl Cluster {
     /// Puts a message on its channel. If the channel duplicates the message, returns the payload for the duplicate.
     fn put_on_channel(&mut self, identity: Identity, payload: Payload) -> Option<Payload> {
         let Identity { request, kind, from, to, step, is_duplicate } = identity;
-        let id = MessageId(self.sent);
-        self.sent += 1;
+        let id = MessageId(self.messages_sent);
+        self.messages_sent += 1;
         let envelope = Envelope { id, kind, request, from, to };
         let fate = self.network.fate(&identity);
-        let second = fate.duplicated.then(|| payload.clone());
+        let duplicate_payload = fate.duplicated.then(|| payload.clone());
         let mut lost = fate.lost.then_some(Loss::Chance);
         let mut delay = fate.delay;
         let mut is_late = false;
@@ -161,19 +172,28 @@ impl Cluster {
         self.journal.write(self.now, EntryKind::Sent { message: envelope, arrives });
         if self.network.is_cut(from, to) {
             self.lose(envelope, Loss::Cut);
-            return second;
+            return duplicate_payload;
         }
-        let (held, clogged) = (None, false);
-        let mut packet =
-            Packet { envelope, sent, arrives, held, clogged, lost, step, is_duplicate, payload };
+        let (held_since, clogged) = (None, false);
+        let mut packet = Packet {
+            envelope,
+            sent,
+            arrives,
+            held_since,
+            clogged,
+            lost,
+            step,
+            is_duplicate,
+            payload,
+        };
         if is_late {
             packet.hold(self.now, false);
-            self.held.insert(id, packet);
-            self.record(Intervention::Hold(id));
+            self.held_messages.insert(id, packet);
+            self.record_intervention(Intervention::Hold(id));
         } else {
             self.queue_or_clog(packet);
         }
-        second
+        duplicate_payload
     }
 
     /// Queues a message on a link that is not cut, or holds it if the link is clogged.
@@ -181,9 +201,9 @@ impl Cluster {
         let Envelope { id, from, to, .. } = packet.envelope;
         if self.network.is_clogged(from, to) {
             packet.hold(self.now, true);
-            self.held.insert(id, packet);
+            self.held_messages.insert(id, packet);
         } else {
-            self.queue.push(packet.due(), QueuedEvent::Message(packet));
+            self.queue.push(packet.due_at(), QueuedEvent::Message(packet));
         }
     }
 
@@ -195,7 +215,7 @@ impl Cluster {
     /// Hands a message to its receiver, or loses it on its way.
     pub(super) fn arrive(&mut self, packet: Packet) {
         debug_assert_eq!(
-            packet.due(),
+            packet.due_at(),
             self.now,
             "a message must arrive when it is due, but {:?} does not",
             packet.envelope
@@ -245,8 +265,8 @@ impl Cluster {
         self.journal.write(self.now, EntryKind::Delivered { message: envelope });
         let request = envelope.request;
         match (payload, envelope.from, envelope.to) {
-            (Payload::Request(asked), _, Endpoint::Node(to)) => {
-                self.coordinate(to, request, *asked);
+            (Payload::Request(client_request), _, Endpoint::Node(to)) => {
+                self.coordinate(to, request, *client_request);
             }
             (Payload::Node(message), Endpoint::Node(from), Endpoint::Node(to)) => {
                 self.drive(to, |node: &mut Node, now| node.handle_message(now, from, message));

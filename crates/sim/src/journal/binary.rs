@@ -65,13 +65,18 @@ pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &m
     let at = at.as_us();
     match kind {
         EntryKind::Sent { message, arrives } => {
-            let [id, kind, request, from, sender, to, receiver] = envelope(message);
+            let [id, kind, request, from_kind, sender, to_kind, receiver] =
+                envelope_numbers(message);
             let arrives = arrives.as_us();
-            buffer.numbers([number, at, 2, id, kind, request, from, sender, to, receiver, arrives]);
+            buffer.numbers([
+                number, at, 2, id, kind, request, from_kind, sender, to_kind, receiver, arrives,
+            ]);
         }
         EntryKind::Delivered { message } => {
-            let [id, kind, request, from, sender, to, receiver] = envelope(message);
-            buffer.numbers([number, at, 3, id, kind, request, from, sender, to, receiver]);
+            let [id, kind, request, from_kind, sender, to_kind, receiver] =
+                envelope_numbers(message);
+            buffer
+                .numbers([number, at, 3, id, kind, request, from_kind, sender, to_kind, receiver]);
         }
         EntryKind::Node { node, event } => {
             buffer.numbers([number, at, 5, node.0.into()]);
@@ -90,18 +95,18 @@ fn write_event(event: &Event, buffer: &mut Buffer) {
         Event::Stored { request, key, dot, changed, siblings } => {
             buffer.numbers([1, request.0]);
             write(key, buffer);
-            buffer.numbers(name(*dot));
+            buffer.numbers(dot_numbers(*dot));
             buffer.numbers([(*changed).into(), (*siblings).into()]);
         }
         Event::Acknowledged { request, from, have, needed, counts } => {
             buffer.numbers([2, request.0, from.0.into(), (*have).into(), (*needed).into()]);
-            write_unusual(*counts, buffer);
+            write_counts_flag(*counts, buffer);
         }
         Event::Answered { request, from, siblings, have, needed, counts } => {
             buffer.numbers([3, request.0, from.0.into(), siblings.len() as u64]);
-            siblings.iter().for_each(|version| buffer.numbers(name(version.dot)));
+            siblings.iter().for_each(|version| buffer.numbers(dot_numbers(version.dot)));
             buffer.numbers([(*have).into(), (*needed).into()]);
-            write_unusual(*counts, buffer);
+            write_counts_flag(*counts, buffer);
         }
         Event::QuorumMet { request, have, needed, siblings } => {
             buffer.numbers([5, request.0, (*have).into(), (*needed).into(), (*siblings).into()]);
@@ -112,7 +117,7 @@ fn write_event(event: &Event, buffer: &mut Buffer) {
 
 /// Appends the `counts` field of an answer. Like serde, this skips the field when it is `true`.
 #[inline]
-fn write_unusual(counts: bool, buffer: &mut Buffer) {
+fn write_counts_flag(counts: bool, buffer: &mut Buffer) {
     if !counts {
         buffer.numbers([0]);
     }
@@ -120,20 +125,21 @@ fn write_unusual(counts: bool, buffer: &mut Buffer) {
 
 /// Returns the numbers that encode a dot.
 #[inline]
-const fn name(dot: Dot) -> [u64; 3] {
+const fn dot_numbers(dot: Dot) -> [u64; 3] {
     [dot.actor.node.0 as u64, dot.actor.generation as u64, dot.counter]
 }
 
 /// Returns the numbers that encode a message's envelope.
 #[inline]
-const fn envelope(message: &Envelope) -> [u64; 7] {
+const fn envelope_numbers(message: &Envelope) -> [u64; 7] {
     let Envelope { id, kind, request, from, to } = message;
-    let [[from, sender], [to, receiver]] = [endpoint(*from), endpoint(*to)];
-    [id.0, kind.number() as u64, request.0, from, sender, to, receiver]
+    let [[from_kind, sender], [to_kind, receiver]] =
+        [endpoint_numbers(*from), endpoint_numbers(*to)];
+    [id.0, kind.number() as u64, request.0, from_kind, sender, to_kind, receiver]
 }
 
 #[inline]
-const fn endpoint(endpoint: Endpoint) -> [u64; 2] {
+const fn endpoint_numbers(endpoint: Endpoint) -> [u64; 2] {
     match endpoint {
         Endpoint::Client(client) => [0, client.0 as u64],
         Endpoint::Node(node) => [1, node.0 as u64],
@@ -143,14 +149,14 @@ const fn endpoint(endpoint: Endpoint) -> [u64; 2] {
 /// Appends a value's binary form to a buffer.
 fn write(value: &impl Serialize, buffer: &mut Buffer) {
     // Writing to memory cannot fail. Only a custom `Serialize` implementation could, and none of ours does.
-    let written = value.serialize(&mut Binary(buffer));
-    assert!(written.is_ok(), "a journal entry has no binary form");
+    let result = value.serialize(&mut BinarySerializer(buffer));
+    assert!(result.is_ok(), "a journal entry has no binary form");
 }
 
 /// A serde serializer that appends the binary form to a buffer.
-struct Binary<'a>(&'a mut Buffer);
+struct BinarySerializer<'a>(&'a mut Buffer);
 
-impl Binary<'_> {
+impl BinarySerializer<'_> {
     /// Appends a number. It is never inlined: only rare entries use it, and inlining it for every field would
     /// noticeably enlarge the app's first download.
     #[inline(never)]
@@ -177,19 +183,19 @@ impl ser::Error for NoBinaryForm {
     }
 }
 
-type Done = Result<(), NoBinaryForm>;
+type WriteResult = Result<(), NoBinaryForm>;
 
 macro_rules! numbers {
     ($($method:ident: $type:ty,)*) => {
         $(#[inline]
-        fn $method(self, number: $type) -> Done {
+        fn $method(self, number: $type) -> WriteResult {
             self.number(number as u64);
             Ok(())
         })*
     };
 }
 
-impl Serializer for &mut Binary<'_> {
+impl Serializer for &mut BinarySerializer<'_> {
     type Ok = ();
     type Error = NoBinaryForm;
     type SerializeSeq = Self;
@@ -210,51 +216,55 @@ impl Serializer for &mut Binary<'_> {
         false
     }
 
-    fn serialize_f32(self, number: f32) -> Done {
+    fn serialize_f32(self, number: f32) -> WriteResult {
         self.serialize_f64(f64::from(number))
     }
 
-    fn serialize_f64(self, number: f64) -> Done {
+    fn serialize_f64(self, number: f64) -> WriteResult {
         self.number(number.to_bits());
         Ok(())
     }
 
-    fn serialize_str(self, text: &str) -> Done {
+    fn serialize_str(self, text: &str) -> WriteResult {
         self.serialize_bytes(text.as_bytes())
     }
 
-    fn serialize_bytes(self, bytes: &[u8]) -> Done {
+    fn serialize_bytes(self, bytes: &[u8]) -> WriteResult {
         self.number(bytes.len() as u64);
         self.0.write(bytes);
         Ok(())
     }
 
-    fn serialize_none(self) -> Done {
+    fn serialize_none(self) -> WriteResult {
         self.number(0);
         Ok(())
     }
 
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Done {
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> WriteResult {
         self.number(1);
         value.serialize(self)
     }
 
-    fn serialize_unit(self) -> Done {
+    fn serialize_unit(self) -> WriteResult {
         Ok(())
     }
 
-    fn serialize_unit_struct(self, _: &'static str) -> Done {
+    fn serialize_unit_struct(self, _: &'static str) -> WriteResult {
         Ok(())
     }
 
     #[inline]
-    fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> Done {
+    fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> WriteResult {
         self.number(u64::from(index));
         Ok(())
     }
 
     #[inline]
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &'static str, value: &T) -> Done {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(
+        self,
+        _: &'static str,
+        value: &T,
+    ) -> WriteResult {
         value.serialize(self)
     }
 
@@ -265,7 +275,7 @@ impl Serializer for &mut Binary<'_> {
         index: u32,
         _: &'static str,
         value: &T,
-    ) -> Done {
+    ) -> WriteResult {
         self.number(u64::from(index));
         value.serialize(self)
     }
@@ -319,17 +329,17 @@ impl Serializer for &mut Binary<'_> {
 
 macro_rules! compounds {
     ($($trait:ident :: $method:ident ( $($key:ident)? ),)*) => {
-        $(impl ser::$trait for &mut Binary<'_> {
+        $(impl ser::$trait for &mut BinarySerializer<'_> {
             type Ok = ();
             type Error = NoBinaryForm;
 
             #[inline]
-            fn $method<T: Serialize + ?Sized>(&mut self, $($key: &'static str,)? value: &T) -> Done {
+            fn $method<T: Serialize + ?Sized>(&mut self, $($key: &'static str,)? value: &T) -> WriteResult {
                 value.serialize(&mut **self)
             }
 
             #[inline]
-            fn end(self) -> Done {
+            fn end(self) -> WriteResult {
                 Ok(())
             }
         })*
@@ -345,19 +355,19 @@ compounds! {
     SerializeStructVariant::serialize_field(_name),
 }
 
-impl ser::SerializeMap for &mut Binary<'_> {
+impl ser::SerializeMap for &mut BinarySerializer<'_> {
     type Ok = ();
     type Error = NoBinaryForm;
 
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Done {
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> WriteResult {
         key.serialize(&mut **self)
     }
 
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> WriteResult {
         value.serialize(&mut **self)
     }
 
-    fn end(self) -> Done {
+    fn end(self) -> WriteResult {
         Ok(())
     }
 }

@@ -198,7 +198,7 @@ pub struct MessageCounts {
 }
 
 /// The number of bytes that are hashed at once: enough for the hash to run at full speed.
-const BLOCK: usize = 4_096;
+const BLOCK_BYTES: usize = 4_096;
 
 /// The journal of a run, of which the latest entries are kept for observers.
 ///
@@ -208,13 +208,13 @@ const BLOCK: usize = 4_096;
 pub struct Journal {
     entries: VecDeque<Entry>,
     /// The filter that selects the entries to store, or `None` to store all.
-    is_kept: Option<fn(&EntryKind) -> bool>,
+    filter: Option<fn(&EntryKind) -> bool>,
     written: u64,
     messages: MessageCounts,
-    /// The binary form of the entries that are not hashed into `chain` yet.
+    /// The binary form of the entries that are not hashed into `chain_hash` yet.
     pending: binary::Buffer,
     /// The hash of all complete blocks so far.
-    chain: u128,
+    chain_hash: u128,
 }
 
 impl Journal {
@@ -235,18 +235,18 @@ impl Journal {
             _ => {}
         }
         binary::write_entry(number, at, &kind, &mut self.pending);
-        if self.pending.bytes().len() >= BLOCK {
-            self.chain = chain(self.chain, self.pending.bytes());
+        if self.pending.bytes().len() >= BLOCK_BYTES {
+            self.chain_hash = hash_block(self.chain_hash, self.pending.bytes());
             self.pending.clear();
         }
-        if self.is_kept.is_none_or(|is_kept| is_kept(&kind)) {
+        if self.filter.is_none_or(|is_kept| is_kept(&kind)) {
             self.entries.push_back(Entry { number, at, kind });
         }
     }
 
     /// Keeps only the entries that `is_kept` accepts, from now on.
     pub const fn keep_only(&mut self, is_kept: fn(&EntryKind) -> bool) {
-        self.is_kept = Some(is_kept);
+        self.filter = Some(is_kept);
     }
 
     /// The message counts of the whole run, including entries that were dropped.
@@ -261,7 +261,7 @@ impl Journal {
 
     /// Returns the digest of everything written.
     pub fn digest(&self) -> Digest {
-        Digest(chain(self.chain, self.pending.bytes()))
+        Digest(hash_block(self.chain_hash, self.pending.bytes()))
     }
 
     /// Returns the kept entries from `number` on, oldest first.
@@ -297,7 +297,7 @@ impl Journal {
 }
 
 /// Returns the hash of a block, seeded with the hash of the previous blocks.
-fn chain(previous: u128, block: &[u8]) -> u128 {
+fn hash_block(previous: u128, block: &[u8]) -> u128 {
     // The hash's seed takes 64 bits; both halves of the previous hash go in.
     let seed = (previous >> 64) as u64 ^ (previous as u64).rotate_left(32);
     XxHash3_128::oneshot_with_seed(seed, block)

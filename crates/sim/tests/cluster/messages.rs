@@ -215,14 +215,14 @@ fn slow_and_lossy_links_have_a_direction_and_are_healed() {
     assert_eq!(cluster.lossy_link(a, NodeId(9), None), Err(ClusterError::UnknownNode(NodeId(9))));
     cluster.heal();
     assert!(cluster.impairments().is_empty());
-    let said: Vec<Intervention> =
+    let recorded: Vec<Intervention> =
         interventions(&cluster).into_iter().map(|(_, intervention)| intervention).collect();
     assert!(
-        said.iter()
+        recorded.iter()
             .any(|intervention| matches!(intervention, Intervention::SlowLink { by, .. } if *by == Duration::ZERO))
     );
     assert!(
-        said.iter().any(|intervention| matches!(
+        recorded.iter().any(|intervention| matches!(
             intervention,
             Intervention::LossyLink { share: None, .. }
         ))

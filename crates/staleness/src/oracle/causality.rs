@@ -24,20 +24,20 @@ use super::StoreModel;
 const VERTICES_MAX: usize = 1_000_000;
 
 /// A list of vertex IDs. Vertices are numbered in the order in which they are added.
-type Numbers = SmallVec<[u64; 2]>;
+type VertexIds = SmallVec<[u64; 2]>;
 
 /// The causal graph of the writes to one key.
 #[derive(Clone, Debug)]
 pub(super) struct Causality<S: StoreModel> {
     vertices: VecDeque<Vertex>,
     /// The ID of the first vertex in `vertices`.
-    first: u64,
-    /// The value of `first` when forgotten vertices were last removed from the two maps.
-    cleaned: u64,
+    first_id: u64,
+    /// The value of `first_id` when forgotten vertices were last removed from the two maps.
+    cleaned_at_id: u64,
     /// The vertex ID of each write, by its announced name.
-    names: SortedMap<S::Announced, u64>,
+    ids_by_name: SortedMap<S::Announced, u64>,
     /// The vertices that each client has received.
-    received: SortedMap<S::Client, Numbers>,
+    received: SortedMap<S::Client, VertexIds>,
 }
 
 /// A write, or a summary of all the writes that a client had received.
@@ -45,7 +45,7 @@ pub(super) struct Causality<S: StoreModel> {
 struct Vertex {
     /// The request of the write, or `None` for a summary.
     request: Option<u64>,
-    parents: Numbers,
+    parents: VertexIds,
     is_open: bool,
 }
 
@@ -53,14 +53,14 @@ struct Vertex {
 #[derive(Debug)]
 pub(super) struct Past {
     /// The ID of the oldest vertex that the search covered.
-    first: u64,
+    first_id: u64,
     is_seen: Vec<bool>,
 }
 
 impl Past {
     /// Whether the write with this vertex ID is in the past, or `None` if the search did not cover the write.
-    pub(super) fn has(&self, number: u64) -> Option<bool> {
-        self.is_seen.get(number.checked_sub(self.first)? as usize).copied()
+    pub(super) fn has(&self, id: u64) -> Option<bool> {
+        self.is_seen.get(id.checked_sub(self.first_id)? as usize).copied()
     }
 }
 
@@ -68,56 +68,56 @@ impl<S: StoreModel> Causality<S> {
     pub(super) const fn new() -> Self {
         Self {
             vertices: VecDeque::new(),
-            first: 0,
-            cleaned: 0,
-            names: SortedMap::new(),
+            first_id: 0,
+            cleaned_at_id: 0,
+            ids_by_name: SortedMap::new(),
             received: SortedMap::new(),
         }
     }
 
     /// Adds an open write, which has seen all that its client has received.
     pub(super) fn begin(&mut self, request: u64, client: S::Client) {
-        let mut parents = Numbers::new();
+        let mut parents = VertexIds::new();
         if let Some(received) = self.received.get_mut(&client) {
             // Replace a long list by one summary vertex. Otherwise a client whose writes fail would copy an ever longer
             // list into each write.
             if received.len() > received.inline_size() {
-                let summary = self.first + self.vertices.len() as u64;
-                let parents = std::mem::replace(received, Numbers::from_slice(&[summary]));
+                let summary_id = self.first_id + self.vertices.len() as u64;
+                let parents = std::mem::replace(received, VertexIds::from_slice(&[summary_id]));
                 self.vertices.push_back(Vertex { request: None, parents, is_open: false });
             }
-            parents = Numbers::from_slice(received);
+            parents = VertexIds::from_slice(received);
         }
         self.vertices.push_back(Vertex { request: Some(request), parents, is_open: true });
         self.forget();
     }
 
     /// Records that a write is based only on `versions`, regardless of what else its client has received.
-    pub(super) fn base(&mut self, request: u64, versions: &S::Copy) {
-        let parents = self.numbers(versions).collect();
+    pub(super) fn set_parents(&mut self, request: u64, versions: &S::Copy) {
+        let parents = self.vertex_ids(versions).collect();
         if let Some(index) = self.index_of(request) {
             self.vertices[index].parents = parents;
         }
     }
 
     /// Records the name by which versions refer to the write of a request.
-    pub(super) fn name(&mut self, request: u64, name: S::Announced) {
+    pub(super) fn set_name(&mut self, request: u64, name: S::Announced) {
         if let Some(index) = self.index_of(request) {
-            self.names.insert(name, self.first + index as u64);
+            self.ids_by_name.insert(name, self.first_id + index as u64);
         }
     }
 
     /// Records that a client has received versions: the answer to its read, or its own acknowledged write.
     pub(super) fn receive(&mut self, client: S::Client, versions: &S::Copy) {
-        let numbers = self.numbers(versions).collect();
-        self.add_received(client, &numbers);
+        let ids = self.vertex_ids(versions).collect();
+        self.add_received(client, &ids);
     }
 
     /// Records that a client has learned, without a read, of the writes that satisfy `is_learned`.
-    pub(super) fn tell(&mut self, client: S::Client, is_learned: &dyn Fn(S::Announced) -> bool) {
-        let learned = self.names.iter().filter(|(name, _)| is_learned(**name));
-        let numbers = learned.map(|(_, number)| *number).collect();
-        self.add_received(client, &numbers);
+    pub(super) fn inform(&mut self, client: S::Client, is_learned: &dyn Fn(S::Announced) -> bool) {
+        let learned = self.ids_by_name.iter().filter(|(name, _)| is_learned(**name));
+        let ids = learned.map(|(_, id)| *id).collect();
+        self.add_received(client, &ids);
     }
 
     /// Closes the write of a request that has failed.
@@ -130,24 +130,24 @@ impl<S: StoreModel> Causality<S> {
 
     /// Closes an acknowledged write that the oracle no longer needs to query.
     pub(super) fn close(&mut self, write: S::Write) {
-        if let Some(number) = self.number(write) {
-            self.vertices[(number - self.first) as usize].is_open = false;
+        if let Some(id) = self.vertex_id(write) {
+            self.vertices[(id - self.first_id) as usize].is_open = false;
             self.forget();
         }
     }
 
     /// Returns the vertex ID of a write, or `None` if the write is forgotten.
-    pub(super) fn number(&self, write: S::Write) -> Option<u64> {
-        self.names.get(&S::announced(write)).copied().filter(|number| *number >= self.first)
+    pub(super) fn vertex_id(&self, write: S::Write) -> Option<u64> {
+        self.ids_by_name.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
     }
 
-    /// Returns the causal past of `versions`, back to the vertex `first`, which must not be forgotten. The cost is
+    /// Returns the causal past of `versions`, back to the vertex `first_id`, which must not be forgotten. The cost is
     /// linear in the number of writes since that vertex.
-    pub(super) fn past(&self, versions: &S::Copy, first: u64) -> Past {
-        let skipped = (first - self.first) as usize;
+    pub(super) fn past(&self, versions: &S::Copy, first_id: u64) -> Past {
+        let skipped = (first_id - self.first_id) as usize;
         let mut is_seen = vec![false; self.vertices.len() - skipped];
-        let index = |number: u64| number.checked_sub(first).map(|index| index as usize);
-        for index in self.numbers(versions).filter_map(index) {
+        let index = |id: u64| id.checked_sub(first_id).map(|index| index as usize);
+        for index in self.vertex_ids(versions).filter_map(index) {
             is_seen[index] = true;
         }
         for child in (0..is_seen.len()).rev() {
@@ -158,27 +158,27 @@ impl<S: StoreModel> Causality<S> {
                 }
             }
         }
-        Past { first, is_seen }
+        Past { first_id, is_seen }
     }
 
-    fn numbers(&self, versions: &S::Copy) -> impl Iterator<Item = u64> {
-        S::writes(versions).filter_map(|write| self.number(write))
+    fn vertex_ids(&self, versions: &S::Copy) -> impl Iterator<Item = u64> {
+        S::writes(versions).filter_map(|write| self.vertex_id(write))
     }
 
     fn index_of(&self, request: u64) -> Option<usize> {
         self.vertices.iter().rposition(|vertex| vertex.request == Some(request))
     }
 
-    fn add_received(&mut self, client: S::Client, numbers: &Numbers) {
-        if numbers.is_empty() {
+    fn add_received(&mut self, client: S::Client, ids: &VertexIds) {
+        if ids.is_empty() {
             return;
         }
         let received = self.received.entry(client).or_default();
-        let forgotten = received.partition_point(|number| *number < self.first);
+        let forgotten = received.partition_point(|id| *id < self.first_id);
         received.drain(..forgotten);
-        for number in numbers {
-            if let Err(index) = received.binary_search(number) {
-                received.insert(index, *number);
+        for id in ids {
+            if let Err(index) = received.binary_search(id) {
+                received.insert(index, *id);
             }
         }
     }
@@ -189,14 +189,16 @@ impl<S: StoreModel> Causality<S> {
             && (!oldest.is_open || self.vertices.len() > VERTICES_MAX)
         {
             self.vertices.pop_front();
-            self.first += 1;
+            self.first_id += 1;
         }
         // Clean the maps only occasionally, so that the amortized cost for each vertex is constant.
-        let first = self.first;
-        if 2 * (first - self.cleaned) > (self.names.len() + self.received.len()) as u64 {
-            self.cleaned = first;
-            self.names.retain(|_, number| *number >= first);
-            self.received.retain(|_, numbers| numbers.last() >= Some(&first));
+        let first_id = self.first_id;
+        if 2 * (first_id - self.cleaned_at_id)
+            > (self.ids_by_name.len() + self.received.len()) as u64
+        {
+            self.cleaned_at_id = first_id;
+            self.ids_by_name.retain(|_, id| *id >= first_id);
+            self.received.retain(|_, ids| ids.last() >= Some(&first_id));
         }
     }
 }

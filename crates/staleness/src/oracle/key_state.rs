@@ -36,9 +36,9 @@ pub(super) struct KeyState<S: StoreModel> {
     /// Whether a write was lost with its disks, and no write has been acknowledged since.
     pub(super) is_lost: bool,
     /// The number of operations on the key.
-    pub(super) asked: u32,
+    pub(super) operation_count: u32,
     /// The next time at which the key must be re-examined because a value vanishes, or `NEVER`.
-    pub(super) wake: u64,
+    pub(super) wake_at: u64,
 }
 
 /// The versions of a key that one node holds.
@@ -47,17 +47,20 @@ struct Holder<S: StoreModel> {
     node: S::Node,
     versions: S::Copy,
     /// The time since which the node has been an intended replica that lacks a write of the frontier, or `None`.
-    diverges: Option<u64>,
+    diverged_since: Option<u64>,
 }
 
 impl<S: StoreModel> KeyState<S> {
     pub(super) fn new(index: u32, replicas: &[S::Node]) -> Self {
-        let hold =
-            |node: &S::Node| Holder { node: *node, versions: S::Copy::default(), diverges: None };
+        let new_holder = |node: &S::Node| Holder {
+            node: *node,
+            versions: S::Copy::default(),
+            diverged_since: None,
+        };
         Self {
             index,
             history: WriteHistory::new(),
-            nodes: replicas.iter().map(hold).collect(),
+            nodes: replicas.iter().map(new_holder).collect(),
             n: replicas.len(),
             hints: Vec::new(),
             updates: None,
@@ -65,57 +68,69 @@ impl<S: StoreModel> KeyState<S> {
             overwrites: Overwrites::new(),
             chains: SmallVec::new(),
             is_lost: false,
-            asked: 0,
-            wake: NEVER,
+            operation_count: 0,
+            wake_at: NEVER,
         }
     }
 
     /// Lists the intended replicas in ring order, each with its versions and the time since which it has diverged, if
     /// it has.
     pub(super) fn replicas(&self) -> impl Iterator<Item = (S::Node, &S::Copy, Option<u64>)> {
-        self.nodes[..self.n].iter().map(|held| (held.node, &held.versions, held.diverges))
+        self.nodes[..self.n]
+            .iter()
+            .map(|holder| (holder.node, &holder.versions, holder.diverged_since))
     }
 
     /// Records the versions that a node now holds.
-    pub(super) fn hold(&mut self, at: u64, node: S::Node, versions: &S::Copy, ledger: &mut Ledger) {
+    pub(super) fn set_versions(
+        &mut self,
+        at: u64,
+        node: S::Node,
+        versions: &S::Copy,
+        ledger: &mut Ledger,
+    ) {
         let branches = S::branches(versions);
         let slot = match self.nodes.iter().position(|holder| holder.node == node) {
             Some(slot) => slot,
             None if branches == 0 => return,
             None => {
-                self.nodes.push(Holder { node, versions: S::Copy::default(), diverges: None });
+                self.nodes.push(Holder {
+                    node,
+                    versions: S::Copy::default(),
+                    diverged_since: None,
+                });
                 self.nodes.len() - 1
             }
         };
-        let dropped = std::mem::replace(&mut self.nodes[slot].versions, versions.clone());
-        let before = S::branches(&dropped);
-        if branches >= 2 && branches > before {
+        let old_versions = std::mem::replace(&mut self.nodes[slot].versions, versions.clone());
+        let old_branches = S::branches(&old_versions);
+        if branches >= 2 && branches > old_branches {
             ledger.findings.push(Finding::Merged { branches });
         }
-        let is_collected = branches == 0 && before > 0 && !S::has_value(&dropped);
+        let is_collected = branches == 0 && old_branches > 0 && !S::has_value(&old_versions);
         if is_collected {
             // A collected tombstone shows that the delete took effect, whether or not its client got an answer.
-            self.chains.iter_mut().for_each(|chain| chain.vanish(&dropped, at));
-            self.frontier.vanish(&dropped, at);
+            self.chains.iter_mut().for_each(|chain| chain.vanish(&old_versions, at));
+            self.frontier.vanish(&old_versions, at);
         }
-        let changed = (slot < self.n).then_some(slot);
+        let changed_slot = (slot < self.n).then_some(slot);
         let is_overwritten = self.pop_overwritten(at, ledger);
-        if changed.is_some()
+        if changed_slot.is_some()
             && branches > 0
             && self.is_settled()
             && !self.frontier.is_lacked_by(versions, at)
         {
             return;
         }
-        if changed.is_some() {
-            self.compare_chains(slot, at, before > 0 && branches > 0);
+        if changed_slot.is_some() {
+            self.compare_chains(slot, at, old_branches > 0 && branches > 0);
         } else if branches == 0 {
             self.nodes.remove(slot);
         }
         if is_collected {
             self.settle_all(at, ledger);
         } else {
-            self.settle(at, changed, ledger);
+            self.settle(at, changed_slot, ledger);
             if is_overwritten {
                 self.settle_all(at, ledger);
             }
@@ -123,8 +138,14 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Records the versions that a node keeps as hints now.
-    pub(super) fn hint(&mut self, at: u64, node: S::Node, versions: &S::Copy, ledger: &mut Ledger) {
-        self.hints.retain(|(holder, _)| *holder != node);
+    pub(super) fn set_hints(
+        &mut self,
+        at: u64,
+        node: S::Node,
+        versions: &S::Copy,
+        ledger: &mut Ledger,
+    ) {
+        self.hints.retain(|(hint_holder, _)| *hint_holder != node);
         if !is_empty::<S>(versions) {
             self.hints.push((node, versions.clone()));
         }
@@ -138,15 +159,15 @@ impl<S: StoreModel> KeyState<S> {
     /// Records that a node has lost its versions and its hints, and returns whether it had any.
     pub(super) fn wipe(&mut self, at: u64, node: S::Node, ledger: &mut Ledger) -> bool {
         let nothing = S::Copy::default();
-        let had_hints = self.hints.iter().any(|(holder, _)| *holder == node);
-        let held = self.nodes.iter_mut().find(|held| held.node == node);
+        let had_hints = self.hints.iter().any(|(hint_holder, _)| *hint_holder == node);
+        let holder = self.nodes.iter_mut().find(|holder| holder.node == node);
         let had_versions =
-            held.is_some_and(|held| !is_empty::<S>(&std::mem::take(&mut held.versions)));
+            holder.is_some_and(|holder| !is_empty::<S>(&std::mem::take(&mut holder.versions)));
         if had_versions {
-            self.hints.retain(|(holder, _)| *holder != node);
-            self.hold(at, node, &nothing, ledger);
+            self.hints.retain(|(hint_holder, _)| *hint_holder != node);
+            self.set_versions(at, node, &nothing, ledger);
         } else if had_hints {
-            self.hint(at, node, &nothing, ledger);
+            self.set_hints(at, node, &nothing, ledger);
         }
         had_versions || had_hints
     }
@@ -161,13 +182,13 @@ impl<S: StoreModel> KeyState<S> {
         ledger: &mut Ledger,
     ) {
         let number = self.history.append(write, committed);
-        let gone = self.frontier.add(request.into(), write.write, versions, write.vanishes);
+        let vanishes_at = self.frontier.add(request.into(), write.write, versions, write.vanishes);
         self.is_lost = false;
         let AcknowledgedWrite { at, vanishes, .. } = write;
         let request = request.into();
         let guarded = GuardedWrite { write: write.write, number, request, vanishes };
         self.overwrites.acknowledge(guarded, versions);
-        if gone == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
+        if vanishes_at == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
             self.overwrites.leave_pending(write.write);
             ledger.converged_at_once();
             return;
@@ -180,8 +201,8 @@ impl<S: StoreModel> KeyState<S> {
             list_slot,
             dropped: false,
         });
-        if gone != NEVER {
-            self.chains.iter_mut().for_each(|chain| chain.vanish(versions, gone));
+        if vanishes_at != NEVER {
+            self.chains.iter_mut().for_each(|chain| chain.vanish(versions, vanishes_at));
         }
         self.pop_overwritten(at, ledger);
         self.settle_all(at, ledger);
@@ -194,14 +215,15 @@ impl<S: StoreModel> KeyState<S> {
             [chain] => chain.is_idle(),
             _ => false,
         };
-        is_idle && self.nodes[..self.n].iter().all(|held| held.diverges.is_none())
+        is_idle && self.nodes[..self.n].iter().all(|holder| holder.diverged_since.is_none())
     }
 
     /// Whether all intended replicas have a write that was just acknowledged, and every other write of the frontier.
     /// The key must be settled.
     fn is_everywhere(&self, write: S::Write, at: u64) -> bool {
-        let has = |held: &Holder<S>| {
-            contains::<S>(&held.versions, write) && !self.frontier.is_lacked_by(&held.versions, at)
+        let has = |holder: &Holder<S>| {
+            contains::<S>(&holder.versions, write)
+                && !self.frontier.is_lacked_by(&holder.versions, at)
         };
         self.n > 0 && self.nodes[..self.n].iter().all(has)
     }
@@ -215,8 +237,9 @@ impl<S: StoreModel> KeyState<S> {
             return index;
         }
         if self.chains.len() == CHAINS_MAX {
-            let quiet = (0..CHAINS_MAX).min_by_key(|index| self.chains[*index].tail()).unwrap_or(0);
-            let mut chain = self.chains.remove(quiet);
+            let oldest_chain =
+                (0..CHAINS_MAX).min_by_key(|index| self.chains[*index].tail()).unwrap_or(0);
+            let mut chain = self.chains.remove(oldest_chain);
             while let Some(write) = chain.head().and_then(|number| chain.remove(number)) {
                 self.overwrites.leave_pending(write.write);
                 ledger.give_up(&write);
@@ -232,18 +255,18 @@ impl<S: StoreModel> KeyState<S> {
             self.settle(at, None, ledger);
             return;
         }
-        let mut before = std::mem::take(&mut self.nodes);
+        let mut old_nodes = std::mem::take(&mut self.nodes);
         for &node in replicas {
-            let known = before.iter().position(|holder| holder.node == node);
-            let unknown = || Holder { node, versions: S::Copy::default(), diverges: None };
-            self.nodes.push(known.map_or_else(unknown, |index| before.remove(index)));
+            let old_index = old_nodes.iter().position(|holder| holder.node == node);
+            let new_holder = || Holder { node, versions: S::Copy::default(), diverged_since: None };
+            self.nodes.push(old_index.map_or_else(new_holder, |index| old_nodes.remove(index)));
         }
-        for mut held in before {
-            if held.diverges.take().is_some() {
+        for mut holder in old_nodes {
+            if holder.diverged_since.take().is_some() {
                 ledger.write_off();
             }
-            if !is_empty::<S>(&held.versions) {
-                self.nodes.push(held);
+            if !is_empty::<S>(&holder.versions) {
+                self.nodes.push(holder);
             }
         }
         self.n = replicas.len();
@@ -290,13 +313,13 @@ impl<S: StoreModel> KeyState<S> {
     /// Compares an intended replica's versions with the frontier, and updates the backlog. `is_new` is whether the
     /// replica has just received the versions.
     fn compare_frontier(&mut self, slot: usize, at: u64, ledger: &mut Ledger, is_new: bool) {
-        let held = &mut self.nodes[slot];
-        let diverges = self.frontier.is_lacked_by(&held.versions, at);
-        if diverges == held.diverges.is_some() {
+        let holder = &mut self.nodes[slot];
+        let diverges = self.frontier.is_lacked_by(&holder.versions, at);
+        if diverges == holder.diverged_since.is_some() {
             return;
         }
-        held.diverges = diverges.then_some(at);
-        match (diverges, is_new && !is_empty::<S>(&held.versions)) {
+        holder.diverged_since = diverges.then_some(at);
+        match (diverges, is_new && !is_empty::<S>(&holder.versions)) {
             (true, _) => ledger.accrue(),
             (false, true) => ledger.pay(),
             (false, false) => ledger.write_off(),
@@ -307,46 +330,49 @@ impl<S: StoreModel> KeyState<S> {
     fn settle_all(&mut self, at: u64, ledger: &mut Ledger) {
         (0..self.n).for_each(|slot| self.compare_chains(slot, at, false));
         self.pop_ended(at, ledger);
-        if self.nodes[..self.n].iter().any(|held| self.frontier.is_lacked_by(&held.versions, at)) {
-            self.forget_gone(at, ledger);
+        if self.nodes[..self.n]
+            .iter()
+            .any(|holder| self.frontier.is_lacked_by(&holder.versions, at))
+        {
+            self.forget_unrecoverable(at, ledger);
         }
         (0..self.n).for_each(|slot| self.compare_frontier(slot, at, ledger, false));
     }
 
-    /// Removes the writes that have converged or are lost, and the backlog that can no longer be repaired. `changed` is
+    /// Removes the writes that have converged or are lost, and the backlog that can no longer be repaired. `changed_slot` is
     /// the slot of the intended replica whose versions have changed, if any.
-    fn settle(&mut self, at: u64, changed: Option<usize>, ledger: &mut Ledger) {
-        let lost = self.pop_ended(at, ledger);
+    fn settle(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
+        let has_lost_writes = self.pop_ended(at, ledger);
         let mut replicas = self.nodes[..self.n].iter().enumerate();
-        let diverges = replicas.any(|(slot, held)| {
-            let is_known = !lost && changed != Some(slot);
-            if is_known {
-                held.diverges.is_some()
+        let diverges = replicas.any(|(slot, holder)| {
+            let is_unchanged = !has_lost_writes && changed_slot != Some(slot);
+            if is_unchanged {
+                holder.diverged_since.is_some()
             } else {
-                self.frontier.is_lacked_by(&held.versions, at)
+                self.frontier.is_lacked_by(&holder.versions, at)
             }
         });
-        let gone = diverges && self.forget_gone(at, ledger);
+        let has_removed_writes = diverges && self.forget_unrecoverable(at, ledger);
         for slot in 0..self.n {
-            if lost || gone || changed == Some(slot) {
-                self.compare_frontier(slot, at, ledger, changed == Some(slot));
+            if has_lost_writes || has_removed_writes || changed_slot == Some(slot) {
+                self.compare_frontier(slot, at, ledger, changed_slot == Some(slot));
             }
         }
     }
 
     /// Removes the writes that have converged or are lost. Returns whether the frontier has changed.
     fn pop_ended(&mut self, at: u64, ledger: &mut Ledger) -> bool {
-        if self.chains.iter().any(WriteChain::differs) && self.agree() {
+        if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
             // Replicas with equal versions have the same writes, even if a pruned clock hides some of them.
-            self.chains.iter_mut().for_each(WriteChain::level);
+            self.chains.iter_mut().for_each(WriteChain::equalize);
         }
         self.pop_converged(at, ledger);
         self.chains.iter().any(WriteChain::has_unheld) && self.pop_lost(ledger)
     }
 
     /// Whether all intended replicas hold the same versions.
-    fn agree(&self) -> bool {
-        let mut version_sets = self.nodes[..self.n].iter().map(|held| &held.versions);
+    fn replicas_agree(&self) -> bool {
+        let mut version_sets = self.nodes[..self.n].iter().map(|holder| &holder.versions);
         version_sets
             .next()
             .is_none_or(|first| version_sets.all(|versions| S::same_versions(first, versions)))
@@ -358,13 +384,13 @@ impl<S: StoreModel> KeyState<S> {
         let Self { nodes, n, chains, overwrites, history, .. } = self;
         let version_sets = nodes[..*n]
             .iter()
-            .map(|held| &held.versions)
+            .map(|holder| &holder.versions)
             .filter(|versions| !is_empty::<S>(versions));
         let mut pasts = Vec::new();
         for chain in chains {
             while let Some(pending) = chain.pop_converged() {
                 let began = history.began(pending.number);
-                if overwrites.is_dropped(
+                if overwrites.is_wrongly_replaced(
                     pending.write,
                     began,
                     history,
@@ -385,17 +411,17 @@ impl<S: StoreModel> KeyState<S> {
     /// Returns whether there were any.
     fn pop_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);
-        let version_sets = self.nodes.iter().map(|held| &held.versions).chain(hints);
-        let mut is_any = false;
+        let version_sets = self.nodes.iter().map(|holder| &holder.versions).chain(hints);
+        let mut found_any = false;
         while let Some(lost) = self.overwrites.pop_overwritten(at, &version_sets) {
             match self.chains.iter_mut().find_map(|chain| chain.remove(lost.number)) {
                 Some(pending) => ledger.lost(&pending),
                 None => ledger.gone(lost.request),
             }
             self.frontier.remove(lost.write);
-            is_any = true;
+            found_any = true;
         }
-        is_any
+        found_any
     }
 
     /// Removes the pending writes that are lost: no node has the write, and a replica merged it away or no hint has it.
@@ -406,23 +432,23 @@ impl<S: StoreModel> KeyState<S> {
             let nowhere = || !others.iter().any(|other| S::has(&other.versions, write.write));
             (write.dropped || !is_hinted::<S>(&self.hints, write.write)) && nowhere()
         };
-        let mut lost = false;
+        let mut found_any = false;
         for chain in &mut self.chains {
             while let Some(write) = chain.pop_unheld(is_lost) {
                 ledger.lost(&write);
                 self.frontier.remove(write.write);
                 self.overwrites.release(write.write);
                 self.is_lost |= !write.dropped;
-                lost = true;
+                found_any = true;
             }
         }
         self.drop_empty_chains();
-        lost
+        found_any
     }
 
     /// Removes the writes of the frontier that no node holds and no hint can restore, because they can never be
     /// repaired. Returns whether there were any.
-    fn forget_gone(&mut self, at: u64, ledger: &mut Ledger) -> bool {
+    fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let Self { nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
@@ -436,10 +462,10 @@ impl<S: StoreModel> KeyState<S> {
 
     fn drop_empty_chains(&mut self) {
         if self.chains.len() > 1 {
-            let mut kept = 0;
+            let mut empty_count = 0;
             self.chains.retain(|chain| {
-                kept += usize::from(chain.is_empty());
-                !chain.is_empty() || kept == 1
+                empty_count += usize::from(chain.is_empty());
+                !chain.is_empty() || empty_count == 1
             });
         }
     }

@@ -30,7 +30,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
 
     /// The number of reads and writes of the key.
     pub const fn asked(&self) -> u32 {
-        self.state.asked
+        self.state.operation_count
     }
 
     /// Whether any intended replica holds a version of it.

@@ -81,7 +81,7 @@ use self::ledger::Ledger;
 use self::open_operation::{OpenOperation, OpenOperations};
 use self::session::{ReadAnswer, SessionState, SessionTable};
 use self::updates::Lacking;
-use self::write_history::{AcknowledgedWrite, Compared, NEVER};
+use self::write_history::{AcknowledgedWrite, Comparison, NEVER};
 use crate::report::Sessions;
 use crate::{Finding, Gauges, OperationKind, Read, Write};
 
@@ -100,7 +100,7 @@ pub struct Oracle<S: StoreModel> {
     operations: OpenOperations<S>,
     sessions: SessionTable<S>,
     /// The key of each remembered acknowledged write, oldest first.
-    remembered: ChunkedQueue<u32, CHUNK_LEN>,
+    remembered_keys: ChunkedQueue<u32, CHUNK_LEN>,
     hints: Hints<S::Node>,
     /// The scheduled wake-ups, as pairs of time and key index. A key wakes when one of its values vanishes.
     wakes: BTreeSet<(u64, u32)>,
@@ -117,7 +117,7 @@ impl<S: StoreModel> Oracle<S> {
             keys: Vec::new(),
             operations: OpenOperations::new(),
             sessions: SessionTable::new(limits.sessions),
-            remembered: ChunkedQueue::new(),
+            remembered_keys: ChunkedQueue::new(),
             hints: Hints::new(),
             wakes: BTreeSet::new(),
             ledger: Ledger::new(),
@@ -138,7 +138,7 @@ impl<S: StoreModel> Oracle<S> {
     /// which it happens.
     pub fn advance_to(&mut self, at: u64) {
         self.advance(at);
-        self.close();
+        self.finish_call();
     }
 
     /// Records a new assignment of intended replicas, and examines every key again.
@@ -150,27 +150,27 @@ impl<S: StoreModel> Oracle<S> {
             state.assign(at, &replicas, &mut self.ledger);
             schedule(state, key_index, at, &mut self.wakes);
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records the versions of a key that a node now holds. An empty set means that the node has dropped the key.
     pub fn holds(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
         self.advance(at);
-        let key_index = self.key(key);
+        let key_index = self.intern_key(key);
         let state = &mut self.keys[key_index as usize];
-        state.hold(at, node, versions, &mut self.ledger);
+        state.set_versions(at, node, versions, &mut self.ledger);
         schedule(state, key_index, at, &mut self.wakes);
-        self.close();
+        self.finish_call();
     }
 
     /// Records the versions of a key that a node now keeps as hints. `versions` combines the hints for all replicas.
     pub fn hinted(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
         self.advance(at);
-        let key_index = self.key(key);
+        let key_index = self.intern_key(key);
         let state = &mut self.keys[key_index as usize];
-        state.hint(at, node, versions, &mut self.ledger);
+        state.set_hints(at, node, versions, &mut self.ledger);
         schedule(state, key_index, at, &mut self.wakes);
-        self.close();
+        self.finish_call();
     }
 
     /// Records that a node has lost all its data and all its hints.
@@ -182,7 +182,7 @@ impl<S: StoreModel> Oracle<S> {
                 schedule(state, key_index, at, &mut self.wakes);
             }
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records that a client has invoked an operation. `vanishes` is whether the operation is a delete, or writes a
@@ -197,14 +197,14 @@ impl<S: StoreModel> Oracle<S> {
         vanishes: bool,
     ) {
         self.advance(at);
-        let key = self.key(key);
+        let key = self.intern_key(key);
         if vanishes {
             self.keys[key as usize].history.nothing.begin();
         }
-        let asked = &mut self.keys[key as usize].asked;
-        *asked = asked.saturating_add(1);
+        let operation_count = &mut self.keys[key as usize].operation_count;
+        *operation_count = operation_count.saturating_add(1);
         let session = self.sessions.slot(key, client);
-        let (newest, known) = match kind {
+        let (newest, session_at_start) = match kind {
             OperationKind::Read => {
                 let newest = self.keys[key as usize].history.newest();
                 (newest, self.sessions.get_mut(session).state.clone())
@@ -224,18 +224,21 @@ impl<S: StoreModel> Oracle<S> {
             coordinated: None,
             committed: None,
             newest,
-            known,
+            session_at_start,
             vanishes,
         };
         self.operations.insert(request, operation);
-        self.close();
+        self.finish_call();
     }
 
     /// Records that the write that was just invoked is based only on `versions`, regardless of what else its client has
     /// received. A read-modify-write is based on the answer to its read, and a blind write on no versions.
     pub fn based_on(&mut self, request: S::Request, versions: &S::Copy) {
         if let Some(operation) = self.operations.get_mut(request) {
-            self.keys[operation.key as usize].overwrites.causality.base(request.into(), versions);
+            self.keys[operation.key as usize]
+                .overwrites
+                .causality
+                .set_parents(request.into(), versions);
         }
     }
 
@@ -246,15 +249,15 @@ impl<S: StoreModel> Oracle<S> {
         key: &S::Key,
         is_learned: &dyn Fn(S::Announced) -> bool,
     ) {
-        let key = self.key(key);
-        self.keys[key as usize].overwrites.causality.tell(client, is_learned);
+        let key = self.intern_key(key);
+        self.keys[key as usize].overwrites.causality.inform(client, is_learned);
     }
 
     /// Records the name that a coordinator has given to the write of a request, whose client may already have given up.
     /// This must be called before any node holds the write.
     pub fn named(&mut self, request: S::Request, key: &S::Key, write: S::Announced) {
-        let key = self.key(key);
-        self.keys[key as usize].overwrites.causality.name(request.into(), write);
+        let key = self.intern_key(key);
+        self.keys[key as usize].overwrites.causality.set_name(request.into(), write);
     }
 
     /// Records that a coordinator has accepted an operation. For a write, `write` is its announced name. If this is
@@ -268,7 +271,7 @@ impl<S: StoreModel> Oracle<S> {
                 history.announced.add(write, operation.start);
             }
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records that an operation has met its quorum at its coordinator, with `acknowledgements` from `n` replicas.
@@ -277,7 +280,7 @@ impl<S: StoreModel> Oracle<S> {
         if let Some(operation) = self.operations.get_mut(request) {
             operation.committed = Some((at, n.saturating_sub(acknowledgements)));
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records that a client has learned that its write succeeded. `versions` contains only that write's version.
@@ -300,7 +303,7 @@ impl<S: StoreModel> Oracle<S> {
             if let (Some(updates), Some(update)) = (&mut state.updates, S::update(write)) {
                 updates.acknowledge(client.into(), update, at, self.operations.next_sequence());
             }
-            state.overwrites.causality.name(request.into(), S::announced(write));
+            state.overwrites.causality.set_name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
             match vanishes {
                 Some(_) if S::has_value(versions) => state.history.nothing.stay(),
@@ -309,17 +312,18 @@ impl<S: StoreModel> Oracle<S> {
                 None => {}
             }
             let vanishes = vanishes.unwrap_or(NEVER);
-            let acknowledged = AcknowledgedWrite { write, at, began: start, known: at, vanishes };
+            let acknowledged =
+                AcknowledgedWrite { write, at, began: start, known_at: at, vanishes };
             let ledger = &mut self.ledger;
             state.acknowledge(request, acknowledged, committed, versions, ledger);
             schedule(state, key, at, &mut self.wakes);
             let session = self.sessions.find(session, key, client);
             let session = self.sessions.get_mut(session);
-            session.state.wrote = session.state.wrote.max(Some(start));
-            session.own_order.add(write, sequence, self.operations.next_sequence());
+            session.state.last_write_began = session.state.last_write_began.max(Some(start));
+            session.own_writes.add(write, sequence, self.operations.next_sequence());
             self.remember(key);
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records that a client has received the answer to its read.
@@ -329,7 +333,7 @@ impl<S: StoreModel> Oracle<S> {
             let read = self.check_read(at, &operation, answer);
             self.ledger.findings.push(Finding::Read(read));
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records that an operation has failed, was refused, or was abandoned. `undone` is whether the operation will
@@ -349,14 +353,14 @@ impl<S: StoreModel> Oracle<S> {
             }
             self.ledger.findings.push(Finding::Failed(operation.kind));
         }
-        self.close();
+        self.finish_call();
     }
 
     /// Records the number and size of a node's hints, and the time at which its oldest hint was stored.
     pub fn hints(&mut self, at: u64, node: S::Node, held: u32, bytes: u64, oldest: Option<u64>) {
         self.advance(at);
         self.hints.set(node, held, bytes, oldest);
-        self.close();
+        self.finish_call();
     }
 
     /// Records that a read has repaired a replica that lacked versions.
@@ -440,26 +444,30 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Compares the answer for an ordinary key with the acknowledged writes and with its client's session.
     fn compare(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Lacking {
-        let OpenOperation { key, client, session, start, sequence, newest, known, .. } = operation;
+        let OpenOperation {
+            key, client, session, start, sequence, newest, session_at_start, ..
+        } = operation;
         let KeyState { history, overwrites, .. } = &mut self.keys[*key as usize];
         overwrites.causality.receive(*client, answer);
-        let Compared { known: since, missed } =
-            history.compare(answer, newest.as_ref(), *start, at);
-        let read_answer = ReadAnswer::new(answer, history, newest.as_ref(), *start, since);
+        let Comparison { known_at, missed } = history.compare(answer, newest.as_ref(), *start, at);
+        let read_answer = ReadAnswer::new(answer, history, newest.as_ref(), *start, known_at);
         let session = self.sessions.find(*session, *key, *client);
         let session = self.sessions.get_mut(session);
-        let mut shown = S::writes(answer);
-        let alone = shown.next().filter(|_| shown.next().is_none());
-        let is_undecided = alone
-            .is_some_and(|write| session.own_order.take(write, *sequence, S::has_value(answer)));
-        let (went_back, missed_own) =
-            (read_answer.went_back(known), read_answer.missed_own(known) || is_undecided);
-        session.state.learn(&read_answer, known, went_back);
+        let mut writes = S::writes(answer);
+        let only_write = writes.next().filter(|_| writes.next().is_none());
+        let contradicts_own_reads = only_write.is_some_and(|write| {
+            session.own_writes.record_read(write, *sequence, S::has_value(answer))
+        });
+        let (went_back, missed_own) = (
+            read_answer.went_back(session_at_start),
+            read_answer.missed_own(session_at_start) || contradicts_own_reads,
+        );
+        session.state.record_answer(&read_answer, session_at_start, went_back);
         Lacking { missed, went_back, missed_own }
     }
 
     /// Returns the index of a key, and creates its state if the key is new.
-    fn key(&mut self, key: &S::Key) -> u32 {
+    fn intern_key(&mut self, key: &S::Key) -> u32 {
         let key_index = self.key_index.number(key);
         if key_index as usize == self.keys.len() {
             let mut state = KeyState::new(key_index, &S::replicas(&self.ring, key));
@@ -482,16 +490,16 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Remembers that a write to a key was acknowledged, and forgets the oldest write beyond the limit.
     fn remember(&mut self, key: u32) {
-        self.remembered.push_back(key);
-        if self.remembered.len() > self.limits.writes
-            && let Some(oldest) = self.remembered.pop_front()
+        self.remembered_keys.push_back(key);
+        if self.remembered_keys.len() > self.limits.writes
+            && let Some(oldest) = self.remembered_keys.pop_front()
         {
             self.keys[oldest as usize].history.shrink();
         }
     }
 
     /// Ends a call: completes its findings, and gives up the oldest pending writes beyond the limit.
-    fn close(&mut self) {
+    fn finish_call(&mut self) {
         self.ledger.close();
         while self.ledger.pending.len() > self.limits.pending
             && let Some(oldest) = self.ledger.pending.first()
@@ -510,11 +518,11 @@ fn schedule<S: StoreModel>(
 ) {
     // Time never goes back, so a wake-up that is already overdue is scheduled for now.
     let wake = state.next_wake(at).max(at);
-    if wake != state.wake {
-        wakes.remove(&(state.wake, key_index));
+    if wake != state.wake_at {
+        wakes.remove(&(state.wake_at, key_index));
         if wake != NEVER {
             wakes.insert((wake, key_index));
         }
-        state.wake = wake;
+        state.wake_at = wake;
     }
 }

@@ -26,7 +26,7 @@ pub(super) struct OpenOperation<S: StoreModel> {
     /// The newest write that had been acknowledged when it began.
     pub(super) newest: Option<NewestWrite<S::Write>>,
     /// The state of its client's session when it began.
-    pub(super) known: SessionState<S>,
+    pub(super) session_at_start: SessionState<S>,
     /// Whether it is a write that leaves no value in the end: a delete, or a value that expires.
     pub(super) vanishes: bool,
 }

@@ -123,16 +123,16 @@ impl<S: StoreModel> Overwrites<S> {
         if !is_claimed || guarded.vanishes <= at {
             return Fate::Released;
         }
-        let mut unseen = 0;
-        let mut seen = 0;
+        let mut unseen_count = 0;
+        let mut seen_count = 0;
         for versions in version_sets.clone().filter(|versions| !is_empty::<S>(versions)) {
             if has_seen(&self.causality, versions, write) {
-                seen += 1;
+                seen_count += 1;
             } else {
-                unseen += 1;
+                unseen_count += 1;
             }
         }
-        match (seen, unseen) {
+        match (seen_count, unseen_count) {
             (0, _) => Fate::Overwritten,
             (_, 0) => Fate::Released,
             _ => Fate::Kept,
@@ -142,7 +142,7 @@ impl<S: StoreModel> Overwrites<S> {
     /// Whether the store replaced a pending write against the rule of its `WriteOrder`. By the store's order, all
     /// intended replicas must already have the write. `pasts` caches the causal pasts of `version_sets` between calls, and
     /// starts empty.
-    pub(super) fn is_dropped<'a>(
+    pub(super) fn is_wrongly_replaced<'a>(
         &self,
         write: S::Write,
         began: Option<u64>,
@@ -159,11 +159,11 @@ impl<S: StoreModel> Overwrites<S> {
             WriteOrder::Causal | WriteOrder::Merged => false,
             _ if version_sets.clone().all(|versions| contains::<S>(versions, write)) => false,
             WriteOrder::Linearized => {
-                let is_earlier = |other| history.known(other).is_some_and(|at| Some(at) < began);
+                let is_earlier = |other| history.known_at(other).is_some_and(|at| Some(at) < began);
                 version_sets.any(|versions| S::writes(versions).all(is_earlier))
             }
             WriteOrder::LastWriteWins => {
-                let Some(number) = self.causality.number(write) else { return false };
+                let Some(number) = self.causality.vertex_id(write) else { return false };
                 if pasts.first().is_none_or(|past| past.has(number).is_none()) {
                     *pasts = version_sets
                         .map(|versions| self.causality.past(versions, number))
@@ -177,6 +177,6 @@ impl<S: StoreModel> Overwrites<S> {
 
 /// Whether `versions` contains the write, or a version whose writer had seen it. A forgotten write counts as seen.
 fn has_seen<S: StoreModel>(causality: &Causality<S>, versions: &S::Copy, write: S::Write) -> bool {
-    let number = causality.number(write);
+    let number = causality.vertex_id(write);
     number.is_none_or(|number| causality.past(versions, number).has(number) == Some(true))
 }

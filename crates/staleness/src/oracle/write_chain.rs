@@ -34,21 +34,21 @@ pub(super) struct PendingWrite<W> {
 pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
     /// The length of the prefix that each intended replica has, in the order of the replicas.
-    had: SmallVec<[u32; 4]>,
+    prefix_lengths: SmallVec<[u32; 4]>,
     /// Pairs of a write number and a time, both ascending. From that time on, an empty replica counts as having the
     /// writes up to that number, because the write, or a write that follows it, has vanished.
     vanishing: VecDeque<(u64, u64)>,
     /// The write number up to which an empty replica currently counts as having the writes.
-    vanished: u64,
+    vanished_up_to: u64,
 }
 
 impl<S: StoreModel> WriteChain<S> {
     pub(super) fn new(replicas: usize) -> Self {
         Self {
             writes: VecDeque::new(),
-            had: SmallVec::from_elem(0, replicas),
+            prefix_lengths: SmallVec::from_elem(0, replicas),
             vanishing: VecDeque::new(),
-            vanished: 0,
+            vanished_up_to: 0,
         }
     }
 
@@ -84,10 +84,10 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Records that from time `at` on, an empty replica counts as having every write of the chain that `versions` has.
     pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
-        let follows = self.writes.partition_point(|pending| S::has(versions, pending.write));
-        let Some(last) = follows.checked_sub(1) else { return };
+        let prefix_len = self.writes.partition_point(|pending| S::has(versions, pending.write));
+        let Some(last) = prefix_len.checked_sub(1) else { return };
         let number = self.writes[last].number;
-        if number <= self.vanished {
+        if number <= self.vanished_up_to {
             return;
         }
         let index = self.vanishing.partition_point(|entry| entry.0 < number);
@@ -111,26 +111,26 @@ impl<S: StoreModel> WriteChain<S> {
     /// Applies the entries of `vanishing` that are due by `at`.
     fn advance_to(&mut self, at: u64) {
         while let Some((number, _)) = self.vanishing.pop_front_if(|entry| entry.1 <= at) {
-            self.vanished = number;
+            self.vanished_up_to = number;
         }
     }
 
     /// Updates the number of writes that one intended replica has. If the number has fallen and `merged` is true, the
     /// replica has merged away the writes that it now lacks.
     pub(super) fn compare(&mut self, slot: usize, versions: &S::Copy, at: u64, merged: bool) {
-        let before = self.had[slot] as usize;
-        let has = if is_empty::<S>(versions) {
+        let old_len = self.prefix_lengths[slot] as usize;
+        let new_len = if is_empty::<S>(versions) {
             self.advance_to(at);
-            self.writes.partition_point(|pending| pending.number <= self.vanished)
+            self.writes.partition_point(|pending| pending.number <= self.vanished_up_to)
         } else {
-            self.prefix_len(versions, before)
+            self.prefix_len(versions, old_len)
         };
         if merged {
             self.writes
-                .range_mut(has.min(before)..before)
+                .range_mut(new_len.min(old_len)..old_len)
                 .for_each(|pending| pending.dropped = true);
         }
-        self.had[slot] = has as u32;
+        self.prefix_lengths[slot] = new_len as u32;
     }
 
     /// Counts the writes that `versions` has, starting the search from `guess`.
@@ -142,44 +142,47 @@ impl<S: StoreModel> WriteChain<S> {
             if guess + 1 == len || has(len - 1) {
                 return len;
             }
-            return search(guess + 1, len - 1, has);
+            return partition_point(guess + 1, len - 1, has);
         }
         if guess > 0 && !has(guess - 1) {
-            return search(0, guess - 1, has);
+            return partition_point(0, guess - 1, has);
         }
         guess
     }
 
     /// Resets the counts after the intended replicas have changed. Each replica must be compared again afterwards.
     pub(super) fn reassign(&mut self, replicas: usize) {
-        self.had = SmallVec::from_elem(0, replicas);
+        self.prefix_lengths = SmallVec::from_elem(0, replicas);
     }
 
     /// Removes and returns the oldest write, if all intended replicas have it.
     pub(super) fn pop_converged(&mut self) -> Option<PendingWrite<S::Write>> {
-        if self.had.iter().min().is_none_or(|least| *least == 0) {
+        if self.prefix_lengths.iter().min().is_none_or(|min_len| *min_len == 0) {
             return None;
         }
-        self.had.iter_mut().for_each(|had| *had -= 1);
+        self.prefix_lengths.iter_mut().for_each(|len| *len -= 1);
         let write = self.writes.pop_front()?;
         while self.vanishing.pop_front_if(|entry| entry.0 <= write.number).is_some() {}
         Some(write)
     }
 
     /// Whether some intended replicas have more of the writes than others.
-    pub(super) fn differs(&self) -> bool {
-        self.had.iter().any(|had| *had != self.had[0])
+    pub(super) fn replicas_differ(&self) -> bool {
+        self.prefix_lengths.iter().any(|len| *len != self.prefix_lengths[0])
     }
 
     /// Raises every replica's count to the highest count.
-    pub(super) fn level(&mut self) {
-        let max_len = self.had.iter().max().copied().unwrap_or(0);
-        self.had.fill(max_len);
+    pub(super) fn equalize(&mut self) {
+        let max_len = self.prefix_lengths.iter().max().copied().unwrap_or(0);
+        self.prefix_lengths.fill(max_len);
     }
 
     /// Whether there are writes that no intended replica has.
     pub(super) fn has_unheld(&self) -> bool {
-        self.had.iter().max().is_some_and(|max_len| (*max_len as usize) < self.writes.len())
+        self.prefix_lengths
+            .iter()
+            .max()
+            .is_some_and(|max_len| (*max_len as usize) < self.writes.len())
     }
 
     /// Removes and returns the newest write that no intended replica has and that satisfies `is_lost`.
@@ -187,8 +190,9 @@ impl<S: StoreModel> WriteChain<S> {
         &mut self,
         mut is_lost: impl FnMut(&PendingWrite<S::Write>) -> bool,
     ) -> Option<PendingWrite<S::Write>> {
-        let held = self.had.iter().max().map_or(0, |len| *len as usize);
-        let index = (held..self.writes.len()).rev().find(|index| is_lost(&self.writes[*index]))?;
+        let max_len = self.prefix_lengths.iter().max().map_or(0, |len| *len as usize);
+        let index =
+            (max_len..self.writes.len()).rev().find(|index| is_lost(&self.writes[*index]))?;
         self.writes.remove(index)
     }
 
@@ -199,15 +203,15 @@ impl<S: StoreModel> WriteChain<S> {
             Some(head) if head == number => 0,
             _ => self.writes.binary_search_by_key(&number, |pending| pending.number).ok()?,
         };
-        for had in &mut self.had {
-            *had -= u32::from(*had as usize > index);
+        for len in &mut self.prefix_lengths {
+            *len -= u32::from(*len as usize > index);
         }
         self.writes.remove(index)
     }
 }
 
 /// Finds the first index from `low` to `high` for which `has` is false, by binary search.
-fn search(mut low: usize, mut high: usize, has: impl Fn(usize) -> bool) -> usize {
+fn partition_point(mut low: usize, mut high: usize, has: impl Fn(usize) -> bool) -> usize {
     while low < high {
         let middle = usize::midpoint(low, high);
         if has(middle) {

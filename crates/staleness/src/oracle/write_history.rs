@@ -15,11 +15,11 @@ pub(super) const NEVER: u64 = u64::MAX;
 const CHUNK_LEN: usize = 32;
 
 /// How many writes `acknowledged_near` searches in each of its two ranges.
-const NEAR: u64 = 256;
+const SEARCH_DISTANCE: u64 = 256;
 /// An answer that is more than this many writes behind has its comparison result cached.
-const SHALLOW: u64 = 32;
+const UNCACHED_DEPTH: u64 = 32;
 /// The maximum number of cached comparison results.
-const COMPARED_MAX: usize = 4;
+const CACHED_COMPARISONS_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AcknowledgedWrite<W> {
@@ -29,7 +29,7 @@ pub(super) struct AcknowledgedWrite<W> {
     /// The time at which the client invoked the write.
     pub(super) began: u64,
     /// The time at which any client first learned of the write, from its acknowledgement or from an earlier read.
-    pub(super) known: u64,
+    pub(super) known_at: u64,
     /// The time at which the value is deleted or expires, or [`NEVER`].
     pub(super) vanishes: u64,
 }
@@ -55,10 +55,10 @@ pub(super) struct MissedWrites {
 
 /// The result of comparing an answer with the acknowledged writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Compared {
+pub(super) struct Comparison {
     /// The time by which clients knew all versions in the answer. An operation that began later is ordered after the
     /// answer.
-    pub(super) known: u64,
+    pub(super) known_at: u64,
     /// The writes that the answer missed, or `None` for a fresh answer.
     pub(super) missed: Option<MissedWrites>,
 }
@@ -67,28 +67,28 @@ pub(super) struct Compared {
 #[derive(Clone, Debug)]
 pub(super) struct WriteHistory<S: StoreModel> {
     /// The number of the newest write, which equals the total number of acknowledged writes.
-    newest: u64,
+    newest_number: u64,
     /// The instant at which the coordinator of the newest write had its quorum.
-    committed: u64,
+    newest_committed_at: u64,
     /// The instant at which the very first write was acknowledged.
-    first: u64,
+    first_acknowledged_at: u64,
     /// The latest instant at which an acknowledged write was invoked.
-    began: u64,
+    latest_began: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
-    early: VersionTimes<S::Write>,
+    read_early: VersionTimes<S::Write>,
     /// The writes without an acknowledgement, each with the instant of its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// The writes that may have left no value.
     pub(super) nothing: Nothing,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
     /// The maximum number of writes that this key may currently remember.
-    allowed: usize,
+    capacity: usize,
     /// The number of remembered writes that will vanish.
-    vanishing: usize,
+    vanishing_count: usize,
     /// Whether any of the forgotten writes vanishes.
     vanishing_forgotten: bool,
-    compared: SmallVec<[Box<ComparedAnswer<S>>; 1]>,
-    next_compared: usize,
+    comparison_cache: SmallVec<[Box<ComparedAnswer<S>>; 1]>,
+    next_cache_slot: usize,
 }
 
 /// The cached result of comparing an answer that is far behind. A partitioned replica gives the same answer repeatedly,
@@ -97,87 +97,88 @@ pub(super) struct WriteHistory<S: StoreModel> {
 struct ComparedAnswer<S: StoreModel> {
     answer: S::Copy,
     /// The answer was compared with all writes up to this number.
-    upto: u64,
+    compared_up_to: u64,
     /// The highest number among the compared writes that the answer has, or 0.
-    had: u64,
+    highest_included: u64,
 }
 
 impl<S: StoreModel> WriteHistory<S> {
     pub(super) fn new() -> Self {
         Self {
-            newest: 0,
-            committed: 0,
-            first: 0,
-            began: 0,
-            early: VersionTimes::new(),
+            newest_number: 0,
+            newest_committed_at: 0,
+            first_acknowledged_at: 0,
+            latest_began: 0,
+            read_early: VersionTimes::new(),
             announced: VersionTimes::new(),
             nothing: Nothing::default(),
             writes: ChunkedQueue::new(),
-            allowed: 0,
-            vanishing: 0,
+            capacity: 0,
+            vanishing_count: 0,
             vanishing_forgotten: false,
-            compared: SmallVec::new(),
-            next_compared: 0,
+            comparison_cache: SmallVec::new(),
+            next_cache_slot: 0,
         }
     }
 
     /// Returns how many writes were ever acknowledged.
     pub(super) const fn len(&self) -> u64 {
-        self.newest
+        self.newest_number
     }
 
     pub(super) fn newest(&self) -> Option<NewestWrite<S::Write>> {
-        let (number, committed) = (self.newest, self.committed);
+        let (number, committed) = (self.newest_number, self.newest_committed_at);
         self.writes.back().map(|entry| NewestWrite { number, acknowledged: *entry, committed })
     }
 
     /// Appends a write, raises the key's capacity by one, and returns the write's number.
     pub(super) fn append(&mut self, mut write: AcknowledgedWrite<S::Write>, committed: u64) -> u64 {
-        self.newest += 1;
-        self.committed = committed;
-        self.began = self.began.max(write.began);
-        write.known = self.early.take(write.write).map_or(write.known, |at| at.min(write.known));
+        self.newest_number += 1;
+        self.newest_committed_at = committed;
+        self.latest_began = self.latest_began.max(write.began);
+        write.known_at =
+            self.read_early.take(write.write).map_or(write.known_at, |at| at.min(write.known_at));
         self.announced.take(S::announced(write.write));
-        if self.newest == 1 {
-            self.first = write.at;
+        if self.newest_number == 1 {
+            self.first_acknowledged_at = write.at;
         }
-        self.vanishing += usize::from(write.vanishes != NEVER);
+        self.vanishing_count += usize::from(write.vanishes != NEVER);
         self.writes.push_back(write);
-        self.allowed += 1;
+        self.capacity += 1;
         self.forget();
-        self.newest
+        self.newest_number
     }
 
     /// Lowers the key's capacity by one. The newest write is always kept.
     pub(super) fn shrink(&mut self) {
-        self.allowed -= 1;
+        self.capacity -= 1;
         self.forget();
     }
 
     fn forget(&mut self) {
-        while self.writes.len() > self.allowed.max(1) {
+        while self.writes.len() > self.capacity.max(1) {
             let forgotten = self.writes.pop_front();
             if forgotten.is_some_and(|entry| entry.vanishes != NEVER) {
-                self.vanishing -= 1;
+                self.vanishing_count -= 1;
                 self.vanishing_forgotten = true;
             }
         }
     }
 
     /// Returns the number of the newest forgotten write, or 0.
-    pub(super) fn base(&self) -> u64 {
-        self.newest - self.writes.len() as u64
+    pub(super) fn forgotten_count(&self) -> u64 {
+        self.newest_number - self.writes.len() as u64
     }
 
     fn get(&self, number: u64) -> Option<&AcknowledgedWrite<S::Write>> {
-        let index = number.checked_sub(self.base() + 1)?;
+        let index = number.checked_sub(self.forgotten_count() + 1)?;
         self.writes.get(index as usize)
     }
 
     /// Returns the number of a write, or `None` if it is not remembered.
     pub(super) fn number(&self, write: S::Write) -> Option<u64> {
-        let since = self.writes.newest_first().position(|entry| entry.write == write)?;
-        Some(self.newest - since as u64)
+        let distance = self.writes.newest_first().position(|entry| entry.write == write)?;
+        Some(self.newest_number - distance as u64)
     }
 
     /// Returns the instant at which a write was invoked, with or without an acknowledgement, or `None` if it is forgotten.
@@ -193,13 +194,13 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Returns the time at which a client first learned of a recent write, or `None` if no client knows of it.
-    pub(super) fn known(&self, write: S::Write) -> Option<u64> {
-        self.early.get(write).or_else(|| self.acknowledged_near(write, self.newest))
+    pub(super) fn known_at(&self, write: S::Write) -> Option<u64> {
+        self.read_early.get(write).or_else(|| self.acknowledged_near(write, self.newest_number))
     }
 
-    /// Whether `write` is unacknowledged and was invoked after the time `known`.
-    pub(super) fn announced_after(&self, write: S::Write, known: u64) -> bool {
-        self.announced.get(S::announced(write)).is_some_and(|began| began > known)
+    /// Whether `write` is unacknowledged and was invoked after the time `known_at`.
+    pub(super) fn announced_after(&self, write: S::Write, known_at: u64) -> bool {
+        self.announced.get(S::announced(write)).is_some_and(|began| began > known_at)
     }
 
     /// Compares the answer to a read, which began at `start` and returned at `at`, with the writes that had
@@ -210,19 +211,21 @@ impl<S: StoreModel> WriteHistory<S> {
         newest: Option<&NewestWrite<S::Write>>,
         start: u64,
         at: u64,
-    ) -> Compared {
+    ) -> Comparison {
         let Some(newest) = newest else {
-            return Compared { known: self.known_since(answer, 0, at), missed: None };
+            return Comparison { known_at: self.known_since(answer, 0, at), missed: None };
         };
-        let had = if is_empty::<S>(answer) {
+        let highest_included = if is_empty::<S>(answer) {
             self.vanished(newest, start)
         } else if S::has(answer, newest.acknowledged.write) {
             newest.number
         } else {
-            self.highest(answer, newest.number - 1)
+            self.highest_included_write(answer, newest.number - 1)
         };
-        let known = self.known_since(answer, had, at);
-        let missed = if had == newest.number || known >= begun::<S>(answer, self.began) {
+        let known_at = self.known_since(answer, highest_included, at);
+        let missed = if highest_included == newest.number
+            || known_at >= begun::<S>(answer, self.latest_began)
+        {
             None
         } else {
             let is_later = |number: &u64| {
@@ -230,29 +233,32 @@ impl<S: StoreModel> WriteHistory<S> {
                 // A forgotten write has no start time, but is certainly later than the key's initial empty state.
                 newest
                     .or_else(|| self.get(*number))
-                    .map_or(known == 0, |entry| begun::<S>(answer, entry.began) > known)
+                    .map_or(known_at == 0, |entry| begun::<S>(answer, entry.began) > known_at)
             };
-            (had + 1..=newest.number).find(is_later)
+            (highest_included + 1..=newest.number).find(is_later)
         };
-        Compared { known, missed: missed.map(|first| self.missed_from(first, newest)) }
+        Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
 
-    /// Returns the time by which clients knew all versions in an answer that was received at `at`. `had` is the highest
+    /// Returns the time by which clients knew all versions in an answer that was received at `at`. `highest_included` is the highest
     /// number of a write that the answer has, or 0.
-    fn known_since(&mut self, answer: &S::Copy, had: u64, at: u64) -> u64 {
-        let mut known = 0;
+    fn known_since(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
+        let mut known_at = 0;
         for write in S::writes(answer) {
-            let since = self.early.get(write).or_else(|| self.acknowledged_near(write, had));
-            known = known.max(since.unwrap_or_else(|| {
+            let since = self
+                .read_early
+                .get(write)
+                .or_else(|| self.acknowledged_near(write, highest_included));
+            known_at = known_at.max(since.unwrap_or_else(|| {
                 // The write was not acknowledged yet, or so long ago that it is forgotten.
                 if S::has_value(answer) {
-                    self.early.add(write, at);
+                    self.read_early.add(write, at);
                 }
                 at
             }));
         }
         // A client that gets no value cannot know which delete it has found.
-        if S::has_value(answer) { known } else { self.nothing.known() }
+        if S::has_value(answer) { known_at } else { self.nothing.known() }
     }
 
     /// Returns the time at which a client first learned of an acknowledged write. Only the write `number`, the writes
@@ -260,13 +266,15 @@ impl<S: StoreModel> WriteHistory<S> {
     fn acknowledged_near(&self, write: S::Write, number: u64) -> Option<u64> {
         // The write with this number is nearly always the match.
         if let Some(acknowledged) = self.get(number).filter(|entry| entry.write == write) {
-            return Some(acknowledged.known);
+            return Some(acknowledged.known_at);
         }
-        let newest = (number.max(self.newest.saturating_sub(NEAR)) + 1..=self.newest).rev();
-        let before = (number.saturating_sub(NEAR)..number).rev();
+        let newest = (number.max(self.newest_number.saturating_sub(SEARCH_DISTANCE)) + 1
+            ..=self.newest_number)
+            .rev();
+        let before = (number.saturating_sub(SEARCH_DISTANCE)..number).rev();
         let numbers = std::iter::once(number).chain(newest).chain(before);
         let mut near = numbers.filter_map(|number| self.get(number));
-        near.find(|entry| entry.write == write).map(|entry| entry.known)
+        near.find(|entry| entry.write == write).map(|entry| entry.known_at)
     }
 
     /// Returns the highest number, up to `newest`, of a write that had vanished when a read began at `start`, or 0 if
@@ -275,45 +283,58 @@ impl<S: StoreModel> WriteHistory<S> {
         if newest.acknowledged.vanishes <= start {
             return newest.number;
         }
-        let base = self.base();
-        let found = if self.vanishing == 0 {
+        let forgotten_count = self.forgotten_count();
+        let found = if self.vanishing_count == 0 {
             None
         } else {
-            let numbers = (base + 1..newest.number).rev();
+            let numbers = (forgotten_count + 1..newest.number).rev();
             numbers
-                .zip(self.writes.newest_first().skip((self.newest - newest.number + 1) as usize))
+                .zip(
+                    self.writes
+                        .newest_first()
+                        .skip((self.newest_number - newest.number + 1) as usize),
+                )
                 .find_map(|(number, entry)| (entry.vanishes <= start).then_some(number))
         };
         // Forgotten writes may have vanished, and are not counted as missed.
-        let forgotten = if self.vanishing_forgotten { base } else { 0 };
+        let forgotten = if self.vanishing_forgotten { forgotten_count } else { 0 };
         found.unwrap_or(forgotten.min(newest.number - 1))
     }
 
     /// Returns the highest number, up to `limit`, of a remembered write that the answer has. If the answer has no
     /// remembered write, returns the number of the newest forgotten write, or 0.
-    fn highest(&mut self, answer: &S::Copy, limit: u64) -> u64 {
-        let base = self.base();
-        let shallow = base.max(limit.saturating_sub(SHALLOW));
-        if let Some(had) = self.highest_in(answer, shallow, limit) {
-            return had;
+    fn highest_included_write(&mut self, answer: &S::Copy, limit: u64) -> u64 {
+        let forgotten_count = self.forgotten_count();
+        let uncached_floor = forgotten_count.max(limit.saturating_sub(UNCACHED_DEPTH));
+        if let Some(highest_included) = self.highest_included_between(answer, uncached_floor, limit)
+        {
+            return highest_included;
         }
-        if shallow <= base {
-            return base.min(limit);
+        if uncached_floor <= forgotten_count {
+            return forgotten_count.min(limit);
         }
-        let entry = self.compared.iter().position(|entry| S::same_versions(&entry.answer, answer));
-        let known = entry.map(|index| &self.compared[index]).filter(|entry| entry.had <= limit);
-        let (upto, had) = known.map_or((0, 0), |entry| (entry.upto, entry.had));
-        let found = self.highest_in(answer, base.max(upto.min(shallow)), shallow);
-        let had = found.unwrap_or(had);
-        self.remember_comparison(
-            entry,
-            ComparedAnswer { answer: answer.clone(), upto: limit, had },
+        let cache_index =
+            self.comparison_cache.iter().position(|entry| S::same_versions(&entry.answer, answer));
+        let cached = cache_index
+            .map(|index| &self.comparison_cache[index])
+            .filter(|entry| entry.highest_included <= limit);
+        let (compared_up_to, highest_included) =
+            cached.map_or((0, 0), |entry| (entry.compared_up_to, entry.highest_included));
+        let found = self.highest_included_between(
+            answer,
+            forgotten_count.max(compared_up_to.min(uncached_floor)),
+            uncached_floor,
         );
-        had.max(base)
+        let highest_included = found.unwrap_or(highest_included);
+        self.remember_comparison(
+            cache_index,
+            ComparedAnswer { answer: answer.clone(), compared_up_to: limit, highest_included },
+        );
+        highest_included.max(forgotten_count)
     }
 
     /// Returns the highest number above `low`, up to `high`, of a write that the answer has.
-    fn highest_in(&self, answer: &S::Copy, low: u64, high: u64) -> Option<u64> {
+    fn highest_included_between(&self, answer: &S::Copy, low: u64, high: u64) -> Option<u64> {
         let has = |number: &u64| self.get(*number).is_some_and(|entry| S::has(answer, entry.write));
         (low + 1..=high).rev().find(has)
     }
@@ -321,12 +342,14 @@ impl<S: StoreModel> WriteHistory<S> {
     fn remember_comparison(&mut self, index: Option<usize>, entry: ComparedAnswer<S>) {
         match index {
             // Keep the cached result if it covers more writes. A read that began earlier can return later.
-            Some(index) if self.compared[index].upto > entry.upto => {}
-            Some(index) => *self.compared[index] = entry,
-            None if self.compared.len() < COMPARED_MAX => self.compared.push(Box::new(entry)),
+            Some(index) if self.comparison_cache[index].compared_up_to > entry.compared_up_to => {}
+            Some(index) => *self.comparison_cache[index] = entry,
+            None if self.comparison_cache.len() < CACHED_COMPARISONS_MAX => {
+                self.comparison_cache.push(Box::new(entry))
+            }
             None => {
-                *self.compared[self.next_compared] = entry;
-                self.next_compared = (self.next_compared + 1) % COMPARED_MAX;
+                *self.comparison_cache[self.next_cache_slot] = entry;
+                self.next_cache_slot = (self.next_cache_slot + 1) % CACHED_COMPARISONS_MAX;
             }
         }
     }
@@ -334,7 +357,7 @@ impl<S: StoreModel> WriteHistory<S> {
     fn missed_from(&self, first: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
         let since = match self.get(first) {
             Some(write) => write.at,
-            None if first == 1 => self.first,
+            None if first == 1 => self.first_acknowledged_at,
             None => newest.acknowledged.at,
         };
         MissedWrites { writes: newest.number + 1 - first, since }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub(super) const LONGEST_MS: f64 = 86_400e6;
 
 /// The maximum depth of nested mixtures, which is the same as for a [`Latency`].
-const DEEPEST: u32 = 4;
+const MAX_MIXTURE_DEPTH: u32 = 4;
 
 /// A distribution of one-way delays, in fractional milliseconds.
 ///
@@ -82,39 +82,39 @@ impl Delay {
     ///
     /// Returns an error for the first invalid parameter.
     pub fn check(&self) -> Result<(), DelayError> {
-        self.check_at(0)
+        self.check_at_depth(0)
     }
 
-    fn check_at(&self, depth: u32) -> Result<(), DelayError> {
+    fn check_at_depth(&self, depth: u32) -> Result<(), DelayError> {
         match self {
-            Self::Constant { ms } => delay("the delay", *ms),
+            Self::Constant { ms } => check_delay("the delay", *ms),
             Self::Uniform { min_ms, max_ms } => {
-                delay("min", *min_ms)?;
-                delay("max", *max_ms)?;
+                check_delay("min", *min_ms)?;
+                check_delay("max", *max_ms)?;
                 if min_ms > max_ms { Err(LatencyError::BoundsReversed.into()) } else { Ok(()) }
             }
             Self::Exponential { mean_ms } => {
-                positive("mean", *mean_ms)?;
-                delay("mean", *mean_ms)
+                check_positive("mean", *mean_ms)?;
+                check_delay("mean", *mean_ms)
             }
             Self::Pareto { scale_ms, shape } => {
-                positive("scale", *scale_ms)?;
-                delay("scale", *scale_ms)?;
-                positive("shape", *shape)
+                check_positive("scale", *scale_ms)?;
+                check_delay("scale", *scale_ms)?;
+                check_positive("shape", *shape)
             }
-            Self::Mixture(_) if depth >= DEEPEST => Err(LatencyError::TooDeep.into()),
+            Self::Mixture(_) if depth >= MAX_MIXTURE_DEPTH => Err(LatencyError::TooDeep.into()),
             Self::Mixture(parts) if parts.is_empty() => Err(LatencyError::EmptyMixture.into()),
             Self::Mixture(parts) => {
                 let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                positive("the sum of the weights", total)?;
+                check_positive("the sum of the weights", total)?;
                 parts.iter().try_for_each(|(weight, part)| {
-                    positive("weight", *weight)?;
-                    part.check_at(depth + 1)
+                    check_positive("weight", *weight)?;
+                    part.check_at_depth(depth + 1)
                 })
             }
             Self::Table(values) if values.is_empty() => Err(DelayError::EmptyTable),
             Self::Table(values) => {
-                values.iter().try_for_each(|&value| delay("a delay of the table", value))
+                values.iter().try_for_each(|&value| check_delay("a delay of the table", value))
             }
         }
     }
@@ -202,7 +202,7 @@ impl From<&Latency> for Delay {
     }
 }
 
-fn positive(field: &'static str, value: f64) -> Result<(), DelayError> {
+fn check_positive(field: &'static str, value: f64) -> Result<(), DelayError> {
     if value > 0.0 && value.is_finite() {
         Ok(())
     } else {
@@ -210,7 +210,7 @@ fn positive(field: &'static str, value: f64) -> Result<(), DelayError> {
     }
 }
 
-fn delay(field: &'static str, value: f64) -> Result<(), DelayError> {
+fn check_delay(field: &'static str, value: f64) -> Result<(), DelayError> {
     if (0.0..=LONGEST_MS).contains(&value) {
         Ok(())
     } else {

@@ -50,17 +50,17 @@ impl<const BITS: u32> DelayHistogram<BITS> {
     /// The offset to subtract from a float's leading bits, so that the lowest octave starts at bucket 1.
     const BASE: u64 = (LOWEST_EXPONENT << BITS) - 1;
     /// The last bucket, which counts all longer delays.
-    const LAST: u64 = (OCTAVES << BITS) + 1;
+    const LAST_BUCKET: u64 = (OCTAVES << BITS) + 1;
 
     pub(super) fn new() -> Self {
-        let counts = vec![0; Self::LAST as usize + 1];
+        let counts = vec![0; Self::LAST_BUCKET as usize + 1];
         Self { zeros: 0, counts, min_ms: f64::INFINITY, max_ms: 0.0 }
     }
 
     /// Returns the bucket of a positive delay.
     #[inline]
     fn bucket(ms: f64) -> u32 {
-        (ms.to_bits() >> Self::SHIFT).saturating_sub(Self::BASE).min(Self::LAST) as u32
+        (ms.to_bits() >> Self::SHIFT).saturating_sub(Self::BASE).min(Self::LAST_BUCKET) as u32
     }
 
     /// Returns the lower edge of a bucket, in milliseconds.
@@ -93,7 +93,10 @@ impl<const BITS: u32> DelayHistogram<BITS> {
         self.zeros += other.zeros;
         self.min_ms = self.min_ms.min(other.min_ms);
         self.max_ms = self.max_ms.max(other.max_ms);
-        self.counts.iter_mut().zip(&other.counts).for_each(|(count, more)| *count += more);
+        self.counts
+            .iter_mut()
+            .zip(&other.counts)
+            .for_each(|(count, other_count)| *count += other_count);
     }
 
     pub(super) const fn zeros(&self) -> u32 {
@@ -115,31 +118,38 @@ impl<const BITS: u32> DelayHistogram<BITS> {
 
     /// Sums `function` over all positive delays, approximating each delay by the middle of its bucket.
     pub(super) fn sum(&self, function: impl Fn(f64) -> f64) -> f64 {
-        let counted = (0..).zip(&self.counts).filter(|(_, count)| **count > 0);
-        let part = |(bucket, &count): (u64, &u32)| {
+        let nonempty = (0..).zip(&self.counts).filter(|(_, count)| **count > 0);
+        let bucket_sum = |(bucket, &count): (u64, &u32)| {
             let ends_ms = [bucket, bucket + 1].map(Self::lower_edge_ms);
             f64::from(count) * function(f64::midpoint(ends_ms[0], ends_ms[1]))
         };
-        counted.map(part).sum()
+        nonempty.map(bucket_sum).sum()
     }
 
     /// Returns the delay at `rank`, where rank 1 is the shortest delay. A rank beyond the last gives the longest delay.
-    pub(super) fn ranked(&self, rank: u32) -> RankedDelay {
+    pub(super) fn at_rank(&self, rank: u32) -> RankedDelay {
         if rank <= self.zeros {
             return RankedDelay { value_ms: 0.0, low_ms: 0.0, high_ms: 0.0 };
         }
-        let mut left = rank - self.zeros;
+        let mut remaining = rank - self.zeros;
         for (bucket, &count) in (0_u64..).zip(&self.counts) {
-            if left > count {
-                left -= count;
+            if remaining > count {
+                remaining -= count;
                 continue;
             }
-            let end_ms =
-                if bucket == Self::LAST { self.max_ms } else { Self::lower_edge_ms(bucket + 1) };
+            let end_ms = if bucket == Self::LAST_BUCKET {
+                self.max_ms
+            } else {
+                Self::lower_edge_ms(bucket + 1)
+            };
             let low_ms = Self::lower_edge_ms(bucket).max(self.min_ms);
             let high_ms = end_ms.min(self.max_ms);
-            let part = (f64::from(left) - 0.5) / f64::from(count);
-            return RankedDelay { value_ms: low_ms + (high_ms - low_ms) * part, low_ms, high_ms };
+            let fraction = (f64::from(remaining) - 0.5) / f64::from(count);
+            return RankedDelay {
+                value_ms: low_ms + (high_ms - low_ms) * fraction,
+                low_ms,
+                high_ms,
+            };
         }
         RankedDelay { value_ms: self.max_ms, low_ms: self.max_ms, high_ms: self.max_ms }
     }
@@ -152,7 +162,7 @@ mod tests {
     use super::*;
 
     fn check_edges<const BITS: u32>() {
-        let last = DelayHistogram::<BITS>::LAST;
+        let last = DelayHistogram::<BITS>::LAST_BUCKET;
         for index in [1, 2, 3, 128, 2_048, 5_000, last - 1, last] {
             let edge_ms = DelayHistogram::<BITS>::lower_edge_ms(index);
             assert_eq!(u64::from(DelayHistogram::<BITS>::bucket(edge_ms)), index);
@@ -192,7 +202,7 @@ mod tests {
             whole.add(&half);
             delays.sort_by(f64::total_cmp);
             let exact_ms = delays[(rank as usize).min(delays.len()) - 1];
-            let ranked = whole.ranked(rank);
+            let ranked = whole.at_rank(rank);
             prop_assert!(ranked.low_ms <= exact_ms && exact_ms <= ranked.high_ms, "{:?}", ranked);
             prop_assert!(ranked.low_ms <= ranked.value_ms && ranked.value_ms <= ranked.high_ms);
             let error_ms = (ranked.value_ms - exact_ms).abs();

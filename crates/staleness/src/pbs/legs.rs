@@ -76,8 +76,8 @@ impl Legs {
             // Finite weights can still have an infinite sum.
             (!self.layouts.is_empty()).then_some(total),
         );
-        let mut wrong = weights.filter(|weight| !(*weight > 0.0 && weight.is_finite()));
-        wrong.next().map_or(Ok(()), |value| {
+        let mut invalid_weights = weights.filter(|weight| !(*weight > 0.0 && weight.is_finite()));
+        invalid_weights.next().map_or(Ok(()), |value| {
             Err(("layouts", LatencyError::NotPositive { field: "weight", value }.into()))
         })
     }
@@ -151,12 +151,12 @@ impl Preset {
     }
 }
 
-/// Builds the mixture that the paper's fits use. The share `of_body` is a Pareto distribution with the given scale and
+/// Builds the mixture that the paper's fits use. The share `body_share` is a Pareto distribution with the given scale and
 /// shape, and the rest is an exponential distribution with `rate` per millisecond.
-fn body_and_tail(of_body: f64, scale_ms: f64, shape: f64, rate: f64) -> Delay {
+fn body_and_tail(body_share: f64, scale_ms: f64, shape: f64, rate: f64) -> Delay {
     Delay::Mixture(vec![
-        (of_body, Delay::Pareto { scale_ms, shape }),
-        (1.0 - of_body, Delay::Exponential { mean_ms: 1.0 / rate }),
+        (body_share, Delay::Pareto { scale_ms, shape }),
+        (1.0 - body_share, Delay::Exponential { mean_ms: 1.0 / rate }),
     ])
 }
 

@@ -24,8 +24,8 @@ pub(super) fn check_times(times_ms: &[f64]) -> Result<(), TimesError> {
     if times_ms.len() > Prediction::MAX_TIMES {
         return Err(TimesError::TooMany);
     }
-    let wrong = times_ms.iter().find(|ms| !(0.0..=LONGEST_MS).contains(*ms));
-    wrong.map_or(Ok(()), |&ms| Err(TimesError::NotATime(ms)))
+    let invalid = times_ms.iter().find(|ms| !(0.0..=LONGEST_MS).contains(*ms));
+    invalid.map_or(Ok(()), |&ms| Err(TimesError::NotATime(ms)))
 }
 
 /// The reason why two predictions cannot be merged. Both predictions are unchanged.
@@ -49,7 +49,7 @@ pub struct Prediction {
     wars: Wars,
     seed: u64,
     trials: Trials,
-    done: TrialSet,
+    completed_trials: TrialSet,
     /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
     threshold: DelayHistogram,
     read: DelayHistogram,
@@ -58,15 +58,15 @@ pub struct Prediction {
 }
 
 /// The requested times, with the extra counts that make the share of fresh reads exact at each time. The histogram
-/// counts the thresholds in all buckets before a time's bucket, and `within` counts the thresholds inside that bucket
+/// counts the thresholds in all buckets before a time's bucket, and `counts_in_bucket` counts the thresholds inside that bucket
 /// that do not exceed the time.
 #[derive(Clone, Debug)]
 struct Times {
     /// The times, without duplicates.
     ascending_ms: Vec<f64>,
-    within: Vec<u32>,
+    counts_in_bucket: Vec<u32>,
     /// For each bucket, whether any requested time falls into it.
-    marked: Vec<bool>,
+    bucket_has_time: Vec<bool>,
 }
 
 impl Times {
@@ -81,20 +81,25 @@ impl Times {
         // A time of zero needs no extra count, because every positive threshold exceeds it.
         let positive = ascending_ms.iter().filter(|ms| **ms > 0.0);
         positive.for_each(|&ms| marked[bucket(ms) as usize] = true);
-        Ok(Self { within: vec![0; ascending_ms.len()], ascending_ms, marked })
+        Ok(Self {
+            counts_in_bucket: vec![0; ascending_ms.len()],
+            ascending_ms,
+            bucket_has_time: marked,
+        })
     }
 
-    /// Adds the thresholds of some trials to `within`.
+    /// Adds the thresholds of some trials to `total`.
     fn record(&mut self, thresholds_ms: &[f64]) {
         for &threshold_ms in thresholds_ms {
             let bucket_index = bucket(threshold_ms);
-            if self.marked[bucket_index as usize] {
+            if self.bucket_has_time[bucket_index as usize] {
                 let first = self.ascending_ms.partition_point(|&ms| ms < threshold_ms);
-                let times = self.ascending_ms[first..].iter().zip(&mut self.within[first..]);
+                let times =
+                    self.ascending_ms[first..].iter().zip(&mut self.counts_in_bucket[first..]);
                 let in_bucket = times.take_while(|(ms, _)| bucket(**ms) == bucket_index);
                 // The histogram counts zeros separately. Adding 0 for them avoids an unpredictable branch.
                 let count = u32::from(threshold_ms > 0.0);
-                in_bucket.for_each(|(_, within)| *within += count);
+                in_bucket.for_each(|(_, total)| *total += count);
             }
         }
     }
@@ -117,19 +122,28 @@ impl Prediction {
     pub fn new(wars: Wars, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
         let [threshold, read, write] = [(); 3].map(|()| DelayHistogram::new());
         let (times, trials) = (Times::new(times_ms)?, Trials::new(&wars, seed));
-        Ok(Self { wars, seed, trials, done: TrialSet::default(), threshold, read, write, times })
+        Ok(Self {
+            wars,
+            seed,
+            trials,
+            completed_trials: TrialSet::default(),
+            threshold,
+            read,
+            write,
+            times,
+        })
     }
 
     /// Runs the trials in a range of ordinals, skipping any that have already run.
     pub fn run(&mut self, ordinals: Range<u32>) {
-        for range in self.done.missing(&ordinals) {
+        for range in self.completed_trials.missing(&ordinals) {
             self.trials.run(range.clone(), |outcomes| {
                 self.threshold.record(outcomes.threshold_ms);
                 self.times.record(outcomes.threshold_ms);
                 self.read.record(outcomes.read_ms);
                 self.write.record(outcomes.write_ms);
             });
-            self.done.insert(range);
+            self.completed_trials.insert(range);
         }
     }
 
@@ -145,14 +159,14 @@ impl Prediction {
         if !is_same {
             return Err(MergeError::Different);
         }
-        if !self.done.join(&other.done) {
+        if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
         self.threshold.add(&other.threshold);
         self.read.add(&other.read);
         self.write.add(&other.write);
-        let within = self.times.within.iter_mut().zip(&other.times.within);
-        within.for_each(|(within, more)| *within += more);
+        let pairs = self.times.counts_in_bucket.iter_mut().zip(&other.times.counts_in_bucket);
+        pairs.for_each(|(total, other_count)| *total += other_count);
         Ok(())
     }
 
@@ -163,7 +177,7 @@ impl Prediction {
 
     /// Returns the number of trials that have run.
     pub fn trials(&self) -> u32 {
-        self.done.count()
+        self.completed_trials.count()
     }
 
     /// Returns the probability of a fresh read at each time, in ascending order of time, or nothing before the first
@@ -173,9 +187,10 @@ impl Prediction {
         if trials == 0 {
             return Vec::new();
         }
-        let Times { ascending_ms, within, .. } = &self.times;
-        let before = self.threshold.counts_before(ascending_ms.iter().map(|&ms| bucket(ms)));
-        let counts = before.iter().zip(within).map(|(before, within)| before + within);
+        let Times { ascending_ms, counts_in_bucket, .. } = &self.times;
+        let counts_before = self.threshold.counts_before(ascending_ms.iter().map(|&ms| bucket(ms)));
+        let counts =
+            counts_before.iter().zip(counts_in_bucket).map(|(before, within)| before + within);
         let point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trials) };
         ascending_ms.iter().zip(counts).map(point).collect()
     }
@@ -215,7 +230,7 @@ impl Prediction {
             quantiles.iter().filter_map(|&quantile| self.quantile(histogram, quantile)).collect()
         };
         let within = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
-        let versions = if self.wars.has_centres() { &[][..] } else { &[1, 2, 3, 5, 10] };
+        let versions = if self.wars.counts_by_data_centre() { &[][..] } else { &[1, 2, 3, 5, 10] };
         PredictionReport {
             trials: self.trials(),
             p_consistent: self.p_consistent(),

@@ -31,18 +31,18 @@ pub struct QuorumGrid {
     seed: u64,
     times_ms: Vec<f64>,
     trials: Trials,
-    done: TrialSet,
+    completed_trials: TrialSet,
     /// The read latencies for each R from 1 to `up`.
     reads: Vec<CoarseHistogram>,
     /// The write latencies for each W from 1 to `up`.
     writes: Vec<CoarseHistogram>,
     /// The pairs of R and W whose quorums need not overlap. With any other pair, reads are always fresh.
-    pairs: Vec<Pair>,
+    pairs: Vec<QuorumPair>,
 }
 
 /// The staleness results for one pair of R and W.
 #[derive(Clone, Debug)]
-struct Pair {
+struct QuorumPair {
     r: u16,
     w: u16,
     /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
@@ -51,7 +51,7 @@ struct Pair {
     fresh: Vec<u32>,
 }
 
-impl Pair {
+impl QuorumPair {
     /// Records `count` trials. `gap_ms` is the time after the write's start from which a read is fresh, and `write_ms`
     /// is the write's latency.
     fn record(&mut self, gap_ms: &Column, write_ms: &Column, count: usize, times_ms: &[f64]) {
@@ -80,7 +80,7 @@ impl QuorumGrid {
         let histograms = || (0..up).map(|_| CoarseHistogram::new()).collect();
         let pair = |r, w| {
             let (thresholds, fresh) = (CoarseHistogram::new(), vec![0; times_ms.len()]);
-            Pair { r, w, thresholds, fresh }
+            QuorumPair { r, w, thresholds, fresh }
         };
         Ok(Self {
             trials: Trials::new(&wars, seed),
@@ -88,7 +88,7 @@ impl QuorumGrid {
             up,
             seed,
             times_ms: times_ms.to_vec(),
-            done: TrialSet::default(),
+            completed_trials: TrialSet::default(),
             reads: histograms(),
             writes: histograms(),
             pairs: (1..up).flat_map(|r| (1..=up - r).map(move |w| pair(r, w))).collect(),
@@ -101,7 +101,7 @@ impl QuorumGrid {
         if self.up == 0 {
             return;
         }
-        for range in self.done.missing(&ordinals) {
+        for range in self.completed_trials.missing(&ordinals) {
             self.trials.run_ranked(range.clone(), usize::from(self.up), |outcomes| {
                 let count = outcomes.count;
                 for (histogram, [read_ms, _]) in self.reads.iter_mut().zip(outcomes.reads) {
@@ -116,7 +116,7 @@ impl QuorumGrid {
                     pair.record(gap_ms, write_ms, count, &self.times_ms);
                 }
             });
-            self.done.insert(range);
+            self.completed_trials.insert(range);
         }
     }
 
@@ -132,7 +132,7 @@ impl QuorumGrid {
         if !is_same {
             return Err(MergeError::Different);
         }
-        if !self.done.join(&other.done) {
+        if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
         let latencies = self.reads.iter_mut().chain(&mut self.writes);
@@ -140,14 +140,17 @@ impl QuorumGrid {
         latencies.zip(others).for_each(|(histogram, other)| histogram.add(other));
         for (pair, other) in self.pairs.iter_mut().zip(&other.pairs) {
             pair.thresholds.add(&other.thresholds);
-            pair.fresh.iter_mut().zip(&other.fresh).for_each(|(fresh, more)| *fresh += more);
+            pair.fresh
+                .iter_mut()
+                .zip(&other.fresh)
+                .for_each(|(fresh, other_count)| *fresh += other_count);
         }
         Ok(())
     }
 
     /// Returns the number of trials that have run.
     pub fn trials(&self) -> u32 {
-        self.done.count()
+        self.completed_trials.count()
     }
 
     /// Returns the probability of a fresh read at each of the times, in the order given. Like the methods below, this
@@ -155,7 +158,7 @@ impl QuorumGrid {
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
         let trials = self.trials_with(r.max(w))?;
         let shares =
-            |pair: &Pair| pair.fresh.iter().map(|count| f64::from(*count) / trials).collect();
+            |pair: &QuorumPair| pair.fresh.iter().map(|count| f64::from(*count) / trials).collect();
         Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], shares))
     }
 
@@ -167,8 +170,8 @@ impl QuorumGrid {
     /// last write, which is a good approximation if writes to a key rarely overlap.
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
         let trials = self.trials_with(r.max(w))?;
-        let is_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
-        Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(is_early) / trials))
+        let p_too_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
+        Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(p_too_early) / trials))
     }
 
     /// Returns t-visibility in milliseconds: how long after the acknowledgement it takes until `share` of the reads,
@@ -197,14 +200,14 @@ impl QuorumGrid {
     }
 
     /// Returns the counts of a pair, or `None` if its quorums overlap.
-    fn pair(&self, r: u16, w: u16) -> Option<&Pair> {
+    fn pair(&self, r: u16, w: u16) -> Option<&QuorumPair> {
         self.pairs.iter().find(|pair| (pair.r, pair.w) == (r, w))
     }
 }
 
 fn quantile_ms(histogram: &CoarseHistogram, trials: f64, quantile: f64) -> f64 {
     let rank = (trials * quantile.clamp(0.0, 1.0)).ceil() as u32;
-    histogram.ranked(rank.max(1)).value_ms
+    histogram.at_rank(rank.max(1)).value_ms
 }
 
 #[cfg(test)]

@@ -73,9 +73,9 @@ impl Quantile {
         let (low, high) = ((expected - spread).floor(), (expected + spread).ceil() + 1.0);
         Self {
             quantile,
-            value_ms: histogram.ranked((expected.ceil() as u32).max(1)).value_ms,
-            low_ms: if low < 1.0 { 0.0 } else { histogram.ranked(low as u32).low_ms },
-            high_ms: (high <= f64::from(trials)).then(|| histogram.ranked(high as u32).high_ms),
+            value_ms: histogram.at_rank((expected.ceil() as u32).max(1)).value_ms,
+            low_ms: if low < 1.0 { 0.0 } else { histogram.at_rank(low as u32).low_ms },
+            high_ms: (high <= f64::from(trials)).then(|| histogram.at_rank(high as u32).high_ms),
         }
     }
 }

@@ -35,10 +35,10 @@ enum Quantiles {
 impl Sampler {
     /// Prepares a distribution, which must have passed [`Delay::check`].
     pub(super) fn new(delay: &Delay) -> Self {
-        let mut flat = Vec::new();
-        flatten(delay, 1.0, &mut flat);
+        let mut components = Vec::new();
+        flatten(delay, 1.0, &mut components);
         let (mut sum, mut from) = (0.0, 0.0);
-        let slices = flat.into_iter().map(|(weight, delay)| {
+        let slices = components.into_iter().map(|(weight, delay)| {
             sum += weight;
             let up_to = (sum * DRAWS).round() / DRAWS;
             let width = up_to - from;
@@ -95,15 +95,15 @@ fn delay_ms(parts: &[MixturePart], draw: f64) -> f64 {
     })
 }
 
-/// Appends the components of nested mixtures to `into`, with weights that sum to `share`.
-fn flatten<'delay>(delay: &'delay Delay, share: f64, into: &mut Vec<(f64, &'delay Delay)>) {
+/// Appends the components of nested mixtures to `components`, with weights that sum to `share`.
+fn flatten<'delay>(delay: &'delay Delay, share: f64, components: &mut Vec<(f64, &'delay Delay)>) {
     let Delay::Mixture(parts) = delay else {
-        into.push((share, delay));
+        components.push((share, delay));
         return;
     };
     let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
     for (weight, part) in parts {
-        flatten(part, share * (weight / total), into);
+        flatten(part, share * (weight / total), components);
     }
 }
 

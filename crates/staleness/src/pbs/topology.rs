@@ -6,21 +6,21 @@ use super::level::Needed;
 use super::wars::{Clients, Coordinator, Through, Wars};
 
 /// The IDs of this module's random streams. The legs use [a different stream](super::trial).
-const NEAR: u64 = 1;
-const COORDINATORS: u64 = 2;
+const REGION_STREAM: u64 = 1;
+const COORDINATOR_STREAM: u64 = 2;
 
 /// A coordinator's position relative to the replicas, as bit masks with one bit for each replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct CoordinatorSite {
     /// The coordinator's own bit if it is a replica, or 0.
-    own: u64,
+    own_mask: u64,
     /// The replicas in the coordinator's region.
     near: u64,
 }
 
 impl CoordinatorSite {
     fn new(own: Option<usize>, near: u64) -> Self {
-        Self { own: own.map_or(0, |own| 1 << own), near }
+        Self { own_mask: own.map_or(0, |own| 1 << own), near }
     }
 
     /// Returns the replicas in the coordinator's region, as a bit mask.
@@ -29,8 +29,8 @@ impl CoordinatorSite {
     }
 
     /// Returns the coordinator's index among the replicas, or `None` if it is not a replica.
-    pub(super) fn own(self) -> Option<usize> {
-        (self.own != 0).then(|| self.own.trailing_zeros() as usize)
+    pub(super) fn own_replica(self) -> Option<usize> {
+        (self.own_mask != 0).then(|| self.own_mask.trailing_zeros() as usize)
     }
 
     /// Returns the delay of a leg to or from `replica`: zero if the replica is the coordinator, `near_ms` if it is in
@@ -39,7 +39,7 @@ impl CoordinatorSite {
     pub(super) fn leg_ms(self, replica: usize, near_ms: f64, remote_ms: f64) -> f64 {
         // Multiply by 0 or 1, because branches here would be unpredictable.
         let is_not_in = |set: u64| f64::from(!(set >> replica) as i32 & 1);
-        (near_ms + remote_ms * is_not_in(self.near)) * is_not_in(self.own)
+        (near_ms + remote_ms * is_not_in(self.near)) * is_not_in(self.own_mask)
     }
 }
 
@@ -49,18 +49,18 @@ pub(super) struct Topology {
     n: u16,
     /// The number of candidate coordinators if there are no layouts, or `None` if the coordinator is never a replica.
     /// The replicas are the first N candidates.
-    drawn_from: Option<u16>,
+    candidate_count: Option<u16>,
     through: Through,
     /// Whether delays or levels depend on the coordinators' positions.
-    matters: bool,
+    affects_results: bool,
     /// Whether the write and the read need a replica in their coordinator's region.
     need_local: [bool; 2],
     clients: Clients,
     /// The replicas of each region if there are no layouts.
     regions: Vec<u64>,
     layouts: Vec<KeyLayout>,
-    near: Seed,
-    coordinators: Seed,
+    region_seed: Seed,
+    coordinator_seed: Seed,
 }
 
 /// A layout of regions around keys, prepared for drawing.
@@ -73,7 +73,7 @@ struct KeyLayout {
     /// The position of each node that may coordinate.
     sites: Vec<CoordinatorSite>,
     /// The number of `sites` that have a replica in their region. If a level is local, these sites come first.
-    with_local: usize,
+    local_site_count: usize,
 }
 
 impl KeyLayout {
@@ -87,7 +87,7 @@ impl KeyLayout {
                 .rev()
                 .fold(0, |near, replica_region| near << 1 | u64::from(replica_region == region))
         };
-        let among = match wars.coordinator() {
+        let candidates = match wars.coordinator() {
             Coordinator::Apart => n..regions.len(),
             Coordinator::Replica => 0..n,
             Coordinator::Any { .. } => 0..regions.len(),
@@ -95,7 +95,7 @@ impl KeyLayout {
         let site = |node| {
             CoordinatorSite::new(Some(node).filter(|&index| index < n), near(&regions[node]))
         };
-        let mut sites: Vec<_> = among.map(site).collect();
+        let mut sites: Vec<_> = candidates.map(site).collect();
         let mut by_region: Vec<u64> = replicas.iter().map(near).collect();
         let is_near = |site: &CoordinatorSite| site.near != 0;
         if wars.needed().into_iter().any(Needed::is_local) {
@@ -111,13 +111,13 @@ impl KeyLayout {
         }
         ringside_sorted::sort_by(&mut by_region, Ord::cmp);
         by_region.dedup();
-        let with_local = sites.iter().filter(|site| is_near(site)).count();
-        Self { up_to, regions: by_region, sites, with_local }
+        let local_site_count = sites.iter().filter(|site| is_near(site)).count();
+        Self { up_to, regions: by_region, sites, local_site_count }
     }
 
     /// Lists the positions of the nodes that may coordinate.
     fn sites(&self, need_local: bool) -> &[CoordinatorSite] {
-        if need_local { &self.sites[..self.with_local] } else { &self.sites }
+        if need_local { &self.sites[..self.local_site_count] } else { &self.sites }
     }
 }
 
@@ -132,16 +132,18 @@ impl Topology {
             KeyLayout::new(&layout.regions, up_to, wars)
         });
         let layouts = layouts.collect();
-        let drawn_from = wars.coordinator().drawn_from(n);
+        let candidate_count = wars.coordinator().candidate_count(n);
         let [read, write] = wars.needed().map(Needed::is_local);
         // If the write and the read come from the same region, both operations must be possible there.
-        let both = clients == Clients::SameRegion && (write || read);
+        let both_need_local = clients == Clients::SameRegion && (write || read);
         Self {
             n,
-            drawn_from,
+            candidate_count,
             through: wars.through(),
-            matters: legs.remote_ms > 0.0 || drawn_from.is_some() || wars.has_centres(),
-            need_local: [write || both, read || both],
+            affects_results: legs.remote_ms > 0.0
+                || candidate_count.is_some()
+                || wars.counts_by_data_centre(),
+            need_local: [write || both_need_local, read || both_need_local],
             clients,
             regions: if legs.remote_ms > 0.0 {
                 (0..n).map(|replica| 1 << replica).collect()
@@ -149,38 +151,38 @@ impl Topology {
                 vec![u64::MAX >> (u64::BITS - u32::from(n))]
             },
             layouts,
-            near: seed.child(NEAR),
-            coordinators: seed.child(COORDINATORS),
+            region_seed: seed.child(REGION_STREAM),
+            coordinator_seed: seed.child(COORDINATOR_STREAM),
         }
     }
 
     /// Whether delays or levels depend on the coordinators' positions.
-    pub(super) const fn matters(&self) -> bool {
-        self.matters
+    pub(super) const fn affects_results(&self) -> bool {
+        self.affects_results
     }
 
     /// Whether replicas are distinguishable, because layouts assign them to regions or because they can coordinate.
-    pub(super) const fn tells_apart(&self) -> bool {
-        !self.layouts.is_empty() || self.drawn_from.is_some()
+    pub(super) const fn distinguishes_replicas(&self) -> bool {
+        !self.layouts.is_empty() || self.candidate_count.is_some()
     }
 
     /// Draws the positions of the writer's and of the reader's coordinator in a trial.
     pub(super) fn draw(&self, ordinal: u64) -> [CoordinatorSite; 2] {
-        let mut near = self.near.child(ordinal).draws();
-        let mut draws = self.coordinators.child(ordinal).draws();
+        let mut region_draws = self.region_seed.child(ordinal).draws();
+        let mut draws = self.coordinator_seed.child(ordinal).draws();
         if self.layouts.is_empty() {
-            return self.draw_without_layout(&mut near, &mut draws);
+            return self.draw_without_layout(&mut region_draws, &mut draws);
         }
-        let layout = self.layout(near.unit());
+        let layout = self.layout(region_draws.unit());
         let [writers, readers] = self.need_local.map(|need_local| layout.sites(need_local));
         let writer = writers[draws.below(writers.len() as u64) as usize];
         let reader = match self.clients {
             Clients::Anywhere => readers[draws.below(readers.len() as u64) as usize],
             Clients::SameRegion => {
                 // Nodes in regions without replicas are all at the same distance from them.
-                let mut same = readers.iter().filter(|site| site.near == writer.near);
-                let count = same.clone().count() as u64;
-                *same.nth(draws.below(count) as usize).unwrap_or(&writer)
+                let mut same_region = readers.iter().filter(|site| site.near == writer.near);
+                let count = same_region.clone().count() as u64;
+                *same_region.nth(draws.below(count) as usize).unwrap_or(&writer)
             }
         };
         [writer, reader]
@@ -191,7 +193,7 @@ impl Topology {
         if self.layouts.is_empty() {
             return &self.regions;
         }
-        &self.layout(self.near.child(ordinal).draws().unit()).regions
+        &self.layout(self.region_seed.child(ordinal).draws().unit()).regions
     }
 
     /// Returns the layout around the key that a draw from (0, 1] chooses.
@@ -217,22 +219,23 @@ impl Topology {
     /// share one region.
     fn draw_without_layout(
         &self,
-        near: &mut Draws,
+        region_draws: &mut Draws,
         coordinators: &mut Draws,
     ) -> [CoordinatorSite; 2] {
         let n = u64::from(self.n);
-        let (mut home, mut writer) = (None, None);
+        let (mut shared_region, mut writer) = (None, None);
         [(); 2].map(|()| {
-            let near = near.below(n) as usize;
-            let drawn = self.drawn_from.map(|nodes| self.coordinator(nodes, writer, coordinators));
+            let random_region = region_draws.below(n) as usize;
+            let drawn =
+                self.candidate_count.map(|nodes| self.coordinator(nodes, writer, coordinators));
             writer = writer.or(drawn);
             let own = drawn.filter(|&node| node < n).map(|node| node as usize);
             if let [all] = self.regions[..] {
                 return CoordinatorSite::new(own, all);
             }
-            let mut region = own.unwrap_or(near);
+            let mut region = own.unwrap_or(random_region);
             if self.clients == Clients::SameRegion {
-                region = *home.get_or_insert(region);
+                region = *shared_region.get_or_insert(region);
             }
             CoordinatorSite::new(own.map(|_| region), self.regions[region])
         })
@@ -278,17 +281,17 @@ mod tests {
         let near = |site: CoordinatorSite| [0, 1, 2].map(|replica| is_near(site, replica));
         let regions: [(f64, &[u16]); 1] = [(1.0, &[0, 1, 0, 1, 2])];
         for [site, _] in drawn(&regions, Coordinator::Replica) {
-            let own = site.own().expect("it is a replica");
+            let own = site.own_replica().expect("it is a replica");
             assert_eq!(
                 near(site),
                 if own == 1 { [false, true, false] } else { [true, false, true] }
             );
         }
         let any = drawn(&regions, Coordinator::Any { nodes: 5 });
-        assert!((share(&any, |site| site.own().is_none()) - 0.4).abs() < 0.015);
+        assert!((share(&any, |site| site.own_replica().is_none()) - 0.4).abs() < 0.015);
         assert!((share(&any, |site| near(site) == [false; 3]) - 0.2).abs() < 0.015);
         let apart = drawn(&regions, Coordinator::Apart);
-        assert!(apart.iter().flatten().all(|site| site.own().is_none()));
+        assert!(apart.iter().flatten().all(|site| site.own_replica().is_none()));
         assert!((share(&apart, |site| near(site) == [false, true, false]) - 0.5).abs() < 0.015);
         let none = drawn(&[(1.0, &[0, 0, 0])], Coordinator::Apart);
         assert!(none.iter().flatten().all(|site| near(*site) == [false; 3]));
@@ -318,7 +321,8 @@ mod tests {
         let any = |wars: Wars| wars.with_coordinator(Coordinator::Any { nodes: 6 });
         let drawn = drawn_with(&[], |wars| any(wars).with_clients(Clients::SameRegion));
         assert!(drawn.iter().all(|[writer, reader]| writer.near == reader.near));
-        let both = drawn.iter().filter(|[writer, reader]| writer.own & reader.own != 0).count();
+        let both =
+            drawn.iter().filter(|[writer, reader]| writer.own_mask & reader.own_mask != 0).count();
         assert!((both as f64 / drawn.len() as f64 - 0.25).abs() < 0.015);
     }
 
@@ -344,7 +348,7 @@ mod tests {
         for regions in [&[0, 1, 1][..], &[0, 1, 1, 2]] {
             let apart = |wars: Wars| wars.with_levels(local, local);
             let drawn = drawn_with(&[(1.0, regions)], apart);
-            assert!(drawn.iter().flatten().all(|site| site.own().is_none()));
+            assert!(drawn.iter().flatten().all(|site| site.own_replica().is_none()));
             assert!((share(&drawn, |site| site.near == 0b110) - 2.0 / 3.0).abs() < 0.015);
             assert!((share(&drawn, |site| site.near == 0b001) - 1.0 / 3.0).abs() < 0.015);
         }

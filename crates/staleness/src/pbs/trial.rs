@@ -13,15 +13,15 @@ use super::topology::{CoordinatorSite, Topology};
 use super::wars::{ReadsTo, Wars};
 
 /// The IDs of this module's random streams. [`Topology`] uses other IDs.
-const LEGS: u64 = 0;
-const SILENT: u64 = 3;
+const LEG_STREAM: u64 = 0;
+const DOWN_STREAM: u64 = 3;
 
 /// The number of trials that are computed together: their columns stay in the processor's nearest cache,
 /// and the compiler turns a loop over a column into vector instructions.
-pub(super) const BLOCK: usize = 256;
+pub(super) const BLOCK_LEN: usize = 256;
 
 /// One quantity, with a value for each trial in a block.
-pub(super) type Column = [f64; BLOCK];
+pub(super) type Column = [f64; BLOCK_LEN];
 
 /// The results of a block of trials in milliseconds, with one column for each quantity.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -58,16 +58,16 @@ pub(super) struct Trials {
     reads_to: ReadsTo,
     /// The number of replicas that a read asks. Replicas are interchangeable, so it asks the first replicas. If answers
     /// are counted by region this is N, because the replicas to ask then differ between trials.
-    asked: usize,
+    asked_count: usize,
     /// The answers that a read and a write wait for, if they are counted by region.
     by_region: Option<[Needed; 2]>,
     /// The distinct distributions of the legs.
     samplers: Vec<Sampler>,
     /// The index in `samplers` for each of the legs W, A, R and S.
-    legs: [usize; 4],
+    sampler_indices: [usize; 4],
     remote_ms: f64,
-    draws: Seed,
-    silent: Seed,
+    leg_seed: Seed,
+    down_seed: Seed,
     topology: Topology,
     /// Whether the requests of a read arrive in the order in which they were sent.
     in_order: bool,
@@ -78,7 +78,7 @@ impl Trials {
         let (seed, legs) = (Seed::new(seed), wars.legs());
         let delays = [&legs.w, &legs.a, &legs.r, &legs.s];
         let mut distinct = Vec::new();
-        let legs_of = delays.map(|delay| {
+        let sampler_indices = delays.map(|delay| {
             distinct.iter().position(|other| *other == delay).unwrap_or_else(|| {
                 distinct.push(delay);
                 distinct.len() - 1
@@ -89,16 +89,16 @@ impl Trials {
             r: usize::from(wars.r()),
             w: usize::from(wars.w()),
             reads_to: wars.reads_to(),
-            asked: usize::from(match wars.reads_to() {
-                ReadsTo::Quorum if !wars.has_centres() => wars.r(),
+            asked_count: usize::from(match wars.reads_to() {
+                ReadsTo::Quorum if !wars.counts_by_data_centre() => wars.r(),
                 ReadsTo::All | ReadsTo::Quorum => wars.n(),
             }),
-            by_region: wars.has_centres().then(|| wars.needed()),
+            by_region: wars.counts_by_data_centre().then(|| wars.needed()),
             samplers: distinct.into_iter().map(Sampler::new).collect(),
-            legs: legs_of,
+            sampler_indices,
             remote_ms: legs.remote_ms,
-            draws: seed.child(LEGS),
-            silent: seed.child(SILENT),
+            leg_seed: seed.child(LEG_STREAM),
+            down_seed: seed.child(DOWN_STREAM),
             topology: Topology::new(wars, seed),
             in_order: wars.is_in_order(),
         }
@@ -111,18 +111,18 @@ impl Trials {
         }
         // For each replica, `acks` holds the arrival time of its acknowledgement. `answers` holds the arrival time of
         // its answer to the read, and the time after the write's start from which that answer is fresh.
-        let mut acks = vec![[[0.0; BLOCK]; 1]; self.n];
-        let mut answers = vec![[[0.0; BLOCK]; 2]; self.n];
-        for start in ordinals.clone().step_by(BLOCK) {
+        let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
+        let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
+        for start in ordinals.clone().step_by(BLOCK_LEN) {
             // The last block computes more trials than are counted.
-            let sites = self.topology.matters().then(|| self.sites(start));
+            let sites = self.topology.affects_results().then(|| self.sites(start));
             self.draw(start, sites.as_deref(), &mut acks, &mut answers);
-            if let Some(sites) = sites.filter(|_| self.asked < self.n) {
-                own_first(&mut answers, &readers(&sites));
+            if let Some(sites) = sites.filter(|_| self.asked_count < self.n) {
+                move_coordinator_first(&mut answers, &reading_replicas(&sites));
             }
-            let [write_ms] = smallest(&mut acks, self.w);
-            let taken = &mut answers[..self.asked];
-            let [read_ms, _] = *smallest(taken, self.r);
+            let [write_ms] = sort_smallest(&mut acks, self.w);
+            let taken = &mut answers[..self.asked_count];
+            let [read_ms, _] = *sort_smallest(taken, self.r);
             let [_, mut gap_ms] = taken[0];
             for [_, other_ms] in &taken[1..self.r] {
                 gap_ms
@@ -132,7 +132,7 @@ impl Trials {
             }
             let threshold_ms: Column =
                 std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
-            let count = BLOCK.min((ordinals.end - start) as usize);
+            let count = BLOCK_LEN.min((ordinals.end - start) as usize);
             visit(TrialOutcomes {
                 threshold_ms: &threshold_ms[..count],
                 read_ms: &read_ms[..count],
@@ -149,20 +149,27 @@ impl Trials {
         up: usize,
         mut visit: impl FnMut(RankedOutcomes<'_>),
     ) {
-        let mut acks = vec![[[0.0; BLOCK]; 1]; self.n];
-        let mut answers = vec![[[0.0; BLOCK]; 2]; self.n];
-        for start in ordinals.clone().step_by(BLOCK) {
-            let sites = self.topology.matters().then(|| self.sites(start));
+        let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
+        let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
+        for start in ordinals.clone().step_by(BLOCK_LEN) {
+            let sites = self.topology.affects_results().then(|| self.sites(start));
             self.draw(start, sites.as_deref(), &mut acks, &mut answers);
-            let mut own = sites.as_deref().map(readers).unwrap_or_default();
-            if up < self.n && self.topology.tells_apart() {
-                self.silence(start, up, sites.as_deref(), &mut own, &mut acks, &mut answers);
+            let mut read_coordinators = sites.as_deref().map(reading_replicas).unwrap_or_default();
+            if up < self.n && self.topology.distinguishes_replicas() {
+                self.take_replicas_down(
+                    start,
+                    up,
+                    sites.as_deref(),
+                    &mut read_coordinators,
+                    &mut acks,
+                    &mut answers,
+                );
             }
             let (writes, reads) = (&mut acks[..up], &mut answers[..up]);
-            smallest(writes, up);
+            sort_smallest(writes, up);
             match self.reads_to {
-                ReadsTo::All => _ = smallest(reads, up),
-                ReadsTo::Quorum => own_first(reads, &own),
+                ReadsTo::All => _ = sort_smallest(reads, up),
+                ReadsTo::Quorum => move_coordinator_first(reads, &read_coordinators),
             }
             // A read of R answers takes as long as its slowest answer, and is fresh as soon as any of its answers is
             // fresh.
@@ -175,7 +182,7 @@ impl Trials {
                     .for_each(|(read, longest)| *read = read.max(longest));
                 gap_ms.iter_mut().zip(least_ms).for_each(|(gap, least)| *gap = gap.min(least));
             }
-            let count = BLOCK.min((ordinals.end - start) as usize);
+            let count = BLOCK_LEN.min((ordinals.end - start) as usize);
             visit(RankedOutcomes { reads, writes, count });
         }
     }
@@ -183,7 +190,7 @@ impl Trials {
     /// Chooses at random which replicas are down in each trial, and moves them behind the first `up` replicas. This is
     /// needed only if replicas are distinguishable. A coordinator stays up as long as another replica can be chosen.
     /// The indices in `readers` are updated when their replicas move.
-    fn silence(
+    fn take_replicas_down(
         &self,
         start: u32,
         up: usize,
@@ -192,9 +199,10 @@ impl Trials {
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
-        for index in 0..BLOCK {
-            let mut draws = self.silent.child(u64::from(start) + index as u64).draws();
-            let own = sites.map_or([None; 2], |sites| sites[index].map(CoordinatorSite::own));
+        for index in 0..BLOCK_LEN {
+            let mut draws = self.down_seed.child(u64::from(start) + index as u64).draws();
+            let own =
+                sites.map_or([None; 2], |sites| sites[index].map(CoordinatorSite::own_replica));
             let mut coordinating: u64 =
                 own.into_iter().flatten().fold(0, |all, own| all | 1 << own);
             for last in (up..self.n).rev() {
@@ -208,8 +216,8 @@ impl Trials {
                 let moved = coordinating >> last & 1;
                 coordinating = coordinating & !(1 << last) & !(1 << chosen) | moved << chosen;
                 if chosen < last {
-                    exchange(acks, [chosen, last], index);
-                    exchange(answers, [chosen, last], index);
+                    swap_replicas(acks, [chosen, last], index);
+                    swap_replicas(answers, [chosen, last], index);
                     if let Some(reader) =
                         readers.get_mut(index).filter(|reader| **reader == Some(last))
                     {
@@ -223,7 +231,7 @@ impl Trials {
     /// Draws the positions of the writer's and of the reader's coordinators in a block of trials.
     fn sites(&self, start: u32) -> Vec<[CoordinatorSite; 2]> {
         let start = u64::from(start);
-        (start..start + BLOCK as u64).map(|ordinal| self.topology.draw(ordinal)).collect()
+        (start..start + BLOCK_LEN as u64).map(|ordinal| self.topology.draw(ordinal)).collect()
     }
 
     /// Draws the delays of all replicas in a block of trials, given the coordinators' positions if they matter.
@@ -234,14 +242,15 @@ impl Trials {
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
-        let mut streams: [Stream; BLOCK] =
-            std::array::from_fn(|index| Stream::new(self.draws, u64::from(start) + index as u64));
-        let mut legs_ms = [[0.0; BLOCK]; 4];
-        let mut latest_ms = [0.0_f64; BLOCK];
+        let mut streams: [Stream; BLOCK_LEN] = std::array::from_fn(|index| {
+            Stream::new(self.leg_seed, u64::from(start) + index as u64)
+        });
+        let mut legs_ms = [[0.0; BLOCK_LEN]; 4];
+        let mut latest_ms = [0.0_f64; BLOCK_LEN];
         for (replica, ([ack_ms], [read_ms, gap_ms])) in
             acks.iter_mut().zip(&mut *answers).enumerate()
         {
-            for (column, &leg) in legs_ms.iter_mut().zip(&self.legs) {
+            for (column, &leg) in legs_ms.iter_mut().zip(&self.sampler_indices) {
                 column
                     .iter_mut()
                     .zip(&mut streams)
@@ -260,7 +269,7 @@ impl Trials {
                 for (index, (request_ms, latest_ms)) in
                     legs_ms[2].iter_mut().zip(&mut latest_ms).enumerate()
                 {
-                    let own = sites.and_then(|sites| sites[index][1].own());
+                    let own = sites.and_then(|sites| sites[index][1].own_replica());
                     if own != Some(replica) {
                         *request_ms = request_ms.max(*latest_ms);
                         *latest_ms = *request_ms;
@@ -268,7 +277,7 @@ impl Trials {
                 }
             }
             let [w, a, r, s] = &legs_ms;
-            for index in 0..BLOCK {
+            for index in 0..BLOCK_LEN {
                 ack_ms[index] = w[index] + a[index];
                 read_ms[index] = r[index] + s[index];
                 gap_ms[index] = w[index] - r[index];
@@ -278,15 +287,15 @@ impl Trials {
 }
 
 /// Returns, for each trial, the replica that coordinates the read, or `None` if the coordinator is not a replica.
-fn readers(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
-    sites.iter().map(|[_, reader]| reader.own()).collect()
+fn reading_replicas(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
+    sites.iter().map(|[_, reader]| reader.own_replica()).collect()
 }
 
 /// Moves the answer of the replica that coordinates a read to the front, because a coordinator always asks itself.
-fn own_first(answers: &mut [[Column; 2]], readers: &[Option<usize>]) {
+fn move_coordinator_first(answers: &mut [[Column; 2]], readers: &[Option<usize>]) {
     for (index, own) in readers.iter().enumerate() {
         let own = own.filter(|own| *own < answers.len()).unwrap_or(0);
-        (0..own).rev().for_each(|before| exchange(answers, [before, before + 1], index));
+        (0..own).rev().for_each(|before| swap_replicas(answers, [before, before + 1], index));
     }
 }
 
@@ -300,7 +309,7 @@ pub(super) fn threshold_ms(gap_ms: f64, write_ms: f64) -> f64 {
 
 /// Partially sorts the replicas by their first column in each trial, so that the smallest `count` come first, in order.
 /// Returns the last of those replicas. Selection sort is fastest here, because a key has few replicas.
-fn smallest<const COLUMNS: usize>(
+fn sort_smallest<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     count: usize,
 ) -> &[Column; COLUMNS] {
@@ -312,7 +321,7 @@ fn smallest<const COLUMNS: usize>(
 }
 
 /// Swaps two replicas in the trial at `index`.
-fn exchange<const COLUMNS: usize>(
+fn swap_replicas<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     [one, later]: [usize; 2],
     index: usize,
@@ -330,11 +339,11 @@ fn put_in_order<const COLUMNS: usize>(
 ) {
     // The first column is the sort key, so it must change last.
     for column in (0..COLUMNS).rev() {
-        for index in 0..BLOCK {
+        for index in 0..BLOCK_LEN {
             // Swap with bit masks, because the compiler would turn a swap of floats into an unpredictable branch.
-            let exchanged = u64::from(second[0][index] < first[0][index]).wrapping_neg();
+            let swap_mask = u64::from(second[0][index] < first[0][index]).wrapping_neg();
             let (one, other) = (first[column][index].to_bits(), second[column][index].to_bits());
-            let change = (one ^ other) & exchanged;
+            let change = (one ^ other) & swap_mask;
             first[column][index] = f64::from_bits(one ^ change);
             second[column][index] = f64::from_bits(other ^ change);
         }
@@ -368,7 +377,7 @@ mod tests {
         sites: Option<[CoordinatorSite; 2]>,
     ) -> [f64; 4] {
         let mut index = 0;
-        trials.legs.map(|leg| {
+        trials.sampler_indices.map(|leg| {
             let mut leg_ms = [stream.draw()];
             trials.samplers[leg].sample(&mut leg_ms);
             let site = sites.map(|sites| sites[index / 2]);
@@ -379,8 +388,8 @@ mod tests {
 
     /// Whether a read is fresh `t_ms` after the write, without a threshold: draw, sort, take, compare (section 4.1).
     fn is_fresh(trials: &Trials, ordinal: u32, t_ms: f64) -> bool {
-        let mut stream = Stream::new(trials.draws, u64::from(ordinal));
-        let matters = trials.topology.matters();
+        let mut stream = Stream::new(trials.leg_seed, u64::from(ordinal));
+        let matters = trials.topology.affects_results();
         let sites = matters.then(|| trials.topology.draw(u64::from(ordinal)));
         let legs: Vec<[f64; 4]> =
             (0..trials.n).map(|replica| legs_ms(trials, &mut stream, replica, sites)).collect();
@@ -388,10 +397,11 @@ mod tests {
         acks.sort_by(f64::total_cmp);
         let committed = acks[trials.w - 1];
         let mut asked: Vec<usize> = (0..legs.len()).collect();
-        asked
-            .sort_by_key(|&replica| sites.is_some_and(|[_, reader]| reader.own() != Some(replica)));
+        asked.sort_by_key(|&replica| {
+            sites.is_some_and(|[_, reader]| reader.own_replica() != Some(replica))
+        });
         let mut answers: Vec<[f64; 4]> =
-            asked[..trials.asked].iter().map(|&replica| legs[replica]).collect();
+            asked[..trials.asked_count].iter().map(|&replica| legs[replica]).collect();
         answers.sort_by(|[.., r, s], [.., r2, s2]| (r + s).total_cmp(&(r2 + s2)));
         answers[..trials.r].iter().any(|[w, _, r, _]| committed + t_ms + r >= *w)
     }
@@ -409,7 +419,7 @@ mod tests {
     fn a_trial_does_not_depend_on_its_position_in_a_block() {
         let wars = Wars::new(3, 2, 1, ReadsTo::Quorum, Preset::Wan.legs()).expect("possible");
         let wars = wars.with_coordinator(Coordinator::Any { nodes: 5 });
-        let end = 2 * BLOCK as u32 + 50;
+        let end = 2 * BLOCK_LEN as u32 + 50;
         let whole = outcomes(&wars, 0..end);
         assert_eq!(whole.len(), end as usize);
         assert_eq!(outcomes(&wars, 77..end), whole[77..]);
@@ -451,12 +461,12 @@ mod tests {
                 [column, column.map(|item| item + 1.0)]
             };
             let mut replicas: Vec<[Column; 2]> = (0..items.len()).map(replica).collect();
-            let last = *smallest(&mut replicas, count);
+            let last = *sort_smallest(&mut replicas, count);
             let mut sorted = items.clone();
             sorted.sort_by(f64::total_cmp);
-            prop_assert_eq!(last, [[sorted[count - 1]; BLOCK], [sorted[count - 1] + 1.0; BLOCK]]);
+            prop_assert_eq!(last, [[sorted[count - 1]; BLOCK_LEN], [sorted[count - 1] + 1.0; BLOCK_LEN]]);
             for (replica, item) in replicas.iter().zip(&sorted[..count]) {
-                prop_assert_eq!(replica, &[[*item; BLOCK], [item + 1.0; BLOCK]]);
+                prop_assert_eq!(replica, &[[*item; BLOCK_LEN], [item + 1.0; BLOCK_LEN]]);
             }
         }
     }

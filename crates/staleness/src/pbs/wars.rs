@@ -68,7 +68,7 @@ pub enum Through {
 impl Coordinator {
     /// Returns the number of candidate coordinators, of which the first N are the replicas, or `None` if the
     /// coordinator is never a replica.
-    pub(super) const fn drawn_from(self, n: u16) -> Option<u16> {
+    pub(super) const fn candidate_count(self, n: u16) -> Option<u16> {
         match self {
             Self::Apart => None,
             Self::Replica => Some(n),
@@ -244,7 +244,7 @@ impl Wars {
     }
 
     /// Whether reads or writes count their answers by data centre.
-    pub(super) const fn has_centres(&self) -> bool {
+    pub(super) const fn counts_by_data_centre(&self) -> bool {
         !matches!(self.needed(), [Needed::Any(_), Needed::Any(_)])
     }
 

@@ -1,9 +1,9 @@
 //! A compact histogram of delays, for quantiles of many seconds and windows in little memory.
 
 /// The number of bins in an octave.
-const PER_OCTAVE: usize = 64;
+const BINS_PER_OCTAVE: usize = 64;
 /// The index of the last bin. It starts one bin below 2^37 us (38 hours), and also counts all longer delays.
-const LAST: usize = 32 * PER_OCTAVE - 1;
+const LAST_BIN: usize = 32 * BINS_PER_OCTAVE - 1;
 
 /// A histogram of delays in microseconds. Histograms can be added and subtracted without loss.
 ///
@@ -19,7 +19,7 @@ pub(crate) struct Bins {
     above_zero: u64,
     max_us: u64,
     /// The bin that the first element of `counts` belongs to. It is always the first bin of an octave.
-    first: usize,
+    first_bin: usize,
     counts: Vec<u32>,
 }
 
@@ -40,7 +40,7 @@ impl PackedBins {
             bins.cover(usize::from(*first), usize::from(*last));
         }
         for (bin, count) in self.bins.iter().zip(&self.counts) {
-            bins.counts[usize::from(*bin) - bins.first] = *count;
+            bins.counts[usize::from(*bin) - bins.first_bin] = *count;
             bins.above_zero += u64::from(*count);
         }
         bins
@@ -57,14 +57,14 @@ pub(crate) fn rank(quantile: f64, count: u64) -> u64 {
 /// Returns the bin of a delay above zero.
 const fn bin(us: u64) -> usize {
     let shift = us.ilog2().saturating_sub(6) as usize;
-    let bin = shift * PER_OCTAVE + (us >> shift) as usize;
-    if bin < LAST { bin } else { LAST }
+    let bin = shift * BINS_PER_OCTAVE + (us >> shift) as usize;
+    if bin < LAST_BIN { bin } else { LAST_BIN }
 }
 
 /// Returns the middle of a bin, in microseconds.
 const fn middle_us(bin: usize) -> u64 {
-    let shift = (bin / PER_OCTAVE).saturating_sub(1);
-    let leading = (bin - shift * PER_OCTAVE) as u64;
+    let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
+    let leading = (bin - shift * BINS_PER_OCTAVE) as u64;
     (leading << shift) + ((1 << shift) >> 1)
 }
 
@@ -79,7 +79,7 @@ impl Bins {
         self.max_us = self.max_us.max(us);
         let bin = bin(us);
         self.cover(bin, bin);
-        self.counts[bin - self.first] += 1;
+        self.counts[bin - self.first_bin] += 1;
     }
 
     /// Returns the number of recorded delays, including zeros.
@@ -105,10 +105,10 @@ impl Bins {
         }
         self.above_zero += other.above_zero;
         self.max_us = self.max_us.max(other.max_us);
-        self.cover(other.first, other.first + other.counts.len() - 1);
-        let offset = other.first - self.first;
+        self.cover(other.first_bin, other.first_bin + other.counts.len() - 1);
+        let offset = other.first_bin - self.first_bin;
         let pairs = self.counts[offset..].iter_mut().zip(&other.counts);
-        pairs.for_each(|(count, more)| *count = count.saturating_add(*more));
+        pairs.for_each(|(count, other_count)| *count = count.saturating_add(*other_count));
     }
 
     /// Subtracts the counts of `other`, which must have been added before. The longest delay is not updated.
@@ -118,9 +118,9 @@ impl Bins {
             return;
         }
         self.above_zero -= other.above_zero;
-        let offset = other.first - self.first;
+        let offset = other.first_bin - self.first_bin;
         let pairs = self.counts[offset..].iter_mut().zip(&other.counts);
-        pairs.for_each(|(count, less)| *count = count.saturating_sub(*less));
+        pairs.for_each(|(count, other_count)| *count = count.saturating_sub(*other_count));
         if self.above_zero == 0 {
             self.counts.clear();
         }
@@ -135,12 +135,12 @@ impl Bins {
 
     /// Packs the bins that are not empty.
     pub(super) fn pack(&self) -> PackedBins {
-        let counted = || self.counts.iter().zip(self.first..).filter(|(count, _)| **count > 0);
+        let nonempty = || self.counts.iter().zip(self.first_bin..).filter(|(count, _)| **count > 0);
         PackedBins {
             zeros: self.zeros,
             max_us: self.max_us,
-            bins: counted().map(|(_, bin)| bin as u16).collect(),
-            counts: counted().map(|(count, _)| *count).collect(),
+            bins: nonempty().map(|(_, bin)| bin as u16).collect(),
+            counts: nonempty().map(|(count, _)| *count).collect(),
         }
     }
 
@@ -158,49 +158,49 @@ impl Bins {
     /// Returns the delay at `rank`, where rank 1 is the longest, among the recorded delays and `others`. `others`
     /// yields positive delays with their counts, longest first.
     pub(crate) fn largest_us(&self, rank: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
-        let (mut left, mut others) = (rank, others.peekable());
+        let (mut remaining, mut others) = (rank, others.peekable());
         let bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
         for (index, count) in bins {
-            let us = self.value_us(self.first + index);
+            let us = self.value_us(self.first_bin + index);
             while let Some((other_us, count)) = others.next_if(|(other_us, _)| *other_us >= us) {
-                if left <= count {
+                if remaining <= count {
                     return other_us;
                 }
-                left -= count;
+                remaining -= count;
             }
-            if left <= u64::from(*count) {
+            if remaining <= u64::from(*count) {
                 return us;
             }
-            left -= u64::from(*count);
+            remaining -= u64::from(*count);
         }
         for (other_us, count) in others {
-            if left <= count {
+            if remaining <= count {
                 return other_us;
             }
-            left -= count;
+            remaining -= count;
         }
         0
     }
 
     /// Returns the delay that represents a bin.
     fn value_us(&self, bin: usize) -> u64 {
-        if bin == LAST { self.max_us } else { middle_us(bin).min(self.max_us) }
+        if bin == LAST_BIN { self.max_us } else { middle_us(bin).min(self.max_us) }
     }
 
     /// Extends `counts` by whole octaves to cover the bins `from` to `to`, inclusive.
     fn cover(&mut self, from: usize, to: usize) {
-        let from = from - from % PER_OCTAVE;
+        let from = from - from % BINS_PER_OCTAVE;
         if self.counts.is_empty() {
-            self.first = from;
+            self.first_bin = from;
         }
-        if from < self.first {
-            let more = self.first - from;
-            self.counts.splice(0..0, std::iter::repeat_n(0, more));
-            self.first = from;
+        if from < self.first_bin {
+            let extra_bins = self.first_bin - from;
+            self.counts.splice(0..0, std::iter::repeat_n(0, extra_bins));
+            self.first_bin = from;
         }
-        let length = to + 1 - self.first;
+        let length = to + 1 - self.first_bin;
         if length > self.counts.len() {
-            self.counts.resize(length.next_multiple_of(PER_OCTAVE), 0);
+            self.counts.resize(length.next_multiple_of(BINS_PER_OCTAVE), 0);
         }
     }
 }
@@ -227,7 +227,10 @@ mod tests {
             assert_eq!(bin(us), bin(us - 1) + 1);
             assert!(middle_us(bin(us - 1)) < us && us <= middle_us(bin(us)));
         }
-        assert_eq!((bin((1 << 37) - 1), bin(1 << 37), bin(u64::MAX)), (LAST, LAST, LAST));
+        assert_eq!(
+            (bin((1 << 37) - 1), bin(1 << 37), bin(u64::MAX)),
+            (LAST_BIN, LAST_BIN, LAST_BIN)
+        );
         assert!((1..128).all(|us| middle_us(bin(us)) == us));
     }
 

@@ -67,7 +67,7 @@ pub struct Meters {
     /// The counts of the current second.
     tally: Tally,
     /// The counts of the current second for each SLO target.
-    counted: Vec<TargetCounts>,
+    target_counts: Vec<TargetCounts>,
     totals: Totals,
     series: Series,
     full: SloWatch,
@@ -85,7 +85,7 @@ impl Meters {
         Self {
             second: 0,
             tally: Tally::default(),
-            counted: vec![TargetCounts::default(); slo.objectives.len()],
+            target_counts: vec![TargetCounts::default(); slo.objectives.len()],
             totals: Totals::default(),
             series: Series::new(Tally::default()),
             full: SloWatch::new(&slo, 1.0),
@@ -100,7 +100,7 @@ impl Meters {
         debug_assert_eq!(at_us / SECOND_US, self.second, "time is advanced before what happens");
         self.totals.record(finding);
         self.tally.record(finding);
-        self.full.count(finding, &mut self.counted);
+        self.full.count(finding, &mut self.target_counts);
         if let Finding::Read(read) = finding
             && let Some(since_commit_us) = read.since_commit_us
         {
@@ -134,11 +134,11 @@ impl Meters {
         self.series.close(&self.tally, now_s, gauges);
         let pending = PendingWrites::new(pending, gauges.pending);
         for watch in [&mut self.full, &mut self.compressed] {
-            watch.add(&self.counted, &self.tally.ages, &self.tally.convergence);
+            watch.add(&self.target_counts, &self.tally.ages, &self.tally.convergence);
             watch.advance_to(now_s, pending);
         }
         self.tally.clear();
-        self.counted.fill(TargetCounts::default());
+        self.target_counts.fill(TargetCounts::default());
         self.second = now_s;
     }
 
@@ -173,8 +173,8 @@ impl Meters {
     /// Returns the status of the run against its SLO, as of the last completed sixtieth of the window.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
-            Timescale::Full => self.full.slo_status(&self.counted),
-            Timescale::Compressed => self.compressed.slo_status(&self.counted),
+            Timescale::Full => self.full.slo_status(&self.target_counts),
+            Timescale::Compressed => self.compressed.slo_status(&self.target_counts),
         }
     }
 

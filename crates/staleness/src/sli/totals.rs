@@ -14,9 +14,9 @@ use crate::tallies::Tallies;
 use crate::units::ms;
 
 /// The number of seconds over which the backlog's growth and repair rates are averaged.
-const FLOW_S: u64 = 60;
+const RATE_WINDOW_S: u64 = 60;
 /// The number of buckets for replica lag. The last bucket also counts all greater lags.
-const LAGS: usize = 8;
+const REPLICA_LAG_BUCKETS: usize = 8;
 
 /// Counts and histograms of the whole run.
 #[derive(Clone, Debug, Default)]
@@ -28,7 +28,7 @@ pub(super) struct Totals {
     lags: ZerosAndMax,
     convergence: ZerosAndMax,
     lag_sum: u128,
-    replica_lags: [u64; LAGS],
+    replica_lags: [u64; REPLICA_LAG_BUCKETS],
     replica_lag_sum: u64,
     accrued: u64,
     paid: u64,
@@ -37,7 +37,7 @@ pub(super) struct Totals {
     peak_hints: u64,
     repairs: Repairs,
     /// For each recent second, the number of pairs that entered the backlog and the number that were repaired.
-    flow: VecDeque<(u64, u64)>,
+    recent_backlog_changes: VecDeque<(u64, u64)>,
     /// Lost writes that had converged.
     lost_later: u64,
 }
@@ -77,17 +77,17 @@ impl ZerosAndMax {
             return Some(0);
         };
         // Subtract half a rank, so that a rounding error cannot select the next rank.
-        let among = (rank as f64 - 0.5) / histogram.count() as f64;
-        histogram.quantile(among).map(|value| value.min(self.max))
+        let nonzero_quantile = (rank as f64 - 0.5) / histogram.count() as f64;
+        histogram.quantile(nonzero_quantile).map(|value| value.min(self.max))
     }
 
     /// Returns a clone of the histogram with the zeros added.
-    fn whole(self, histogram: &Histogram) -> Histogram {
-        let mut whole = histogram.clone();
+    fn with_zeros(self, histogram: &Histogram) -> Histogram {
+        let mut with_zeros = histogram.clone();
         if self.zeros > 0 {
-            whole.record_n(0, self.zeros);
+            with_zeros.record_n(0, self.zeros);
         }
-        whole
+        with_zeros
     }
 }
 
@@ -111,7 +111,7 @@ impl Totals {
             Finding::Write(write) => {
                 tallies.writes.ok += 1;
                 tallies.writes.latency_us.record(write.latency_us);
-                self.replica_lags[usize::from(write.replica_lag).min(LAGS - 1)] += 1;
+                self.replica_lags[usize::from(write.replica_lag).min(REPLICA_LAG_BUCKETS - 1)] += 1;
                 self.replica_lag_sum += u64::from(write.replica_lag);
             }
             Finding::Failed(OperationKind::Read) => tallies.reads.failed += 1,
@@ -145,10 +145,10 @@ impl Totals {
     /// Closes a second that was followed by `idle_s` seconds without findings.
     pub(super) fn close(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
         self.note_levels(gauges.debt, gauges.hints);
-        self.flow.push_back((second.accrued, second.paid));
-        self.flow.extend((0..idle_s.min(FLOW_S)).map(|_| (0, 0)));
-        let too_many = self.flow.len().saturating_sub(FLOW_S as usize);
-        self.flow.drain(..too_many);
+        self.recent_backlog_changes.push_back((second.accrued, second.paid));
+        self.recent_backlog_changes.extend((0..idle_s.min(RATE_WINDOW_S)).map(|_| (0, 0)));
+        let excess = self.recent_backlog_changes.len().saturating_sub(RATE_WINDOW_S as usize);
+        self.recent_backlog_changes.drain(..excess);
     }
 
     /// Returns the counts that add up over runs, as of now.
@@ -160,9 +160,9 @@ impl Totals {
             hints: gauges.hints,
             monotonic_reads: sessions.monotonic_reads,
             read_your_writes: sessions.read_your_writes,
-            age_us: self.ages.whole(&self.tallies.age_us),
-            lag: self.lags.whole(&self.tallies.lag),
-            convergence_us: self.convergence.whole(&self.tallies.convergence_us),
+            age_us: self.ages.with_zeros(&self.tallies.age_us),
+            lag: self.lags.with_zeros(&self.tallies.lag),
+            convergence_us: self.convergence.with_zeros(&self.tallies.convergence_us),
             ..self.tallies.clone()
         }
     }
@@ -246,20 +246,22 @@ impl Totals {
 
     fn replica_lag(&self) -> ReplicaLag {
         let writes: u64 = self.replica_lags.iter().sum();
-        let used =
+        let used_buckets =
             self.replica_lags.iter().rposition(|count| *count > 0).map_or(0, |last| last + 1);
         ReplicaLag {
             mean: (writes > 0).then(|| self.replica_lag_sum as f64 / writes as f64),
-            writes: self.replica_lags[..used].to_vec(),
+            writes: self.replica_lags[..used_buckets].to_vec(),
         }
     }
 
     fn backlog(&self, gauges: Gauges) -> Backlog {
-        let seconds = self.flow.len().max(1) as f64;
-        let (accrued, paid) = self
-            .flow
-            .iter()
-            .fold((0, 0), |(accrued, paid), (more, less)| (accrued + more, paid + less));
+        let seconds = self.recent_backlog_changes.len().max(1) as f64;
+        let (accrued, paid) = self.recent_backlog_changes.iter().fold(
+            (0, 0),
+            |(accrued, paid), (second_accrued, second_paid)| {
+                (accrued + second_accrued, paid + second_paid)
+            },
+        );
         Backlog {
             pairs: gauges.debt,
             most: self.peak_backlog.max(gauges.debt),

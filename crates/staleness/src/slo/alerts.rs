@@ -81,8 +81,9 @@ impl Alerts {
     }
 
     fn position(&self, target_index: usize, severity: Severity) -> Option<usize> {
-        let is_it = |alert: &Alert| alert.objective == target_index && alert.severity == severity;
-        self.open.iter().position(is_it)
+        let is_match =
+            |alert: &Alert| alert.objective == target_index && alert.severity == severity;
+        self.open.iter().position(is_match)
     }
 
     /// Lists the active alerts, the latest to begin first, and then the ended ones, the latest first.

@@ -8,7 +8,7 @@ use crate::sli::{Bins, rank};
 use crate::units::{SECOND_US, ms};
 
 /// The number of alert rules for each target: one warns, and one pages the operator.
-pub(super) const RULES: usize = 2;
+pub(super) const RULE_COUNT: usize = 2;
 
 /// The number of reads or writes that count towards an SLO target, and how many of them exceed each limit. The limits
 /// are the target itself, followed by the limit of each rule.
@@ -17,18 +17,24 @@ pub(super) const RULES: usize = 2;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TargetCounts {
     pub(super) events: u64,
-    pub(super) over: [u64; 1 + RULES],
+    pub(super) over_limit: [u64; 1 + RULE_COUNT],
 }
 
 impl TargetCounts {
     pub(super) fn add(&mut self, other: &Self) {
         self.events += other.events;
-        self.over.iter_mut().zip(other.over).for_each(|(over, more)| *over += more);
+        self.over_limit
+            .iter_mut()
+            .zip(other.over_limit)
+            .for_each(|(over, other_count)| *over += other_count);
     }
 
     pub(super) fn subtract(&mut self, other: &Self) {
         self.events -= other.events;
-        self.over.iter_mut().zip(other.over).for_each(|(over, less)| *over -= less);
+        self.over_limit
+            .iter_mut()
+            .zip(other.over_limit)
+            .for_each(|(over, other_count)| *over -= other_count);
     }
 }
 
@@ -80,9 +86,9 @@ impl<'a> PendingWrites<'a> {
 pub(super) struct TargetMeter {
     pub(super) indicator: Indicator,
     /// The target, the warning limit and the paging limit, in the indicator's unit.
-    limits: [f64; 1 + RULES],
+    limits: [f64; 1 + RULE_COUNT],
     /// The limits in whole microseconds, for indicators that measure time.
-    limits_us: [u64; 1 + RULES],
+    limits_us: [u64; 1 + RULE_COUNT],
 }
 
 impl TargetMeter {
@@ -91,24 +97,24 @@ impl TargetMeter {
         Self { indicator: slo_target.indicator, limits, limits_us: limits.map(whole_us) }
     }
 
-    /// Adds a finding to `counted`, if the finding is relevant to this target's indicator.
-    pub(super) fn count(&self, finding: &Finding, counted: &mut TargetCounts) {
+    /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.
+    pub(super) fn count(&self, finding: &Finding, counts: &mut TargetCounts) {
         let us = match (self.indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
             (Indicator::Convergence { .. }, Finding::Converged { took_us }) => *took_us,
             (Indicator::StaleReadRate, Finding::Read(read)) => {
-                counted.events += 1;
-                counted.over.iter_mut().for_each(|over| *over += u64::from(read.is_stale()));
+                counts.events += 1;
+                counts.over_limit.iter_mut().for_each(|over| *over += u64::from(read.is_stale()));
                 return;
             }
-            (Indicator::LostWrites, Finding::Write(_)) => return counted.events += 1,
+            (Indicator::LostWrites, Finding::Write(_)) => return counts.events += 1,
             (Indicator::LostWrites, Finding::Lost { .. }) => {
-                return counted.over.iter_mut().for_each(|over| *over += 1);
+                return counts.over_limit.iter_mut().for_each(|over| *over += 1);
             }
             _ => return,
         };
-        counted.events += 1;
-        let limits = counted.over.iter_mut().zip(self.limits_us);
+        counts.events += 1;
+        let limits = counts.over_limit.iter_mut().zip(self.limits_us);
         limits.for_each(|(over, limit_us)| *over += u64::from(us > limit_us));
     }
 
@@ -118,7 +124,7 @@ impl TargetMeter {
     }
 
     /// Returns the error budget: the share of events that may be bad.
-    pub(super) fn allowed(&self) -> f64 {
+    pub(super) fn error_budget(&self) -> f64 {
         match self.indicator {
             Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
                 1.0 - quantile
@@ -139,7 +145,7 @@ fn whole_us(limit_ms: f64) -> u64 {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Span<'a> {
     meter: &'a TargetMeter,
-    counted: TargetCounts,
+    counts: TargetCounts,
     bins: &'a Bins,
     pending: Option<PendingWrites<'a>>,
 }
@@ -149,23 +155,23 @@ impl<'a> Span<'a> {
     /// at its end are added, if the indicator counts them.
     pub(super) fn new(
         meter: &'a TargetMeter,
-        mut counted: TargetCounts,
+        mut counts: TargetCounts,
         [ages, convergence]: [&'a Bins; 2],
         pending: PendingWrites<'a>,
     ) -> Self {
         let (bins, pending) =
             if meter.counts_pending() { (convergence, Some(pending)) } else { (ages, None) };
         if let Some(pending) = pending {
-            let over = meter.limits_us.map(|limit_us| pending.older_than(limit_us));
-            counted.add(&TargetCounts { events: pending.total, over });
+            let over_limit = meter.limits_us.map(|limit_us| pending.older_than(limit_us));
+            counts.add(&TargetCounts { events: pending.total, over_limit });
         }
         // A write that is lost in this span may have been acknowledged before it.
-        counted.events = counted.events.max(counted.over[0]);
-        Self { meter, counted, bins, pending }
+        counts.events = counts.events.max(counts.over_limit[0]);
+        Self { meter, counts, bins, pending }
     }
 
-    pub(super) const fn counted(&self) -> TargetCounts {
-        self.counted
+    pub(super) const fn counts(&self) -> TargetCounts {
+        self.counts
     }
 
     /// Whether the indicator exceeds the limit of a rule. Returns `false` if the span has no events.
@@ -173,17 +179,17 @@ impl<'a> Span<'a> {
         self.exceeds(1 + rule)
     }
 
-    fn exceeds(&self, limit: usize) -> bool {
-        let TargetCounts { events, over } = self.counted;
+    fn exceeds(&self, limit_index: usize) -> bool {
+        let TargetCounts { events, over_limit } = self.counts;
         if events == 0 {
             return false;
         }
         match self.meter.indicator {
             Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
-                events - over[limit] < rank(quantile, events)
+                events - over_limit[limit_index] < rank(quantile, events)
             }
             Indicator::StaleReadRate | Indicator::LostWrites => {
-                over[limit] as f64 / events as f64 > self.meter.limits[limit]
+                over_limit[limit_index] as f64 / events as f64 > self.meter.limits[limit_index]
             }
         }
     }
@@ -192,22 +198,22 @@ impl<'a> Span<'a> {
     /// `None` if there are no events, or only pending writes from the last second, whose convergence time is still
     /// unknown.
     pub(super) fn value(&self) -> Option<f64> {
-        let TargetCounts { events, over } = self.counted;
-        let latest =
+        let TargetCounts { events, over_limit } = self.counts;
+        let recent_pending =
             self.pending.map_or(0, |pending| pending.total - pending.older_than(SECOND_US));
-        if events == latest {
+        if events == recent_pending {
             return None;
         }
         let (Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile }) =
             self.meter.indicator
         else {
-            return Some(over[0] as f64 / events as f64);
+            return Some(over_limit[0] as f64 / events as f64);
         };
         let pending = self.pending.into_iter().flat_map(PendingWrites::oldest_first);
         let value = ms(self.bins.largest_us(events - rank(quantile, events) + 1, pending));
         let limits = self.meter.limits.iter().enumerate();
-        Some(limits.fold(value, |value, (number, limit)| {
-            if self.exceeds(number) { value.max(*limit) } else { value.min(*limit) }
+        Some(limits.fold(value, |value, (limit_index, limit)| {
+            if self.exceeds(limit_index) { value.max(*limit) } else { value.min(*limit) }
         }))
     }
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::alerts::{Alerts, RuleReading};
-use super::meter::{PendingWrites, RULES, Span, TargetCounts, TargetMeter};
+use super::meter::{PendingWrites, RULE_COUNT, Span, TargetCounts, TargetMeter};
 use super::{AlertEnd, Lasting, Severity, Slo, SloStatus, SloTarget, TargetStatus, WindowParts};
 use crate::finding::Finding;
 use crate::sli::Bins;
@@ -23,7 +23,7 @@ pub(crate) struct SloWatch {
     timing: WindowParts,
     /// The time at which the open part ends, in seconds.
     end_s: u64,
-    open: WindowPart,
+    open_part: WindowPart,
     /// The closed parts. They never change, so clones of the watch share them.
     parts: VecDeque<Arc<WindowPart>>,
     /// The sum of the closed parts.
@@ -35,34 +35,37 @@ pub(crate) struct SloWatch {
 /// The counts of a part of the window.
 #[derive(Clone, Debug, Default)]
 struct WindowPart {
-    counted: Vec<TargetCounts>,
+    counts: Vec<TargetCounts>,
     ages: Bins,
     convergence: Bins,
 }
 
 impl WindowPart {
     fn new(target_count: usize) -> Self {
-        Self { counted: vec![TargetCounts::default(); target_count], ..Self::default() }
+        Self { counts: vec![TargetCounts::default(); target_count], ..Self::default() }
     }
 
-    fn add(&mut self, counted: &[TargetCounts], ages: &Bins, convergence: &Bins) {
-        self.counted.iter_mut().zip(counted).for_each(|(sum, more)| sum.add(more));
+    fn add(&mut self, counts: &[TargetCounts], ages: &Bins, convergence: &Bins) {
+        self.counts.iter_mut().zip(counts).for_each(|(sum, other_counts)| sum.add(other_counts));
         self.ages.add(ages);
         self.convergence.add(convergence);
     }
 
-    /// Returns the measurements for the SLO target at index `number`.
+    /// Returns the measurements for the SLO target at index `target_index`.
     fn span<'a>(
         &'a self,
-        number: usize,
+        target_index: usize,
         meter: &'a TargetMeter,
         pending: PendingWrites<'a>,
     ) -> Span<'a> {
-        Span::new(meter, self.counted[number], [&self.ages, &self.convergence], pending)
+        Span::new(meter, self.counts[target_index], [&self.ages, &self.convergence], pending)
     }
 
     fn subtract(&mut self, other: &Self) {
-        self.counted.iter_mut().zip(&other.counted).for_each(|(sum, less)| sum.subtract(less));
+        self.counts
+            .iter_mut()
+            .zip(&other.counts)
+            .for_each(|(sum, other_counts)| sum.subtract(other_counts));
         self.ages.subtract(&other.ages);
         self.convergence.subtract(&other.convergence);
     }
@@ -74,13 +77,13 @@ struct TargetTrack {
     slo_target: SloTarget,
     meter: TargetMeter,
     /// For each part of the window, whether the indicator exceeded each rule's limit.
-    above: VecDeque<[bool; RULES]>,
+    above: VecDeque<[bool; RULE_COUNT]>,
     /// For each rule, the number of parts in the window in which the indicator exceeded the limit.
-    within: [u64; RULES],
+    total_parts_above: [u64; RULE_COUNT],
     /// For each rule, the number of consecutive parts, up to the latest, in which the indicator exceeded the limit.
-    running: [u64; RULES],
+    consecutive_parts_above: [u64; RULE_COUNT],
     value: Option<f64>,
-    counted: TargetCounts,
+    counts: TargetCounts,
     state: Severity,
     since_ms: f64,
 }
@@ -93,7 +96,7 @@ impl SloWatch {
         Self {
             timing,
             end_s: timing.part_s,
-            open: WindowPart::new(target_count),
+            open_part: WindowPart::new(target_count),
             parts: VecDeque::new(),
             window: WindowPart::new(target_count),
             tracks: slo.objectives.iter().map(TargetTrack::new).collect(),
@@ -102,14 +105,14 @@ impl SloWatch {
     }
 
     /// Counts a finding for each target of the SLO.
-    pub(crate) fn count(&self, finding: &Finding, counted: &mut [TargetCounts]) {
-        let tracks = self.tracks.iter().zip(counted);
-        tracks.for_each(|(track, counted)| track.meter.count(finding, counted));
+    pub(crate) fn count(&self, finding: &Finding, counts: &mut [TargetCounts]) {
+        let tracks = self.tracks.iter().zip(counts);
+        tracks.for_each(|(track, counts)| track.meter.count(finding, counts));
     }
 
     /// Adds the counts of a second to the open part.
-    pub(crate) fn add(&mut self, counted: &[TargetCounts], ages: &Bins, convergence: &Bins) {
-        self.open.add(counted, ages, convergence);
+    pub(crate) fn add(&mut self, counts: &[TargetCounts], ages: &Bins, convergence: &Bins) {
+        self.open_part.add(counts, ages, convergence);
     }
 
     /// Closes every part that has ended by `end_s`. There have been no findings since the last [`add`](Self::add), so
@@ -126,15 +129,15 @@ impl SloWatch {
     /// Closes the open part, slides the window, and evaluates each target's rules.
     fn close(&mut self, pending: PendingWrites<'_>) {
         let pending = pending.at(self.end_s);
-        let mut part = std::mem::replace(&mut self.open, WindowPart::new(self.tracks.len()));
+        let mut part = std::mem::replace(&mut self.open_part, WindowPart::new(self.tracks.len()));
         part.ages.shrink();
         part.convergence.shrink();
-        self.window.add(&part.counted, &part.ages, &part.convergence);
+        self.window.add(&part.counts, &part.ages, &part.convergence);
         self.parts.push_back(Arc::new(part));
         if self.parts.len() as u64 > self.timing.count
-            && let Some(gone) = self.parts.pop_front()
+            && let Some(expired) = self.parts.pop_front()
         {
-            self.window.subtract(&gone);
+            self.window.subtract(&expired);
             let longest = |bins: fn(&WindowPart) -> &Bins| {
                 self.parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
@@ -143,26 +146,27 @@ impl SloWatch {
         }
         let Some(latest) = self.parts.back() else { return };
         let at_ms = self.end_s as f64 * 1_000.0;
-        for (number, track) in self.tracks.iter_mut().enumerate() {
+        for (target_index, track) in self.tracks.iter_mut().enumerate() {
             let meter = track.meter;
-            let latest = latest.span(number, &meter, pending);
-            let window = self.window.span(number, &meter, pending);
-            track.evaluate(number, at_ms, self.timing, latest, window, &mut self.alerts);
+            let latest = latest.span(target_index, &meter, pending);
+            let window = self.window.span(target_index, &meter, pending);
+            track.evaluate(target_index, at_ms, self.timing, latest, window, &mut self.alerts);
         }
         self.end_s += self.timing.part_s;
     }
 
     /// Whether further empty parts would change nothing but the ages of pending writes.
     fn is_steady(&self, pending: u64) -> bool {
-        let longest = self.timing.count;
-        let is_full = self.parts.len() as u64 == longest;
+        let part_count = self.timing.count;
+        let is_full = self.parts.len() as u64 == part_count;
         is_full
-            && self.tracks.iter().zip(&self.window.counted).all(|(track, counted)| {
-                let is_quiet = track.within == [0; RULES] && track.counted.events == 0;
+            && self.tracks.iter().zip(&self.window.counts).all(|(track, counts)| {
+                let is_quiet =
+                    track.total_parts_above == [0; RULE_COUNT] && track.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
-                let is_stuck = track.counted.over == [pending; 1 + RULES]
-                    && track.running.iter().all(|parts| *parts > longest);
-                *counted == TargetCounts::default()
+                let is_stuck = track.counts.over_limit == [pending; 1 + RULE_COUNT]
+                    && track.consecutive_parts_above.iter().all(|parts| *parts > part_count);
+                *counts == TargetCounts::default()
                     && (is_quiet || (track.meter.counts_pending() && is_stuck))
             })
     }
@@ -171,7 +175,7 @@ impl SloWatch {
     fn skip(&mut self, parts: u64) {
         self.end_s += parts * self.timing.part_s;
         for track in &mut self.tracks {
-            let running = track.running.iter_mut().filter(|running| **running > 0);
+            let running = track.consecutive_parts_above.iter_mut().filter(|running| **running > 0);
             running.for_each(|running| *running += parts);
         }
     }
@@ -183,16 +187,20 @@ impl SloWatch {
 
     /// Returns the status of the run as of the latest closed part. `second` has the counts of the open second.
     pub(crate) fn slo_status(&self, second: &[TargetCounts]) -> SloStatus {
-        let open =
-            self.open.counted.iter().zip(second).map(|(part, second)| part.events + second.events);
+        let open_events = self
+            .open_part
+            .counts
+            .iter()
+            .zip(second)
+            .map(|(part, second)| part.events + second.events);
         SloStatus {
             window_ms: self.timing.ms(self.timing.count),
             compression: self.timing.compression,
             objectives: self
                 .tracks
                 .iter()
-                .zip(open)
-                .map(|(track, open)| track.status(open))
+                .zip(open_events)
+                .map(|(track, open_events)| track.status(open_events))
                 .collect(),
             alerts: self.alerts.list(),
         }
@@ -205,10 +213,10 @@ impl TargetTrack {
             slo_target: slo_target.clone(),
             meter: TargetMeter::new(slo_target),
             above: VecDeque::new(),
-            within: [0; RULES],
-            running: [0; RULES],
+            total_parts_above: [0; RULE_COUNT],
+            consecutive_parts_above: [0; RULE_COUNT],
             value: None,
-            counted: TargetCounts::default(),
+            counts: TargetCounts::default(),
             state: Severity::Fine,
             since_ms: 0.0,
         }
@@ -218,7 +226,7 @@ impl TargetTrack {
     /// continues or ends its alerts accordingly.
     fn evaluate(
         &mut self,
-        number: usize,
+        target_index: usize,
         at_ms: f64,
         timing: WindowParts,
         latest: Span<'_>,
@@ -227,25 +235,29 @@ impl TargetTrack {
     ) {
         self.slide([latest.is_above(0), latest.is_above(1)], timing.count);
         self.value = window.value();
-        self.counted = window.counted();
-        let has_enough = self.counted.events >= self.meter.indicator.events_min();
+        self.counts = window.counts();
+        let has_enough = self.counts.events >= self.meter.indicator.events_min();
         let mut state = Severity::Fine;
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough && window.is_above(index),
-                Lasting::Within { .. } => timing.are_enough(self.within[index], rule.lasting),
-                Lasting::Running { .. } => timing.are_enough(self.running[index], rule.lasting),
+                Lasting::Within { .. } => {
+                    timing.are_enough(self.total_parts_above[index], rule.lasting)
+                }
+                Lasting::Running { .. } => {
+                    timing.are_enough(self.consecutive_parts_above[index], rule.lasting)
+                }
             };
             if is_broken {
                 state = severity;
-            } else if !alerts.is_open(number, severity) {
+            } else if !alerts.is_open(target_index, severity) {
                 continue;
             }
             let span = if rule.lasting == Lasting::AtOnce { window } else { latest };
             let reading = RuleReading {
-                target_index: number,
+                target_index,
                 severity,
                 limit: rule.above,
                 at_ms,
@@ -259,8 +271,8 @@ impl TargetTrack {
                     indicator: self.meter.indicator,
                     rule,
                     value: reading.value,
-                    has_events: span.counted().events > 0,
-                    above_ms: timing.ms(self.within[index]),
+                    has_events: span.counts().events > 0,
+                    above_ms: timing.ms(self.total_parts_above[index]),
                     compression: timing.compression,
                 };
                 alerts.end(reading, end);
@@ -272,19 +284,21 @@ impl TargetTrack {
     }
 
     /// Records whether the latest part was above each rule's limit.
-    fn slide(&mut self, above: [bool; RULES], parts_max: u64) {
+    fn slide(&mut self, above: [bool; RULE_COUNT], parts_max: u64) {
         self.above.push_back(above);
-        let gone = if self.above.len() as u64 > parts_max { self.above.pop_front() } else { None };
+        let expired =
+            if self.above.len() as u64 > parts_max { self.above.pop_front() } else { None };
         for (rule, is_above) in above.into_iter().enumerate() {
-            self.within[rule] += u64::from(is_above);
-            self.within[rule] -= u64::from(gone.is_some_and(|gone| gone[rule]));
-            self.running[rule] = if is_above { self.running[rule] + 1 } else { 0 };
+            self.total_parts_above[rule] += u64::from(is_above);
+            self.total_parts_above[rule] -= u64::from(expired.is_some_and(|expired| expired[rule]));
+            self.consecutive_parts_above[rule] =
+                if is_above { self.consecutive_parts_above[rule] + 1 } else { 0 };
         }
     }
 
     fn status(&self, unevaluated: u64) -> TargetStatus {
-        let TargetCounts { events, over: [bad, ..] } = self.counted;
-        let allowed = self.meter.allowed() * events as f64;
+        let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
+        let allowed = self.meter.error_budget() * events as f64;
         TargetStatus {
             objective: self.slo_target.clone(),
             value: self.value,

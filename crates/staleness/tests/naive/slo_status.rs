@@ -41,8 +41,8 @@ impl Span {
             Indicator::StalenessAge { .. } => reads(inside, |read| read.age_us),
             Indicator::StaleReadRate => reads(inside, |read| u64::from(read.lag > 0)),
             Indicator::LostWrites => {
-                let count = |is_it: fn(&Finding) -> bool| {
-                    inside.iter().filter(|event| is_it(&event.1)).count()
+                let count = |is_match: fn(&Finding) -> bool| {
+                    inside.iter().filter(|event| is_match(&event.1)).count()
                 };
                 let mut values = vec![1; count(|finding| matches!(finding, Finding::Lost { .. }))];
                 values.resize(

@@ -40,18 +40,18 @@ impl Node {
         if !operation.is_over {
             if may_speculate
                 && let Some(quantile) = self.config.settings.quorum.speculation
-                && let Some(usual) = self.latencies.quantile(quantile)
+                && let Some(usual_latency) = self.latencies.quantile(quantile)
             {
-                self.speculations.push(now + usual, request);
+                self.speculations.push(now + usual_latency, request);
             }
-            let own = asked.contains(&self.replica.id).then_some(self.replica.id);
-            let full = own.or_else(|| asked.first().copied());
+            let own_replica = asked.contains(&self.replica.id).then_some(self.replica.id);
+            let full_reader = own_replica.or_else(|| asked.first().copied());
             for &to in &asked {
-                let digest = self.config.settings.quorum.digests && Some(to) != full;
+                let digest = self.config.settings.quorum.digests && Some(to) != full_reader;
                 self.read_replica(now, &mut operation, to, digest);
             }
         }
-        self.keep(Box::new(operation));
+        self.keep_if_unfinished(Box::new(operation));
     }
 
     /// Returns the replicas that a get asks first, and the spare replicas that it may ask later. Replicas whose
@@ -75,8 +75,8 @@ impl Node {
         ringside_sorted::sort_few_by_key(&mut candidates, |&node| {
             (node != self.replica.id, !self.cluster_view.believes_up(node))
         });
-        let mut open = needed.clone();
-        candidates.into_iter().partition(|node| open.take(*node))
+        let mut still_needed = needed.clone();
+        candidates.into_iter().partition(|node| still_needed.take(*node))
     }
 
     /// Asks one replica for its versions or for their digest. If the replica is this node, it answers at once.
@@ -89,7 +89,7 @@ impl Node {
     ) {
         if to == self.replica.id {
             let siblings = self.replica.read(now, &operation.key);
-            self.count_reader(now, operation, to, ReadAnswer::Versions(siblings));
+            self.count_read_answer(now, operation, to, ReadAnswer::Versions(siblings));
         } else {
             let (request, key) = (operation.request, operation.key.clone());
             self.replica.send(to, Message::Read { request, key, digest });
@@ -104,8 +104,8 @@ impl Node {
         }
         // Skip data centres that have already given enough answers.
         let counts = |node: &NodeId| tally.would_count(*node);
-        let up = |node: &NodeId| counts(node) && self.cluster_view.believes_up(*node);
-        let index = spare.iter().position(up).or_else(|| spare.iter().position(counts));
+        let is_usable = |node: &NodeId| counts(node) && self.cluster_view.believes_up(*node);
+        let index = spare.iter().position(is_usable).or_else(|| spare.iter().position(counts));
         let Some(index) = index else { return };
         let replica = spare.remove(index);
         tally.ask(&[replica]);
@@ -123,13 +123,13 @@ impl Node {
         from: NodeId,
         answer: ReadAnswer,
     ) {
-        self.carry_on(request, from, |node, operation| {
-            node.count_reader(now, operation, from, answer);
+        self.with_operation(request, from, |node, operation| {
+            node.count_read_answer(now, operation, from, answer);
         });
     }
 
     /// Counts an answer to a read, and advances the operation.
-    fn count_reader(
+    fn count_read_answer(
         &mut self,
         now: Instant,
         operation: &mut Coordination,
@@ -174,12 +174,14 @@ impl Node {
                 debug_assert!(false, "a put asks for versions only");
             }
         }
-        self.settle(now, operation);
+        self.advance_operation(now, operation);
     }
 
     /// Counts a replica's acknowledgement of a get's write-back.
     pub(crate) fn count_write_back(&mut self, now: Instant, request: RequestId, from: NodeId) {
-        self.carry_on(request, from, |node, operation| node.count_holder(now, operation, from));
+        self.with_operation(request, from, |node, operation| {
+            node.count_holder(now, operation, from)
+        });
     }
 
     fn count_holder(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
@@ -191,7 +193,7 @@ impl Node {
         let Some(holders) = get.add_holder(from) else { return };
         let (have, needed) = (holders.have(), holders.needed());
         self.replica.emit(Event::WroteBack { request, from, have, needed });
-        self.settle(now, operation);
+        self.advance_operation(now, operation);
     }
 
     /// Advances a get that enough replicas have answered. If digests differ, it asks those replicas for their
@@ -215,9 +217,9 @@ impl Node {
         if operation.replied {
             return;
         }
-        let held = get.holders().map(|holders| holders.state() == QuorumState::Met);
+        let is_written_back = get.holders().map(|holders| holders.state() == QuorumState::Met);
         // Start the write-back only if it has not started yet.
-        if held.unwrap_or_else(|| self.write_back(now, operation)) {
+        if is_written_back.unwrap_or_else(|| self.write_back(now, operation)) {
             self.reply_to_get(operation);
         }
     }
@@ -225,29 +227,30 @@ impl Node {
     /// Starts to write a get's result back, if the settings require enough replicas to hold it before the reply.
     /// Returns whether the get may reply now.
     fn write_back(&mut self, now: Instant, operation: &mut Coordination) -> bool {
-        let (order, own, config) = (self.replica.order, self.replica.id, &self.config);
+        let (order, own_id, config) = (self.replica.order, self.replica.id, &self.config);
         let settings = &config.settings;
         let Coordination { request, key, tally, spare, core: Core::Get(get), .. } = operation
         else {
             debug_assert!(false, "only a get writes back, but {:?} is a put", operation.request);
             return false;
         };
-        let (needed, more) = if settings.quorum.register {
+        let (needed, extra_targets) = if settings.quorum.register {
             // Replicas that have not answered or were not asked may lack the result, so it is sent
             // to them as well.
-            let mut more = PreferenceList::from_slice(tally.waiting());
-            more.extend(std::mem::take(spare));
+            let mut extra_targets = PreferenceList::from_slice(tally.waiting());
+            extra_targets.extend(std::mem::take(spare));
             if config.levels.read.is_some_and(Level::is_local) {
                 // The replicas of other data centres were not asked, and a write may need them.
                 let ring = self.cluster_view.ring();
-                let all = ring.preference_list(key.position(), config.quorum.n());
-                let is_new = |node: &NodeId| !tally.has_answered(*node) && !more.contains(node);
-                let others: PreferenceList = all.into_iter().filter(is_new).collect();
-                more.extend(others);
+                let replicas = ring.preference_list(key.position(), config.quorum.n());
+                let is_new =
+                    |node: &NodeId| !tally.has_answered(*node) && !extra_targets.contains(node);
+                let others: PreferenceList = replicas.into_iter().filter(is_new).collect();
+                extra_targets.extend(others);
             }
-            (config.needed(Operation::Put, own), more)
+            (config.needed(Operation::Put, own_id), extra_targets)
         } else if settings.read_repair == ReadRepair::Blocking {
-            (config.needed(Operation::Get, own), PreferenceList::new())
+            (config.needed(Operation::Get, own_id), PreferenceList::new())
         } else {
             return true;
         };
@@ -255,14 +258,14 @@ impl Node {
         if get.begin_write_back(needed, order) {
             return true;
         }
-        let write_backs = get.take_write_backs(&more, order);
+        let write_backs = get.take_write_backs(&extra_targets, order);
         let (request, key) = (*request, key.clone());
         let asked = write_backs.iter().map(|(node, _)| *node).collect();
         self.replica.emit(Event::WritingBack { request, asked, needed: total });
         for (to, siblings) in write_backs {
             let repair = Repair { request, key: key.clone(), to, siblings };
             send_repair(&mut self.replica, now, repair, true);
-            if to == own {
+            if to == own_id {
                 self.count_holder(now, operation, to);
             }
         }

@@ -14,7 +14,7 @@ use crate::{NodeId, PreferenceList, Response, read_repair};
 #[derive(Clone, Debug, Default)]
 pub(super) struct GetCore {
     merged: Siblings,
-    known: SmallVec<[(NodeId, Siblings); 3]>,
+    replica_versions: SmallVec<[(NodeId, Siblings); 3]>,
     /// Digests that have not been compared with the versions yet.
     digests: SmallVec<[(NodeId, u64); 2]>,
     /// The first other node that answered.
@@ -34,12 +34,12 @@ struct WriteBack {
 
 /// The hash ignores the order of the answers, and which replica answered first.
 impl Hash for GetCore {
-    fn hash<H: Hasher>(&self, into: &mut H) {
-        let Self { merged, known, digests, first: _, write_back } = self;
-        let (mut known, mut digests) = (known.clone(), digests.clone());
-        sort_few_by_key(&mut known, |(node, _)| *node);
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        let Self { merged, replica_versions, digests, first: _, write_back } = self;
+        let (mut replica_versions, mut digests) = (replica_versions.clone(), digests.clone());
+        sort_few_by_key(&mut replica_versions, |(node, _)| *node);
         sort_few_by_key(&mut digests, |(node, _)| *node);
-        (merged, known, digests, write_back).hash(into);
+        (merged, replica_versions, digests, write_back).hash(hasher);
     }
 }
 
@@ -54,9 +54,9 @@ impl GetCore {
             write_back.holders.answer(from);
         }
         // The replica may have been sent a repair before its answer came.
-        match self.known.iter_mut().find(|(node, _)| *node == from) {
+        match self.replica_versions.iter_mut().find(|(node, _)| *node == from) {
             Some((_, held)) => _ = held.merge(&siblings, order),
-            None => self.known.push((from, siblings)),
+            None => self.replica_versions.push((from, siblings)),
         }
     }
 
@@ -80,10 +80,10 @@ impl GetCore {
     pub(super) fn check_digests(&mut self, order: Order) -> PreferenceList {
         let mut differing = PreferenceList::new();
         // As long as no versions have arrived, there is nothing to compare a digest with.
-        let own = (!self.known.is_empty()).then(|| self.merged.digest(order));
+        let merged_digest = (!self.replica_versions.is_empty()).then(|| self.merged.digest(order));
         for (node, digest) in std::mem::take(&mut self.digests) {
-            if own == Some(digest) {
-                self.known.push((node, self.merged.clone()));
+            if merged_digest == Some(digest) {
+                self.replica_versions.push((node, self.merged.clone()));
             } else {
                 differing.push(node);
             }
@@ -98,32 +98,32 @@ impl GetCore {
             return true;
         }
         let mut holders = Tally::new(needed);
-        for (node, held) in &self.known {
+        for (node, held) in &self.replica_versions {
             holders.ask(&[*node]);
             if held.covers(&self.merged, order) {
                 holders.answer(*node);
             }
         }
-        let enough = holders.state() == QuorumState::Met;
+        let is_met = holders.state() == QuorumState::Met;
         let siblings = self.merged.clone();
         self.write_back = Some(Box::new(WriteBack { siblings, holders }));
-        enough
+        is_met
     }
 
     /// Returns the repairs of the write-back: the missing versions for each replica that answered, and all versions
-    /// for each replica in `more`. The same repairs are not returned again.
+    /// for each replica in `extra_targets`. The same repairs are not returned again.
     pub(super) fn take_write_backs(
         &mut self,
-        more: &[NodeId],
+        extra_targets: &[NodeId],
         order: Order,
     ) -> read_repair::Repairs {
         let mut repairs = self.take_repairs(order);
-        for &node in more {
+        for &node in extra_targets {
             repairs.push((node, self.merged.clone()));
-            self.known.push((node, self.merged.clone()));
+            self.replica_versions.push((node, self.merged.clone()));
         }
         if let Some(write_back) = &mut self.write_back {
-            write_back.holders.ask(more);
+            write_back.holders.ask(extra_targets);
         }
         repairs
     }
@@ -149,7 +149,7 @@ impl GetCore {
 
     /// Returns the missing versions for each replica that answered. The same repairs are not returned again.
     pub(super) fn take_repairs(&mut self, order: Order) -> read_repair::Repairs {
-        read_repair::take(&self.merged, &mut self.known, order)
+        read_repair::take(&self.merged, &mut self.replica_versions, order)
     }
 }
 
@@ -195,7 +195,7 @@ mod tests {
                 plain.add_answer(node, set.clone(), ORDER);
                 if digest {
                     get.add_digest(node, set.digest(ORDER));
-                    let has_versions = !get.known.is_empty();
+                    let has_versions = !get.replica_versions.is_empty();
                     let agrees = has_versions && get.merged.digest(ORDER) == set.digest(ORDER);
                     let differing = get.check_digests(ORDER);
                     prop_assert_eq!(differing.as_slice(), if agrees { &[][..] } else { &[node][..] });

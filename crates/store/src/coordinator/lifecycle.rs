@@ -27,7 +27,7 @@ impl Node {
     }
 
     /// Starts the timeout of a new operation, unless its options postpone the timeout.
-    pub(super) fn open(&mut self, now: Instant, operation: &Coordination) {
+    pub(super) fn open_operation(&mut self, now: Instant, operation: &Coordination) {
         let request = operation.request;
         assert!(
             !self.coordinations.contains_key(&request),
@@ -58,9 +58,9 @@ impl Node {
     ) {
         operation.tally.ask(asked);
         self.announce(operation, asked, self.config.levels.read);
-        self.open(now, operation);
+        self.open_operation(now, operation);
         if operation.tally.state() == QuorumState::Unreachable {
-            self.settle(now, operation);
+            self.advance_operation(now, operation);
         }
     }
 
@@ -87,7 +87,7 @@ impl Node {
     }
 
     /// Runs `step` on the operation that a replica has answered. If the operation has ended, the answer is ignored.
-    pub(super) fn carry_on(
+    pub(super) fn with_operation(
         &mut self,
         request: RequestId,
         from: NodeId,
@@ -97,25 +97,25 @@ impl Node {
             return self.replica.emit(Event::Ignored { request, from });
         };
         step(self, &mut operation);
-        self.keep(operation);
+        self.keep_if_unfinished(operation);
     }
 
     /// Puts an operation back into the table of operations in progress, unless it has ended.
-    pub(super) fn keep(&mut self, operation: Box<Coordination>) {
+    pub(super) fn keep_if_unfinished(&mut self, operation: Box<Coordination>) {
         if operation.is_over {
             debug_assert!(
                 operation.has_replied(),
                 "every request must get a response, but {:?} ends without one",
                 operation.request
             );
-            self.drop_idle_deadlines();
+            self.drop_finished_deadlines();
         } else {
             self.coordinations.insert(operation.request, operation);
         }
     }
 
     /// Advances an operation as far as its answers allow, and sends repairs after the reply.
-    pub(super) fn settle(&mut self, now: Instant, operation: &mut Coordination) {
+    pub(super) fn advance_operation(&mut self, now: Instant, operation: &mut Coordination) {
         match (operation.tally.state(), &operation.core) {
             (QuorumState::Unreachable, _) => {
                 return self.fail(operation, UnavailableReason::TooFewNodes);
@@ -153,20 +153,20 @@ impl Node {
         while let Some(request) = self.speculations.pop_due(now) {
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
                 self.speculate(now, &mut operation);
-                self.keep(operation);
+                self.keep_if_unfinished(operation);
             }
         }
         while let Some(request) = self.deadlines.pop_due(now) {
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
                 self.fail(&mut operation, UnavailableReason::Timeout);
-                self.hint_for_silent(now, &operation);
+                self.hint_silent_replicas(now, &operation);
             }
         }
-        self.drop_idle_deadlines();
+        self.drop_finished_deadlines();
     }
 
     /// Drops the deadlines of finished operations from the front of the queues.
-    fn drop_idle_deadlines(&mut self) {
+    fn drop_finished_deadlines(&mut self) {
         let coordinations = &self.coordinations;
         self.deadlines.retain_front(|request| coordinations.contains_key(&request));
         self.speculations.retain_front(|request| coordinations.contains_key(&request));

@@ -57,10 +57,10 @@ impl Node {
         let storage = &mut self.replica.disk.storage;
         let dot = if self.replica.order == Order::Plain {
             // With plain vectors, all siblings share one clock. That clock may be ahead of this node's own counter.
-            let known = storage.get(&key).map_or(0, |held| held.clock().get(actor));
-            storage.mint_above(actor, &key, known.max(context.to_vector().get(actor)))
+            let clock_counter = storage.get(&key).map_or(0, |held| held.clock().get(actor));
+            storage.next_dot_above(actor, &key, clock_counter.max(context.to_vector().get(actor)))
         } else {
-            storage.mint(actor, &key)
+            storage.next_dot(actor, &key)
         };
         let mut put = PutCore::new(dot, value, context, ttl);
         if !self.config.settings.quorum.register {
@@ -82,14 +82,14 @@ impl Node {
                 self.read_replica(now, &mut operation, to, false);
             }
         }
-        self.keep(Box::new(operation));
+        self.keep_if_unfinished(Box::new(operation));
     }
 
     /// Begins a write that needs no read first.
     pub(super) fn begin_write(&mut self, now: Instant, mut operation: Coordination) {
-        self.open(now, &operation);
+        self.open_operation(now, &operation);
         self.write(now, &mut operation);
-        self.keep(Box::new(operation));
+        self.keep_if_unfinished(Box::new(operation));
     }
 
     /// Creates the version of a put and sends it to the replicas. In register mode, the put's read must be complete.
@@ -110,7 +110,7 @@ impl Node {
         }
         self.announce(operation, &asked, self.config.levels.write);
         if operation.tally.state() == QuorumState::Unreachable {
-            return self.settle(now, operation);
+            return self.advance_operation(now, operation);
         }
         let Write { request, key, dot, siblings } = &write;
         if let Some(version) = siblings.with_state() {
@@ -128,7 +128,7 @@ impl Node {
         }
         for hint in hints {
             let counts = hints_count && self.config.share_centre(hint.target, hint.holder);
-            let is_kept = self.hint(now, &write, hint, HintCause::Suspected, counts);
+            let is_kept = self.send_hint(now, &write, hint, HintCause::Suspected, counts);
             // A coordinator that is also a primary, or keeps two hints, counts as one node.
             if is_kept
                 && counts
@@ -142,15 +142,17 @@ impl Node {
 
     /// Counts a node that stored a write or keeps it as a hint.
     pub(crate) fn count_write(&mut self, now: Instant, request: RequestId, from: NodeId) {
-        self.carry_on(request, from, |node, operation| node.count_writer(now, operation, from));
+        self.with_operation(request, from, |node, operation| {
+            node.count_write_ack(now, operation, from)
+        });
     }
 
     /// Counts the coordinator's own acknowledgement.
     fn count_own_write(&mut self, now: Instant, operation: &mut Coordination) {
-        self.count_writer(now, operation, self.replica.id);
+        self.count_write_ack(now, operation, self.replica.id);
     }
 
-    fn count_writer(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
+    fn count_write_ack(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
         let request = operation.request;
         let counts = operation.tally.would_count(from);
         if operation.is_over || operation.is_reading() || !operation.tally.answer(from) {
@@ -158,7 +160,7 @@ impl Node {
         }
         let (have, needed) = (operation.tally.have(), operation.tally.needed());
         self.replica.emit(Event::Acknowledged { request, from, have, needed, counts });
-        self.settle(now, operation);
+        self.advance_operation(now, operation);
     }
 
     /// Creates the version of a put. Returns the write that is sent to replicas.
@@ -198,18 +200,18 @@ impl Node {
         // While ranges move, a write also goes to the key's future replicas, and to its former replicas until all
         // nodes have heard of the change. Each extra node raises the quorum by one, so that W replicas have the write
         // on whichever ring a read uses.
-        let others = self.cluster_view.extra_write_targets(key.position(), &primaries, n);
+        let extra_targets = self.cluster_view.extra_write_targets(key.position(), &primaries, n);
         let mut needed = self.needed(Operation::Put, operation.options);
-        others.iter().for_each(|node| needed.add(*node));
+        extra_targets.iter().for_each(|node| needed.add(*node));
         let mut targets = Targets { asked: PreferenceList::new(), hints: SmallVec::new(), needed };
-        let mut taken = PreferenceList::from_slice(&primaries);
-        taken.extend_from_slice(&others);
+        let mut used_nodes = PreferenceList::from_slice(&primaries);
+        used_nodes.extend_from_slice(&extra_targets);
         for &primary in &primaries {
-            let up = self.cluster_view.believes_up(primary);
-            if up || !sloppy {
+            let is_up = self.cluster_view.believes_up(primary);
+            if is_up || !sloppy {
                 targets.asked.push(primary);
             }
-            if up || !(sloppy || hints.on) {
+            if is_up || !(sloppy || hints.on) {
                 continue;
             }
             if hints.on && self.cluster_view.silence(primary, now) > hints.window {
@@ -218,13 +220,13 @@ impl Node {
                 self.replica.emit(Event::HintRefused { request, key, target, why });
                 continue;
             }
-            let holder = self.hint_holder(key, primary, &taken);
+            let holder = self.hint_holder(key, primary, &used_nodes);
             if let Some(holder) = holder {
-                taken.push(holder);
+                used_nodes.push(holder);
                 targets.hints.push(Fallback { target: primary, holder });
             }
         }
-        targets.asked.extend_from_slice(&others);
+        targets.asked.extend_from_slice(&extra_targets);
         debug_assert!(
             are_distinct(&targets.asked),
             "a write must go to each node once, but {request:?} goes to {:?}",
@@ -234,38 +236,38 @@ impl Node {
     }
 
     /// Returns the node that keeps a hint for the replica `target`: the coordinator itself, or the
-    /// next node on the ring that is up and not in `taken`, or `None` if no such node is left. A node
+    /// next node on the ring that is up and not in `used_nodes`, or `None` if no such node is left. A node
     /// in the data centre of the replica is preferred.
-    fn hint_holder(&self, key: &Key, target: NodeId, taken: &[NodeId]) -> Option<NodeId> {
+    fn hint_holder(&self, key: &Key, target: NodeId, used_nodes: &[NodeId]) -> Option<NodeId> {
         if self.config.settings.hints.holder == Holder::Coordinator {
             return Some(self.replica.id);
         }
         let (ring, view) = (self.cluster_view.ring(), &self.cluster_view);
-        let is_free = |node: &NodeId| !taken.contains(node);
+        let is_free = |node: &NodeId| !used_nodes.contains(node);
         if self.config.placement.is_some() {
             // These are the nodes that a read of a sloppy quorum asks.
             let n = usize::from(self.config.quorum.n());
-            let instead = ring.walk(key.position(), |node| view.believes_up(node), n);
+            let sloppy_replicas = ring.walk(key.position(), |node| view.believes_up(node), n);
             let is_near = |node: &NodeId| is_free(node) && self.config.share_centre(*node, target);
-            if let Some(holder) = instead.into_iter().find(is_near) {
+            if let Some(holder) = sloppy_replicas.into_iter().find(is_near) {
                 return Some(holder);
             }
         }
-        let fits = |node| is_free(&node) && view.believes_up(node);
-        ring.walk(key.position(), fits, 1).first().copied()
+        let is_eligible = |node| is_free(&node) && view.believes_up(node);
+        ring.walk(key.position(), is_eligible, 1).first().copied()
     }
 
     /// Asks a fallback to keep a write as a hint. Returns `true` if the fallback is this node and has kept the hint.
-    fn hint(
+    fn send_hint(
         &mut self,
         now: Instant,
         write: &Write,
-        to: Fallback,
+        fallback: Fallback,
         why: HintCause,
         ack: bool,
     ) -> bool {
         let Write { request, key, siblings, .. } = write;
-        let (request, Fallback { target, holder }) = (*request, to);
+        let (request, Fallback { target, holder }) = (*request, fallback);
         self.replica.emit(Event::Hinting { request, key: key.clone(), target, holder, why });
         if holder == self.replica.id {
             return self.keep_hint(now, request, key, target, siblings);
@@ -276,7 +278,7 @@ impl Node {
     }
 
     /// Creates hints for the replicas that did not acknowledge a write before its deadline.
-    pub(super) fn hint_for_silent(&mut self, now: Instant, operation: &Coordination) {
+    pub(super) fn hint_silent_replicas(&mut self, now: Instant, operation: &Coordination) {
         let Coordination { request, key, core: Core::Put(put), tally, .. } = operation else {
             return;
         };
@@ -286,16 +288,16 @@ impl Node {
         }
         let primaries =
             self.cluster_view.ring().preference_list(key.position(), self.config.quorum.n());
-        let mut taken = primaries.clone();
+        let mut used_nodes = primaries.clone();
         let write = put.to_write(*request, key);
         for &target in tally.waiting() {
-            let late = self.cluster_view.silence(target, now) > hints.window;
-            if late || put.hinted.contains(&target) || !primaries.contains(&target) {
+            let is_past_window = self.cluster_view.silence(target, now) > hints.window;
+            if is_past_window || put.hinted.contains(&target) || !primaries.contains(&target) {
                 continue;
             }
-            if let Some(holder) = self.hint_holder(key, target, &taken) {
-                taken.push(holder);
-                self.hint(now, &write, Fallback { target, holder }, HintCause::Silent, false);
+            if let Some(holder) = self.hint_holder(key, target, &used_nodes) {
+                used_nodes.push(holder);
+                self.send_hint(now, &write, Fallback { target, holder }, HintCause::Silent, false);
             }
         }
     }

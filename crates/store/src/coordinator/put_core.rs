@@ -54,7 +54,7 @@ impl PutCore {
 
     /// Creates the write that replicates a counter's or set's state after an update. The version already exists, so
     /// do not call [`PutCore::write`].
-    pub(super) fn of_state(operation: Operation, version: Version) -> Self {
+    pub(super) fn from_state(operation: Operation, version: Version) -> Self {
         let put = Self::new(version.dot, None, Context::new(), None);
         let version = Arc::new(version);
         Self {
@@ -83,21 +83,21 @@ impl PutCore {
     }
 
     /// Truncates the write's clock to the size that `rule` allows, by removing the actors that have not written for
-    /// the longest time. Returns the removed actors. `written` returns the wall-clock time of an actor's last write.
+    /// the longest time. Returns the removed actors. `last_write_time` returns the wall-clock time of an actor's last write.
     pub(super) fn truncate(
         &mut self,
         rule: Truncation,
         wall: Instant,
-        written: impl Fn(Actor) -> Instant,
+        last_write_time: impl Fn(Actor) -> Instant,
     ) -> Vec<Actor> {
         // The writer itself is never removed, because the dot names it.
         let others = self.past.actors().filter(|&actor| actor != self.dot.actor);
         let mut actors: Vec<Actor> = others.collect();
         // The sort is stable, so actors with the same write time stay in order.
-        sort_few_by_key(&mut actors, |&actor| written(actor));
+        sort_few_by_key(&mut actors, |&actor| last_write_time(actor));
         let surplus = (actors.len() + 1).saturating_sub(usize::from(rule.entries));
         actors.truncate(surplus);
-        actors.retain(|&actor| written(actor) + rule.age <= wall);
+        actors.retain(|&actor| last_write_time(actor) + rule.age <= wall);
         actors.iter().for_each(|&actor| self.past.forget(actor));
         actors
     }
@@ -111,8 +111,8 @@ impl PutCore {
             self.dot
         );
         let found = self.found.take();
-        let highest = found.iter().flat_map(Siblings::iter).map(|version| version.rank).max();
-        let rank = found.as_ref().map_or(0, |_| highest.unwrap_or(0) + 1);
+        let highest_rank = found.iter().flat_map(Siblings::iter).map(|version| version.rank).max();
+        let rank = found.as_ref().map_or(0, |_| highest_rank.unwrap_or(0) + 1);
         let mut past = std::mem::take(&mut self.past);
         found.iter().for_each(|found| past.merge(&found.context()));
         if order == Order::Plain {

@@ -50,55 +50,55 @@ impl Settings {
     pub fn check(&self) -> Result<(), SettingsError> {
         let Self { versions, quorum, hints, anti_entropy, gossip, streaming, deletes, .. } = self;
         let truncation = versions.truncation;
-        let holds = |holds: bool, field, bound| {
-            if holds { Ok(()) } else { Err(SettingsError { field, bound }) }
+        let require = |is_valid: bool, field, bound| {
+            if is_valid { Ok(()) } else { Err(SettingsError { field, bound }) }
         };
-        let period = |duration, field| {
-            let fits = (PERIOD_MIN..=DURATION_MAX).contains(&duration);
-            holds(fits, field, SettingsBound::Period)
+        let check_period = |duration, field| {
+            let is_valid = (PERIOD_MIN..=DURATION_MAX).contains(&duration);
+            require(is_valid, field, SettingsBound::Period)
         };
-        let count = |number: u32, field| holds(number > 0, field, SettingsBound::Count);
-        holds(
+        let check_count = |number: u32, field| require(number > 0, field, SettingsBound::Count);
+        require(
             truncation.is_none_or(|rule| rule.entries > 0),
             "versions.truncation.entries",
             SettingsBound::ClockEntries,
         )?;
-        holds(
+        require(
             truncation.is_none_or(|rule| rule.age <= DURATION_MAX),
             "versions.truncation.age",
             SettingsBound::Time,
         )?;
-        holds(
+        require(
             quorum.speculation.is_none_or(|quantile| (0.0..1.0).contains(&quantile)),
             "quorum.speculation",
             SettingsBound::Quantile,
         )?;
-        holds(
+        require(
             quorum.most_in_progress.is_none_or(|limit| limit > 0),
             "quorum.most_in_progress",
             SettingsBound::CountOrNone,
         )?;
-        period(hints.window, "hints.window")?;
-        count(hints.most_per_target, "hints.most_per_target")?;
-        period(hints.period, "hints.period")?;
-        count(hints.keys_per_second, "hints.keys_per_second")?;
-        period(anti_entropy.period, "anti_entropy.period")?;
-        count(u32::from(anti_entropy.concurrency), "anti_entropy.concurrency")?;
-        count(anti_entropy.keys_per_second, "anti_entropy.keys_per_second")?;
-        holds(anti_entropy.depth <= DEPTH_MAX, "anti_entropy.depth", SettingsBound::Depth)?;
-        period(gossip.period, "gossip.period")?;
+        check_period(hints.window, "hints.window")?;
+        check_count(hints.most_per_target, "hints.most_per_target")?;
+        check_period(hints.period, "hints.period")?;
+        check_count(hints.keys_per_second, "hints.keys_per_second")?;
+        check_period(anti_entropy.period, "anti_entropy.period")?;
+        check_count(u32::from(anti_entropy.concurrency), "anti_entropy.concurrency")?;
+        check_count(anti_entropy.keys_per_second, "anti_entropy.keys_per_second")?;
+        require(anti_entropy.depth <= DEPTH_MAX, "anti_entropy.depth", SettingsBound::Depth)?;
+        check_period(gossip.period, "gossip.period")?;
         match gossip.detection {
-            Detection::PhiAccrual { threshold } => holds(
+            Detection::PhiAccrual { threshold } => require(
                 (0.1..=100.0).contains(&threshold),
                 "gossip.detection.phi_accrual.threshold",
                 SettingsBound::Threshold,
             )?,
-            Detection::Timeout { after } => period(after, "gossip.detection.timeout.after")?,
+            Detection::Timeout { after } => check_period(after, "gossip.detection.timeout.after")?,
         }
-        count(streaming.keys_per_second, "streaming.keys_per_second")?;
-        count(u32::from(streaming.keys_per_message), "streaming.keys_per_message")?;
-        deletes.grace.map_or(Ok(()), |grace| period(grace, "deletes.grace"))?;
-        deletes.default_ttl.map_or(Ok(()), |ttl| period(ttl, "deletes.default_ttl"))
+        check_count(streaming.keys_per_second, "streaming.keys_per_second")?;
+        check_count(u32::from(streaming.keys_per_message), "streaming.keys_per_message")?;
+        deletes.grace.map_or(Ok(()), |grace| check_period(grace, "deletes.grace"))?;
+        deletes.default_ttl.map_or(Ok(()), |ttl| check_period(ttl, "deletes.default_ttl"))
     }
 }
 

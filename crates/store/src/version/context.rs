@@ -52,7 +52,7 @@ impl Context {
         }
         if dot.counter == self.vector.get(dot.actor) + 1 {
             self.vector.raise(dot.actor, dot.counter);
-            self.fold();
+            self.compact();
         } else if let Err(index) = self.beyond.binary_search(&dot) {
             self.beyond.insert(index, dot);
         }
@@ -61,7 +61,7 @@ impl Context {
     /// Adds all writes that the other context contains.
     pub fn merge(&mut self, other: &Self) {
         self.vector.merge(&other.vector);
-        self.fold();
+        self.compact();
         other.beyond.iter().for_each(|&dot| self.insert(dot));
     }
 
@@ -109,7 +109,7 @@ impl Context {
     }
 
     /// Moves the dots that directly follow the vector into the vector.
-    fn fold(&mut self) {
+    fn compact(&mut self) {
         if self.beyond.is_empty() {
             return;
         }

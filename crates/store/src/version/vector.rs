@@ -23,7 +23,7 @@ pub struct VersionVector {
 }
 
 /// The maximum number of entries for which a linear scan is faster than a binary search.
-const SCANNED_MAX: usize = 8;
+const LINEAR_SCAN_MAX: usize = 8;
 
 impl Clone for VersionVector {
     fn clone(&self) -> Self {
@@ -40,7 +40,7 @@ impl VersionVector {
 
     /// Returns the number of the actor's writes that are known.
     pub fn get(&self, actor: Actor) -> u64 {
-        if self.entries.len() <= SCANNED_MAX {
+        if self.entries.len() <= LINEAR_SCAN_MAX {
             let entry = self.entries.iter().find(|entry| entry.0 == actor);
             return entry.map_or(0, |entry| entry.1);
         }
@@ -89,8 +89,8 @@ impl VersionVector {
         // Both are sorted, so one pass over the two suffices.
         let mut ours = self.entries.iter();
         other.entries.iter().all(|&(actor, counter)| {
-            let ahead = ours.find(|entry| entry.0 >= actor);
-            ahead.is_some_and(|entry| entry.0 == actor && entry.1 >= counter)
+            let candidate = ours.find(|entry| entry.0 >= actor);
+            candidate.is_some_and(|entry| entry.0 == actor && entry.1 >= counter)
         })
     }
 

@@ -8,43 +8,43 @@ use super::ReadError;
 use crate::Datum;
 
 /// The maximum nesting depth. The parser is recursive, so deeper data could overflow the call stack.
-const DEPTH_MAX: u32 = 100;
+const MAX_DEPTH: u32 = 100;
 
 /// Parses a text and calls a function for each event, with its line number. The events may stand at the top level, or
 /// inside vectors or lists.
 pub(super) fn read(
     text: &str,
-    mut event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
+    mut on_event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    let mut reader = EdnReader { text, at: 0, line: 1 };
+    let mut reader = EdnReader { text, offset: 0, line: 1 };
     // The expected closing brackets, with the lines of the opening ones.
-    let mut open: Vec<(char, u32)> = Vec::new();
+    let mut open_brackets: Vec<(char, u32)> = Vec::new();
     loop {
-        reader.skip(0)?;
+        reader.skip_ignored(0)?;
         let line = reader.line;
         match reader.peek() {
             None => break,
             Some(bracket @ ('[' | '(')) => {
                 reader.take();
-                open.push((closing(bracket), line));
+                open_brackets.push((closing_bracket(bracket), line));
             }
             Some(bracket @ (']' | ')')) => {
-                if open.pop().is_none_or(|(expected, _)| expected != bracket) {
+                if open_brackets.pop().is_none_or(|(expected, _)| expected != bracket) {
                     return Err(reader.error(format!("this {bracket} has no opening bracket")));
                 }
                 reader.take();
             }
             // Skip a top-level tag, which may apply to one event or to a whole vector of events.
-            Some('#') if !reader.rest()[1..].starts_with(['{', ':', '#']) => {
-                reader.tag()?;
+            Some('#') if !reader.remaining_text()[1..].starts_with(['{', ':', '#']) => {
+                reader.read_tag()?;
             }
             Some(_) => {
-                let datum = reader.datum(0)?;
-                event(line, datum)?;
+                let datum = reader.read_datum(0)?;
+                on_event(line, datum)?;
             }
         }
     }
-    match open.pop() {
+    match open_brackets.pop() {
         Some((expected, line)) => {
             let bracket = if expected == ']' { '[' } else { '(' };
             Err(ReadError { line, problem: format!("the {bracket} here is never closed") })
@@ -54,19 +54,19 @@ pub(super) fn read(
 }
 
 /// Parses the first datum of a text. Returns `None` if the text does not begin with a valid datum.
-pub(super) fn first(text: &str) -> Option<Datum> {
-    EdnReader { text, at: 0, line: 1 }.datum(0).ok()
+pub(super) fn parse_first(text: &str) -> Option<Datum> {
+    EdnReader { text, offset: 0, line: 1 }.read_datum(0).ok()
 }
 
 /// Parses a text that consists of exactly one datum. Returns `None` for any other text.
 pub(crate) fn datum(text: &str) -> Option<Datum> {
-    let mut reader = EdnReader { text, at: 0, line: 1 };
-    let datum = reader.datum(0).ok()?;
-    reader.skip(0).ok()?;
-    reader.rest().is_empty().then_some(datum)
+    let mut reader = EdnReader { text, offset: 0, line: 1 };
+    let datum = reader.read_datum(0).ok()?;
+    reader.skip_ignored(0).ok()?;
+    reader.remaining_text().is_empty().then_some(datum)
 }
 
-const fn closing(bracket: char) -> char {
+const fn closing_bracket(bracket: char) -> char {
     match bracket {
         '[' => ']',
         '(' => ')',
@@ -75,14 +75,15 @@ const fn closing(bracket: char) -> char {
 }
 
 /// Whether a character ends a token. A comma is whitespace in EDN.
-fn ends_word(letter: char) -> bool {
-    letter.is_whitespace() || matches!(letter, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
+fn ends_word(character: char) -> bool {
+    character.is_whitespace()
+        || matches!(character, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
 }
 
 struct EdnReader<'text> {
     text: &'text str,
     /// The byte offset of the next character.
-    at: usize,
+    offset: usize,
     line: u32,
 }
 
@@ -91,32 +92,32 @@ impl<'text> EdnReader<'text> {
         ReadError { line: self.line, problem: problem.into() }
     }
 
-    fn rest(&self) -> &'text str {
-        self.text.get(self.at..).unwrap_or_default()
+    fn remaining_text(&self) -> &'text str {
+        self.text.get(self.offset..).unwrap_or_default()
     }
 
     fn peek(&self) -> Option<char> {
-        self.rest().chars().next()
+        self.remaining_text().chars().next()
     }
 
     fn take(&mut self) -> Option<char> {
-        let letter = self.peek()?;
-        self.at += letter.len_utf8();
+        let character = self.peek()?;
+        self.offset += character.len_utf8();
         // A line ends with a line feed, a carriage return, or both.
-        let ends_line = letter == '\n' || letter == '\r' && self.peek() != Some('\n');
+        let ends_line = character == '\n' || character == '\r' && self.peek() != Some('\n');
         self.line += u32::from(ends_line);
-        Some(letter)
+        Some(character)
     }
 
     /// Skips whitespace, comments, and data that `#_` discards.
-    fn skip(&mut self, depth: u32) -> Result<(), ReadError> {
+    fn skip_ignored(&mut self, depth: u32) -> Result<(), ReadError> {
         loop {
             match self.peek() {
-                Some(letter) if letter.is_whitespace() || letter == ',' => _ = self.take(),
+                Some(character) if character.is_whitespace() || character == ',' => _ = self.take(),
                 Some(';') => while !matches!(self.take(), None | Some('\n' | '\r')) {},
-                Some('#') if self.rest().starts_with("#_") => {
-                    self.at += 2;
-                    self.datum(depth + 1)?;
+                Some('#') if self.remaining_text().starts_with("#_") => {
+                    self.offset += 2;
+                    self.read_datum(depth + 1)?;
                 }
                 _ => return Ok(()),
             }
@@ -124,14 +125,14 @@ impl<'text> EdnReader<'text> {
     }
 
     fn take_word(&mut self) -> &'text str {
-        let rest = self.rest();
+        let rest = self.remaining_text();
         let end = rest.find(ends_word).unwrap_or(rest.len());
-        self.at += end;
+        self.offset += end;
         &rest[..end]
     }
 
     /// Reads a tag, starting at its `#`, and returns its name.
-    fn tag(&mut self) -> Result<&'text str, ReadError> {
+    fn read_tag(&mut self) -> Result<&'text str, ReadError> {
         self.take();
         let name = self.take_word();
         if name.starts_with(char::is_alphabetic) {
@@ -141,22 +142,22 @@ impl<'text> EdnReader<'text> {
     }
 
     /// Reads the next datum. The end of the text is an error.
-    fn datum(&mut self, depth: u32) -> Result<Datum, ReadError> {
-        if depth > DEPTH_MAX {
+    fn read_datum(&mut self, depth: u32) -> Result<Datum, ReadError> {
+        if depth > MAX_DEPTH {
             return Err(self.error("this value is nested too deeply"));
         }
-        self.skip(depth)?;
+        self.skip_ignored(depth)?;
         match self.peek() {
             None => Err(self.error("the file ends where a value is expected")),
-            Some('"') => Ok(Datum::Text(self.string()?)),
-            Some('\\') => self.character(),
-            Some(bracket @ ('[' | '(')) => Ok(Datum::List(self.list(bracket, depth)?)),
-            Some('{') => self.map(None, depth),
-            Some('#') => self.dispatch(depth),
+            Some('"') => Ok(Datum::Text(self.read_string()?)),
+            Some('\\') => self.read_character(),
+            Some(bracket @ ('[' | '(')) => Ok(Datum::List(self.read_list(bracket, depth)?)),
+            Some('{') => self.read_map(None, depth),
+            Some('#') => self.read_hash_form(depth),
             Some('^') => {
                 self.take();
-                self.datum(depth + 1)?;
-                self.datum(depth + 1)
+                self.read_datum(depth + 1)?;
+                self.read_datum(depth + 1)
             }
             Some(bracket @ (']' | ')' | '}')) => {
                 Err(self.error(format!("expected a value, but found {bracket}")))
@@ -166,19 +167,19 @@ impl<'text> EdnReader<'text> {
                     "expected a value, but found a colon: if this line is JSON, all other lines \
                      must be JSON too",
                 )),
-                word => Ok(scalar::word(word)),
+                word => Ok(scalar::parse_word(word)),
             },
         }
     }
 
     /// Reads a form that begins with `#`: a set, a symbolic number, a namespaced map or a tagged datum.
-    fn dispatch(&mut self, depth: u32) -> Result<Datum, ReadError> {
-        let rest = self.rest();
+    fn read_hash_form(&mut self, depth: u32) -> Result<Datum, ReadError> {
+        let rest = self.remaining_text();
         if rest.starts_with("#{") {
             let line = self.line;
             self.take();
             let mut set = BTreeSet::new();
-            for datum in self.list('{', depth)? {
+            for datum in self.read_list('{', depth)? {
                 if let Some(datum) = set.replace(datum) {
                     let problem = format!("the set that begins here has {datum} twice");
                     return Err(ReadError { line, problem });
@@ -195,36 +196,36 @@ impl<'text> EdnReader<'text> {
             };
         }
         if rest.starts_with("#:") {
-            self.at += "#:".len();
+            self.offset += "#:".len();
             let namespace = self.take_word();
-            self.skip(depth)?;
+            self.skip_ignored(depth)?;
             return match self.peek() {
-                Some('{') => self.map(Some(namespace), depth),
+                Some('{') => self.read_map(Some(namespace), depth),
                 _ => Err(self.error(format!("#:{namespace} needs a map"))),
             };
         }
-        let name = self.tag()?.to_owned();
-        Ok(Datum::Tagged(name, Box::new(self.datum(depth + 1)?)))
+        let name = self.read_tag()?.to_owned();
+        Ok(Datum::Tagged(name, Box::new(self.read_datum(depth + 1)?)))
     }
 
     /// Reads a map. If a namespace is given, it is added to the keys that have no namespace of their own.
-    fn map(&mut self, namespace: Option<&str>, depth: u32) -> Result<Datum, ReadError> {
+    fn read_map(&mut self, namespace: Option<&str>, depth: u32) -> Result<Datum, ReadError> {
         let line = self.line;
-        let problem = |problem| Err(ReadError { line, problem });
+        let error = |problem| Err(ReadError { line, problem });
         let mut map = BTreeMap::new();
-        let mut data = self.list('{', depth)?.into_iter();
-        while let Some(key) = data.next() {
+        let mut elements = self.read_list('{', depth)?.into_iter();
+        while let Some(key) = elements.next() {
             let key = match (namespace, &key) {
                 (Some(namespace), Datum::Word(word)) => {
                     scalar::in_namespace(namespace, word).map_or(key, Datum::Word)
                 }
                 _ => key,
             };
-            let Some(value) = data.next() else {
-                return problem(format!("the map that begins here has no value for {key}"));
+            let Some(value) = elements.next() else {
+                return error(format!("the map that begins here has no value for {key}"));
             };
             if map.contains_key(&key) {
-                return problem(format!("the map that begins here has {key} twice"));
+                return error(format!("the map that begins here has {key} twice"));
             }
             map.insert(key, value);
         }
@@ -232,22 +233,22 @@ impl<'text> EdnReader<'text> {
     }
 
     /// Reads the elements between an opening bracket and its closing bracket.
-    fn list(&mut self, bracket: char, depth: u32) -> Result<Vec<Datum>, ReadError> {
+    fn read_list(&mut self, bracket: char, depth: u32) -> Result<Vec<Datum>, ReadError> {
         let line = self.line;
         self.take();
         let mut list = Vec::new();
         loop {
-            self.skip(depth)?;
+            self.skip_ignored(depth)?;
             match self.peek() {
                 None => {
                     let problem = format!("the {bracket} here is never closed");
                     return Err(ReadError { line, problem });
                 }
-                Some(letter) if letter == closing(bracket) => {
+                Some(character) if character == closing_bracket(bracket) => {
                     self.take();
                     return Ok(list);
                 }
-                Some(_) => list.push(self.datum(depth + 1)?),
+                Some(_) => list.push(self.read_datum(depth + 1)?),
             }
         }
     }

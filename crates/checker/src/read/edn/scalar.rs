@@ -8,7 +8,7 @@ use crate::Datum;
 use crate::read::ReadError;
 
 /// The characters that EDN writes by name.
-const NAMED: [(&str, char); 6] = [
+const NAMED_CHARACTERS: [(&str, char); 6] = [
     ("newline", '\n'),
     ("return", '\r'),
     ("space", ' '),
@@ -18,13 +18,13 @@ const NAMED: [(&str, char); 6] = [
 ];
 
 impl EdnReader<'_> {
-    pub(super) fn string(&mut self) -> Result<String, ReadError> {
+    pub(super) fn read_string(&mut self) -> Result<String, ReadError> {
         let line = self.line;
         let unclosed = || ReadError { line, problem: "the string here is never closed".into() };
         self.take();
         let mut text = String::new();
         loop {
-            let letter = match self.take().ok_or_else(unclosed)? {
+            let character = match self.take().ok_or_else(unclosed)? {
                 '"' => return Ok(text),
                 '\\' => match self.take().ok_or_else(unclosed)? {
                     'n' => '\n',
@@ -32,26 +32,26 @@ impl EdnReader<'_> {
                     'r' => '\r',
                     'b' => '\u{8}',
                     'f' => '\u{c}',
-                    letter @ ('"' | '\\') => letter,
+                    character @ ('"' | '\\') => character,
                     'u' => {
-                        self.utf_16(&mut text)?;
+                        self.read_unicode_escape(&mut text)?;
                         continue;
                     }
-                    digit @ '0'..='7' => self.octal(digit),
-                    letter => {
+                    digit @ '0'..='7' => self.read_octal_escape(digit),
+                    character => {
                         return Err(
-                            self.error(format!("\\{letter} is not a valid escape in a string"))
+                            self.error(format!("\\{character} is not a valid escape in a string"))
                         );
                     }
                 },
-                letter => letter,
+                character => character,
             };
-            text.push(letter);
+            text.push(character);
         }
     }
 
     /// Reads an octal escape of up to three digits. The caller has already consumed the first digit.
-    fn octal(&mut self, first: char) -> char {
+    fn read_octal_escape(&mut self, first: char) -> char {
         let mut code = first.to_digit(8).unwrap_or_default();
         for _ in 0..2 {
             let Some(digit) = self.peek().and_then(|character| character.to_digit(8)) else {
@@ -65,72 +65,75 @@ impl EdnReader<'_> {
 
     /// Reads the four hexadecimal digits of a `\u` escape, and the following escape if the two form a surrogate pair.
     /// An unpaired surrogate is not a character, so its escape is kept as literal text.
-    fn utf_16(&mut self, text: &mut String) -> Result<(), ReadError> {
-        let first = self.unit()?;
-        let written = self.text.get(self.at - "\\ud800".len()..self.at).unwrap_or_default();
+    fn read_unicode_escape(&mut self, text: &mut String) -> Result<(), ReadError> {
+        let first = self.read_code_unit()?;
+        let escape_text =
+            self.text.get(self.offset - "\\ud800".len()..self.offset).unwrap_or_default();
         let mut units = vec![first];
-        if (0xd800..0xdc00).contains(&first) && self.rest().starts_with("\\u") {
-            let at = self.at;
-            self.at += "\\u".len();
-            let second = self.unit()?;
+        if (0xd800..0xdc00).contains(&first) && self.remaining_text().starts_with("\\u") {
+            let saved_offset = self.offset;
+            self.offset += "\\u".len();
+            let second = self.read_code_unit()?;
             if (0xdc00..0xe000).contains(&second) {
                 units.push(second);
             } else {
-                self.at = at;
+                self.offset = saved_offset;
             }
         }
-        for letter in char::decode_utf16(units) {
-            match letter {
-                Ok(letter) => text.push(letter),
-                Err(_) => text.push_str(written),
+        for character in char::decode_utf16(units) {
+            match character {
+                Ok(character) => text.push(character),
+                Err(_) => text.push_str(escape_text),
             }
         }
         Ok(())
     }
 
-    fn unit(&mut self) -> Result<u16, ReadError> {
+    fn read_code_unit(&mut self) -> Result<u16, ReadError> {
         let digits = self
-            .rest()
+            .remaining_text()
             .get(..4)
             .filter(|digits| digits.chars().all(|character| character.is_ascii_hexdigit()));
         let unit = digits.and_then(|digits| u16::from_str_radix(digits, 16).ok());
         let unit = unit.ok_or_else(|| self.error("\\u needs four hexadecimal digits"))?;
-        self.at += 4;
+        self.offset += 4;
         Ok(unit)
     }
 
     /// Reads a character literal, such as `\a`, `\newline`, `\u0061`, `\o141` or `\(`.
-    pub(super) fn character(&mut self) -> Result<Datum, ReadError> {
+    pub(super) fn read_character(&mut self) -> Result<Datum, ReadError> {
         self.take();
         let mut name: String = self.take().into_iter().collect();
         name += self.take_word();
-        let code =
+        let from_code =
             |digits: &str, radix| u32::from_str_radix(digits, radix).ok().and_then(char::from_u32);
-        let mut letters = name.chars();
-        let letter = match (letters.next(), letters.as_str()) {
-            (Some(letter), "") => Some(letter),
-            (Some('u'), digits) if digits.len() == 4 => code(digits, 16),
-            (Some('o'), digits) => code(digits, 8),
-            _ => {
-                NAMED.iter().find(|(known_name, _)| *known_name == name).map(|(_, letter)| *letter)
-            }
+        let mut characters = name.chars();
+        let character = match (characters.next(), characters.as_str()) {
+            (Some(character), "") => Some(character),
+            (Some('u'), digits) if digits.len() == 4 => from_code(digits, 16),
+            (Some('o'), digits) => from_code(digits, 8),
+            _ => NAMED_CHARACTERS
+                .iter()
+                .find(|(known_name, _)| *known_name == name)
+                .map(|(_, character)| *character),
         };
-        let letter =
-            letter.ok_or_else(|| self.error(format!("\\{name} is not a character name")))?;
-        let named = NAMED.iter().find(|(_, named_character)| *named_character == letter);
+        let character =
+            character.ok_or_else(|| self.error(format!("\\{name} is not a character name")))?;
+        let named =
+            NAMED_CHARACTERS.iter().find(|(_, named_character)| *named_character == character);
         Ok(Datum::Word(
-            named.map_or_else(|| format!("\\{letter}"), |(name, _)| format!("\\{name}")),
+            named.map_or_else(|| format!("\\{character}"), |(name, _)| format!("\\{name}")),
         ))
     }
 }
 
 /// Parses a token: `nil`, a boolean, a number, a keyword or a symbol.
-pub(super) fn word(word: &str) -> Datum {
+pub(super) fn parse_word(word: &str) -> Datum {
     match word {
         "nil" => Datum::Nil,
         "true" => Datum::Bool(true),
         "false" => Datum::Bool(false),
-        _ => number(word).unwrap_or_else(|| Datum::Word(word.to_owned())),
+        _ => parse_number(word).unwrap_or_else(|| Datum::Word(word.to_owned())),
     }
 }
 
@@ -146,31 +149,31 @@ pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
 }
 
 /// Parses a number, or returns `None` if the token is not a number.
-fn number(word: &str) -> Option<Datum> {
+fn parse_number(word: &str) -> Option<Datum> {
     let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
     if !digits.starts_with(|character: char| character.is_ascii_digit()) {
         return None;
     }
     let sign = if word.starts_with('-') { "-" } else { "" };
-    if let Some((over, under)) = digits.split_once('/') {
-        let ratio = (format!("{sign}{over}").parse().ok()?, under.parse().ok()?);
-        return reduced(ratio.0, ratio.1);
+    if let Some((numerator, denominator)) = digits.split_once('/') {
+        let ratio = (format!("{sign}{numerator}").parse().ok()?, denominator.parse().ok()?);
+        return reduce_ratio(ratio.0, ratio.1);
     }
-    let whole = digits.strip_suffix('N').unwrap_or(digits);
-    if whole.chars().all(|character| character.is_ascii_digit())
-        && (whole == "0" || !whole.starts_with('0'))
+    let integer = digits.strip_suffix('N').unwrap_or(digits);
+    if integer.chars().all(|character| character.is_ascii_digit())
+        && (integer == "0" || !integer.starts_with('0'))
     {
-        let text = format!("{sign}{whole}");
+        let text = format!("{sign}{integer}");
         return Some(text.parse().map_or_else(|_| Datum::Word(text), Datum::Int));
     }
-    if let Some((radix, digits)) = radix(whole) {
+    if let Some((radix, digits)) = split_radix(integer) {
         return i64::from_str_radix(&format!("{sign}{digits}"), radix).ok().map(Datum::Int);
     }
-    if let Some(exact) = digits.strip_suffix('M') {
-        exact.parse::<f64>().ok()?;
-        let is_plain = exact.contains('.') && !exact.contains(['e', 'E']);
-        let exact = if is_plain { exact.trim_end_matches('0') } else { exact };
-        return Some(Datum::Word(format!("{sign}{}M", exact.trim_end_matches('.'))));
+    if let Some(decimal) = digits.strip_suffix('M') {
+        decimal.parse::<f64>().ok()?;
+        let is_plain = decimal.contains('.') && !decimal.contains(['e', 'E']);
+        let decimal = if is_plain { decimal.trim_end_matches('0') } else { decimal };
+        return Some(Datum::Word(format!("{sign}{}M", decimal.trim_end_matches('.'))));
     }
     // Normalise a float by printing it again, so that 1e3 equals 1000.0.
     let float: f64 = format!("{sign}{digits}").parse().ok()?;
@@ -178,7 +181,7 @@ fn number(word: &str) -> Option<Datum> {
 }
 
 /// Splits a non-decimal integer, such as `0x1f`, `017` or `2r101`, into its radix and its digits.
-fn radix(word: &str) -> Option<(u32, &str)> {
+fn split_radix(word: &str) -> Option<(u32, &str)> {
     if let Some(digits) = word.strip_prefix("0x").or_else(|| word.strip_prefix("0X")) {
         return Some((16, digits));
     }
@@ -191,12 +194,16 @@ fn radix(word: &str) -> Option<(u32, &str)> {
 }
 
 /// Reduces a ratio to lowest terms. Returns `None` if the denominator is not positive.
-fn reduced(over: i64, under: i64) -> Option<Datum> {
-    let (mut divisor, mut rest) = (over.unsigned_abs(), under.unsigned_abs());
-    while rest != 0 {
-        (divisor, rest) = (rest, divisor % rest);
+fn reduce_ratio(numerator: i64, denominator: i64) -> Option<Datum> {
+    let (mut divisor, mut remainder) = (numerator.unsigned_abs(), denominator.unsigned_abs());
+    while remainder != 0 {
+        (divisor, remainder) = (remainder, divisor % remainder);
     }
-    let divisor = i64::try_from(divisor).ok().filter(|_| under > 0)?;
-    let (over, under) = (over / divisor, under / divisor);
-    Some(if under == 1 { Datum::Int(over) } else { Datum::Word(format!("{over}/{under}")) })
+    let divisor = i64::try_from(divisor).ok().filter(|_| denominator > 0)?;
+    let (numerator, denominator) = (numerator / divisor, denominator / divisor);
+    Some(if denominator == 1 {
+        Datum::Int(numerator)
+    } else {
+        Datum::Word(format!("{numerator}/{denominator}"))
+    })
 }

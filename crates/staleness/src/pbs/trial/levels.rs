@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{BLOCK, TrialOutcomes, Trials, threshold_ms};
+use super::{BLOCK_LEN, TrialOutcomes, Trials, threshold_ms};
 use crate::pbs::ReadsTo;
 use crate::pbs::level::{Needed, ReplicaSets};
 
@@ -17,24 +17,24 @@ impl Trials {
         ordinals: Range<u32>,
         mut visit: impl FnMut(TrialOutcomes<'_>),
     ) {
-        let mut acks = vec![[[0.0; BLOCK]; 1]; self.n];
-        let mut answers = vec![[[0.0; BLOCK]; 2]; self.n];
-        let [mut thresholds_ms, mut read_ms, mut write_ms] = [[0.0; BLOCK]; 3];
-        for start in ordinals.clone().step_by(BLOCK) {
+        let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
+        let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
+        let [mut thresholds_ms, mut read_ms, mut write_ms] = [[0.0; BLOCK_LEN]; 3];
+        for start in ordinals.clone().step_by(BLOCK_LEN) {
             let sites = self.sites(start);
             self.draw(start, Some(&sites), &mut acks, &mut answers);
-            let count = BLOCK.min((ordinals.end - start) as usize);
+            let count = BLOCK_LEN.min((ordinals.end - start) as usize);
             for (index, [writer, reader]) in sites.iter().take(count).enumerate() {
                 let by_region = self.topology.regions(u64::from(start) + index as u64);
                 let near_writer = ReplicaSets { local: writer.near(), by_region };
                 let counted = write.counted(near_writer);
                 let ack_ms = |replica: usize| acks[replica][0][index];
-                (_, write_ms[index]) = wait(write, near_writer, counted, ack_ms);
+                (_, write_ms[index]) = wait_for_answers(write, near_writer, counted, ack_ms);
 
                 let near_reader = ReplicaSets { local: reader.near(), by_region };
-                let asked = self.asked_by(read, near_reader, reader.own());
+                let asked = self.replicas_to_ask(read, near_reader, reader.own_replica());
                 let answer_ms = |replica: usize| answers[replica][0][index];
-                let (taken, at_ms) = wait(read, near_reader, asked, answer_ms);
+                let (taken, at_ms) = wait_for_answers(read, near_reader, asked, answer_ms);
                 read_ms[index] = at_ms;
                 let gaps = members(taken).map(|replica| answers[replica][1][index]);
                 let gap_ms = gaps.fold(f64::INFINITY, f64::min);
@@ -50,7 +50,12 @@ impl Trials {
 
     /// Returns the bit mask of the replicas that a read asks. A read that asks only a quorum prefers the coordinator
     /// itself, if it is a replica, and then the first replicas in ring order.
-    fn asked_by(&self, needed: Needed, replicas: ReplicaSets<'_>, own: Option<usize>) -> u64 {
+    fn replicas_to_ask(
+        &self,
+        needed: Needed,
+        replicas: ReplicaSets<'_>,
+        own: Option<usize>,
+    ) -> u64 {
         let mut asked = needed.counted(replicas);
         if self.reads_to == ReadsTo::Quorum {
             for replica in (0..self.n).rev().filter(|&replica| own != Some(replica)) {
@@ -75,7 +80,7 @@ fn members(mut set: u64) -> impl Iterator<Item = usize> {
 
 /// Takes answers from the `asked` replicas in order of arrival until `needed` is met. Returns the replicas whose
 /// answers were taken, and the arrival time of the last answer.
-fn wait(
+fn wait_for_answers(
     needed: Needed,
     replicas: ReplicaSets<'_>,
     asked: u64,
@@ -154,7 +159,7 @@ mod tests {
         [read, write]: [(Option<Level>, u16); 2],
     ) -> [f64; 3] {
         let sites = trials.topology.draw(ordinal.into());
-        let mut stream = Stream::new(trials.draws, ordinal.into());
+        let mut stream = Stream::new(trials.leg_seed, ordinal.into());
         let legs: Vec<[f64; 4]> = (0..trials.n)
             .map(|replica| legs_ms(trials, &mut stream, replica, Some(sites)))
             .collect();
@@ -170,7 +175,7 @@ mod tests {
         let mut groups = groups(read, regions, reader);
         if trials.reads_to == ReadsTo::Quorum {
             for (group, needed) in &mut groups {
-                group.sort_by_key(|&replica| sites[1].own() != Some(replica));
+                group.sort_by_key(|&replica| sites[1].own_replica() != Some(replica));
                 group.truncate(*needed);
             }
         }
@@ -215,7 +220,7 @@ mod tests {
     fn a_trial_at_a_level_does_not_depend_on_its_position_in_a_block() {
         let wars = Wars::new(5, 1, 1, ReadsTo::All, Preset::Wan.legs()).expect("possible");
         let wars = wars.with_levels(Level::EachQuorum, Level::LocalOne);
-        let end = 2 * BLOCK as u32 + 50;
+        let end = 2 * BLOCK_LEN as u32 + 50;
         let whole = outcomes(&wars, 0..end);
         assert_eq!(whole.len(), end as usize);
         assert_eq!(outcomes(&wars, 77..end), whole[77..]);

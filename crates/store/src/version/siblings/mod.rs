@@ -12,7 +12,7 @@ use crate::settings::Order;
 use crate::{Instant, Value};
 
 /// Up to this many versions, comparing each version with the whole other set is faster than a bulk merge.
-const FEW: usize = 4;
+const SMALL_SET_MAX: usize = 4;
 
 /// The versions of a key that no other known version replaces.
 ///
@@ -57,7 +57,7 @@ impl Siblings {
         }
         match order {
             Order::Dotted if self.is_shared_with(other) => false,
-            Order::Dotted if other.len() > FEW => self.merge_dotted(other),
+            Order::Dotted if other.len() > SMALL_SET_MAX => self.merge_dotted(other),
             Order::Dotted => self.insert_each(other),
             Order::Plain => self.merge_plain(other),
             Order::LastWriteWins => self.merge_latest(other),
@@ -71,7 +71,7 @@ impl Siblings {
         }
         match order {
             Order::Dotted | Order::Plain if self.is_shared_with(other) => true,
-            Order::Dotted if other.len() > FEW => other.lacking(self, order).is_empty(),
+            Order::Dotted if other.len() > SMALL_SET_MAX => other.lacking(self, order).is_empty(),
             Order::Dotted => other.versions.iter().all(|version| self.covers_version(version)),
             Order::Plain => match self.clock().partial_cmp(&other.clock()) {
                 Some(Ordering::Greater) => true,
@@ -95,11 +95,11 @@ impl Siblings {
         if held.is_shared_with(self) {
             return Self::new();
         }
-        if self.len() <= FEW {
+        if self.len() <= SMALL_SET_MAX {
             return self.filtered(|_, version| !held.covers_version(version));
         }
         let is_replaced = self.replaced_by(&held.without(self));
-        self.filtered(|index, version| !is_replaced[index] && !held.has_form(version))
+        self.filtered(|index, version| !is_replaced[index] && !held.has_write(version))
     }
 
     /// Returns the context of a client that has read this set: a put with it replaces the whole
@@ -135,7 +135,7 @@ impl Siblings {
         clock.merge(&held);
         clock.raise(version.dot.actor, version.dot.counter);
         self.add(version);
-        self.stamp(&clock);
+        self.set_shared_clock(&clock);
     }
 
     /// Iterates over the versions, sorted by dot.
@@ -248,8 +248,8 @@ impl Siblings {
     fn merge_dotted(&mut self, other: &Self) -> bool {
         let ours = self.without(other);
         let theirs = other.without(self);
-        let is_old = theirs.replaced_by(&ours);
-        let new = theirs.filtered(|index, _| !is_old[index]);
+        let is_obsolete = theirs.replaced_by(&ours);
+        let new = theirs.filtered(|index, _| !is_obsolete[index]);
         let is_replaced = self.replaced_by(&new);
         let replaced = self.filtered(|index, _| is_replaced[index]);
         // Truncated clocks are not transitive: a version that is replaced may itself replace a version of the other set. The
@@ -259,8 +259,8 @@ impl Siblings {
         }
         let mut changed = !new.is_empty();
         let mut new = new.versions.into_iter().peekable();
-        let kept = std::mem::take(&mut self.versions).into_iter().zip(is_replaced);
-        for (held, _) in kept.filter(|(_, is_replaced)| !is_replaced) {
+        let old_versions = std::mem::take(&mut self.versions).into_iter().zip(is_replaced);
+        for (held, _) in old_versions.filter(|(_, is_replaced)| !is_replaced) {
             while let Some(earlier) = new.next_if(|version| version.dot < held.dot) {
                 self.versions.push(earlier);
             }
@@ -320,11 +320,11 @@ impl Siblings {
         self.filtered(|_, version| !other.contains(version.dot))
     }
 
-    /// Returns the versions for which `keeps` returns `true`, given the index and the version.
-    fn filtered(&self, keeps: impl Fn(usize, &Version) -> bool) -> Self {
-        let kept =
-            self.versions.iter().enumerate().filter(|(index, version)| keeps(*index, version));
-        Self { versions: kept.map(|(_, version)| Arc::clone(version)).collect() }
+    /// Returns the versions for which `predicate` returns `true`, given the index and the version.
+    fn filtered(&self, predicate: impl Fn(usize, &Version) -> bool) -> Self {
+        let selected =
+            self.versions.iter().enumerate().filter(|(index, version)| predicate(*index, version));
+        Self { versions: selected.map(|(_, version)| Arc::clone(version)).collect() }
     }
 
     fn insert_each(&mut self, other: &Self) -> bool {
@@ -368,11 +368,11 @@ impl Siblings {
     }
 
     fn covers_version(&self, version: &Version) -> bool {
-        self.has_form(version) || self.versions.iter().any(|held| held.supersedes(version))
+        self.has_write(version) || self.versions.iter().any(|held| held.supersedes(version))
     }
 
     /// Whether the set has this write. If `version` is a tombstone, the set's version must be a tombstone too.
-    fn has_form(&self, version: &Version) -> bool {
+    fn has_write(&self, version: &Version) -> bool {
         let held = self.find(version.dot).ok().map(|index| &self.versions[index]);
         held.is_some_and(|held| held.is_tombstone() || !version.is_tombstone())
     }
@@ -388,7 +388,7 @@ impl Siblings {
         }
         clock.merge(&theirs);
         other.versions.iter().for_each(|version| self.add(version));
-        self.stamp(&clock);
+        self.set_shared_clock(&clock);
         true
     }
 
@@ -414,7 +414,7 @@ impl Siblings {
     }
 
     /// Stores the set's shared clock in every version.
-    fn stamp(&mut self, clock: &VersionVector) {
+    fn set_shared_clock(&mut self, clock: &VersionVector) {
         let past = Context::from_vector(clock.clone());
         for version in &mut self.versions {
             if version.past != past {
@@ -434,9 +434,10 @@ const fn last_write_rank(version: &Version) -> (LastWriteRank, bool) {
 }
 
 /// Mixes two numbers into a digest. The order of calls matters.
-fn mix(digest: u64, a: u64, b: u64) -> u64 {
+fn mix(digest: u64, first: u64, second: u64) -> u64 {
     const ODD: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD1B5_4A32_D192_ED03];
-    let mut mixed = digest.rotate_left(23) ^ a.wrapping_mul(ODD[0]) ^ b.wrapping_mul(ODD[1]);
+    let mut mixed =
+        digest.rotate_left(23) ^ first.wrapping_mul(ODD[0]) ^ second.wrapping_mul(ODD[1]);
     mixed ^= mixed >> 32;
     mixed = mixed.wrapping_mul(ODD[0]);
     mixed ^ (mixed >> 29)
