@@ -62,13 +62,14 @@ impl Texts {
 
     /// Compares the texts with the translations of a language.
     pub fn gaps(&self, translations: &BTreeMap<String, String>) -> Gaps {
-        let singular = |text: &str| {
-            let category =
+        let is_plural_variant = |text: &str| {
+            let base_text =
                 CATEGORIES.iter().find_map(|category| text.strip_suffix(&format!(" [{category}]")));
-            category.is_some_and(|text| self.0.contains(text))
+            base_text.is_some_and(|base_text| self.0.contains(base_text))
         };
         let missing = self.0.iter().filter(|text| !translations.contains_key(*text));
-        let unused = translations.keys().filter(|text| !self.0.contains(*text) && !singular(text));
+        let unused =
+            translations.keys().filter(|text| !self.0.contains(*text) && !is_plural_variant(text));
         let damaged = translations.iter().filter(|(text, translation)| {
             let expected = placeholders(text);
             expected.iter().filter(|name| name.is_empty()).count()
@@ -100,8 +101,9 @@ pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, Str
 
 /// Returns the names of the placeholders in a text, without their format specifiers.
 fn placeholders(text: &str) -> Vec<&str> {
-    let inside = |after| str::split(after, ['}', ':']).next().unwrap_or_default();
-    text.split('{').skip(1).map(inside).collect()
+    let placeholder_name =
+        |after_brace| str::split(after_brace, ['}', ':']).next().unwrap_or_default();
+    text.split('{').skip(1).map(placeholder_name).collect()
 }
 
 /// Returns the texts in the built-in scenarios, gallery and lessons.
@@ -146,18 +148,18 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
         let TokenTree::Group(group) = token else { continue };
         let name = position.checked_sub(2).map(|name_position| tokens[name_position].to_string());
         let is_macro = position > 0 && tokens[position - 1].to_string() == "!";
-        let known = MACROS
+        let text_macro = MACROS
             .into_iter()
             .find(|(macro_name, _)| is_macro && name.as_deref() == Some(macro_name));
-        if let Some((_, index)) = known {
-            texts.extend(text(group.stream(), index));
+        if let Some((_, index)) = text_macro {
+            texts.extend(macro_text(group.stream(), index));
         }
         collect(group.stream(), texts);
     }
 }
 
 /// Extracts the text from a macro's input. A context after `in` is appended in square brackets.
-fn text(input: TokenStream, index: usize) -> Option<String> {
+fn macro_text(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
     let literals =
@@ -178,11 +180,11 @@ fn sources(folder: &Path) -> Vec<PathBuf> {
     let (folders, files): (Vec<_>, Vec<_>) =
         files(folder).into_iter().partition(|path| path.is_dir());
     let is_source = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "rs");
-    let inner = folders
+    let nested_sources = folders
         .iter()
         .filter(|subfolder| !subfolder.ends_with("tests"))
         .flat_map(|subfolder| sources(subfolder));
-    files.into_iter().filter(is_source).chain(inner).collect()
+    files.into_iter().filter(is_source).chain(nested_sources).collect()
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {

@@ -64,7 +64,7 @@ fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
         return html! {
             <div class="awaited" role="alert">
                 <p>{ text!("This part of the app could not be loaded.") }</p>
-                <button type="button" onclick={runtime.sends(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
+                <button type="button" onclick={runtime.send_callback(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
             </div>
         };
     }

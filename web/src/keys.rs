@@ -61,39 +61,39 @@ pub(crate) enum Group {
     /// Choosing the view.
     View,
     /// Acting on the cluster.
-    Acting,
+    Actions,
     /// Keys in stage mode. Most are the keys that a presenter's remote sends.
     Stage,
     /// Keys that act on the focused component.
-    Inside,
+    Scoped,
 }
 
 impl Group {
     /// All groups, in the order of the help.
     pub(crate) const ALL: [Self; 5] =
-        [Self::Time, Self::View, Self::Acting, Self::Stage, Self::Inside];
+        [Self::Time, Self::View, Self::Actions, Self::Stage, Self::Scoped];
 
     /// Returns the group's heading.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Time => text!("Time"),
             Self::View => text!("Views"),
-            Self::Acting => text!("Actions"),
+            Self::Actions => text!("Actions"),
             Self::Stage => text!("In stage mode"),
-            Self::Inside => text!("On the focused control"),
+            Self::Scoped => text!("On the focused control"),
         }
     }
 }
 
 /// The key bindings of a table row. Keys are named as in `KeyboardEvent.key`.
 #[derive(Clone, Copy, Debug)]
-enum Presses {
+enum Bindings {
     /// Keys that work anywhere in the app. The flag says whether Shift is held.
-    Page(&'static [(&'static str, bool, Shortcut)]),
+    Global(&'static [(&'static str, bool, Shortcut)]),
     /// Keys that work anywhere in stage mode, where they take precedence over all other keys.
     Stage(&'static [(&'static str, Shortcut)]),
     /// Keys that work only within one component.
-    Inside(KeyScope, &'static [(&'static str, Navigation)]),
+    Scoped(KeyScope, &'static [(&'static str, Navigation)]),
     /// Keys that are handled elsewhere, usually by the browser, and are listed only for the help.
     Browser,
 }
@@ -102,53 +102,58 @@ enum Presses {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Row {
     /// The keys, as printed on a keyboard.
-    pub(crate) shown: &'static [&'static str],
+    pub(crate) key_labels: &'static [&'static str],
     /// The description of the action in the help.
-    pub(crate) does: Label,
+    pub(crate) description: Label,
     /// The group of the help that lists the row.
     pub(crate) group: Group,
-    presses: Presses,
+    bindings: Bindings,
 }
 
 impl Row {
     /// Whether the row has single-key shortcuts, which the user can switch off.
-    pub(crate) const fn is_single(&self) -> bool {
-        matches!(self.presses, Presses::Page(_) | Presses::Stage(_))
+    pub(crate) const fn is_single_key(&self) -> bool {
+        matches!(self.bindings, Bindings::Global(_) | Bindings::Stage(_))
     }
 }
 
-const fn page(
+const fn global(
     group: Group,
-    shown: &'static [&'static str],
-    does: Label,
-    presses: &'static [(&'static str, bool, Shortcut)],
+    key_labels: &'static [&'static str],
+    description: Label,
+    bindings: &'static [(&'static str, bool, Shortcut)],
 ) -> Row {
-    Row { shown, does, group, presses: Presses::Page(presses) }
+    Row { key_labels, description, group, bindings: Bindings::Global(bindings) }
 }
 
 const fn stage(
-    shown: &'static [&'static str],
-    does: Label,
-    presses: &'static [(&'static str, Shortcut)],
+    key_labels: &'static [&'static str],
+    description: Label,
+    bindings: &'static [(&'static str, Shortcut)],
 ) -> Row {
-    Row { shown, does, group: Group::Stage, presses: Presses::Stage(presses) }
+    Row { key_labels, description, group: Group::Stage, bindings: Bindings::Stage(bindings) }
 }
 
-const fn inside(
+const fn scoped(
     scope: KeyScope,
-    shown: &'static [&'static str],
-    does: Label,
-    presses: &'static [(&'static str, Navigation)],
+    key_labels: &'static [&'static str],
+    description: Label,
+    bindings: &'static [(&'static str, Navigation)],
 ) -> Row {
-    Row { shown, does, group: Group::Inside, presses: Presses::Inside(scope, presses) }
+    Row {
+        key_labels,
+        description,
+        group: Group::Scoped,
+        bindings: Bindings::Scoped(scope, bindings),
+    }
 }
 
-const fn browser(shown: &'static [&'static str], does: Label) -> Row {
-    Row { shown, does, group: Group::Inside, presses: Presses::Browser }
+const fn browser(key_labels: &'static [&'static str], description: Label) -> Row {
+    Row { key_labels, description, group: Group::Scoped, bindings: Bindings::Browser }
 }
 
-const BACK: bool = false;
-const ON: bool = true;
+const BACKWARD: bool = false;
+const FORWARD: bool = true;
 const SHIFT: bool = true;
 const PLAIN: bool = false;
 
@@ -160,32 +165,33 @@ const ARROWS: &[(&str, Navigation)] = &[
     ("ArrowDown", Navigation::Down),
 ];
 /// The keys that move to the first and the last item.
-const ENDS: &[(&str, Navigation)] = &[("Home", Navigation::First), ("End", Navigation::Last)];
+const HOME_AND_END: &[(&str, Navigation)] =
+    &[("Home", Navigation::First), ("End", Navigation::Last)];
 
 /// All shortcuts, except for the keys that open views. Each view defines its own key.
 const TABLE: &[Row] = &[
-    page(
+    global(
         Group::Time,
         &["Space"],
         label!("play or pause, even if a button has the focus"),
         &[(" ", PLAIN, Shortcut::PlayOrPause)],
     ),
-    page(
+    global(
         Group::Time,
         &["\u{2190}", "\u{2192}"],
         label!("previous or next event"),
         &[
-            ("ArrowLeft", PLAIN, Shortcut::Step { forward: BACK }),
-            ("ArrowRight", PLAIN, Shortcut::Step { forward: ON }),
+            ("ArrowLeft", PLAIN, Shortcut::Step { forward: BACKWARD }),
+            ("ArrowRight", PLAIN, Shortcut::Step { forward: FORWARD }),
         ],
     ),
-    page(
+    global(
         Group::Time,
         &["."],
         label!("next event"),
-        &[(".", PLAIN, Shortcut::Step { forward: ON })],
+        &[(".", PLAIN, Shortcut::Step { forward: FORWARD })],
     ),
-    page(
+    global(
         Group::Time,
         &["PgUp", "PgDn"],
         label!(
@@ -193,26 +199,26 @@ const TABLE: &[Row] = &[
              presenter\u{2019}s remote)"
         ),
         &[
-            ("PageUp", PLAIN, Shortcut::Stride { forward: BACK }),
-            ("PageDown", PLAIN, Shortcut::Stride { forward: ON }),
+            ("PageUp", PLAIN, Shortcut::Stride { forward: BACKWARD }),
+            ("PageDown", PLAIN, Shortcut::Stride { forward: FORWARD }),
         ],
     ),
-    page(
+    global(
         Group::Time,
         &["Shift \u{2190}", "Shift \u{2192}"],
         label!("previous or next mark on the timeline"),
         &[
-            ("ArrowLeft", SHIFT, Shortcut::Mark { forward: BACK }),
-            ("ArrowRight", SHIFT, Shortcut::Mark { forward: ON }),
+            ("ArrowLeft", SHIFT, Shortcut::Mark { forward: BACKWARD }),
+            ("ArrowRight", SHIFT, Shortcut::Mark { forward: FORWARD }),
         ],
     ),
-    page(
+    global(
         Group::Time,
         &["Home", "End"],
         label!("go to the start or the end of the run"),
         &[("Home", PLAIN, Shortcut::ToStart), ("End", PLAIN, Shortcut::ToEnd)],
     ),
-    page(
+    global(
         Group::Time,
         &["\u{2212}", "+"],
         label!("slower, faster"),
@@ -224,13 +230,13 @@ const TABLE: &[Row] = &[
             ("=", SHIFT, Shortcut::Faster),
         ],
     ),
-    page(
+    global(
         Group::View,
         &["?"],
         label!("show this list of shortcuts"),
         &[("?", SHIFT, Shortcut::Help), ("?", PLAIN, Shortcut::Help)],
     ),
-    page(
+    global(
         Group::View,
         &["Z"],
         label!("open the Hash ring view, like K"),
@@ -239,7 +245,7 @@ const TABLE: &[Row] = &[
             ("Z", PLAIN, Shortcut::ShowView(ViewKind::HashRing)),
         ],
     ),
-    page(
+    global(
         Group::View,
         &["L"],
         label!("turn stage mode on or off (large text for a projector)"),
@@ -249,8 +255,8 @@ const TABLE: &[Row] = &[
             ("L", SHIFT, Shortcut::Stage),
         ],
     ),
-    page(
-        Group::Acting,
+    global(
+        Group::Actions,
         &["P", "E"],
         label!("write, read"),
         &[
@@ -260,8 +266,8 @@ const TABLE: &[Row] = &[
             ("E", PLAIN, Shortcut::Ask(Verb::Get)),
         ],
     ),
-    page(
-        Group::Acting,
+    global(
+        Group::Actions,
         &["X", "Shift X"],
         label!("partition or heal the network"),
         &[
@@ -271,9 +277,9 @@ const TABLE: &[Row] = &[
         ],
     ),
     // `shortcuts.rs` handles this key, because the table has no keys with Ctrl.
-    Row { group: Group::Acting, ..browser(&["Ctrl Z"], label!("undo the last action")) },
-    page(
-        Group::Acting,
+    Row { group: Group::Actions, ..browser(&["Ctrl Z"], label!("undo the last action")) },
+    global(
+        Group::Actions,
         &["M"],
         label!("show or hide the Mechanisms panel"),
         &[
@@ -282,8 +288,8 @@ const TABLE: &[Row] = &[
             ("M", SHIFT, Shortcut::Mechanisms),
         ],
     ),
-    page(
-        Group::Acting,
+    global(
+        Group::Actions,
         &["Esc"],
         label!("deselect all nodes"),
         &[("Escape", PLAIN, Shortcut::DeselectNodes)],
@@ -292,10 +298,10 @@ const TABLE: &[Row] = &[
         &["\u{2190}", "\u{2191}", "\u{2192}", "\u{2193}"],
         label!("previous or next step, for remotes that send arrow keys"),
         &[
-            ("ArrowLeft", Shortcut::Stride { forward: BACK }),
-            ("ArrowUp", Shortcut::Stride { forward: BACK }),
-            ("ArrowRight", Shortcut::Stride { forward: ON }),
-            ("ArrowDown", Shortcut::Stride { forward: ON }),
+            ("ArrowLeft", Shortcut::Stride { forward: BACKWARD }),
+            ("ArrowUp", Shortcut::Stride { forward: BACKWARD }),
+            ("ArrowRight", Shortcut::Stride { forward: FORWARD }),
+            ("ArrowDown", Shortcut::Stride { forward: FORWARD }),
         ],
     ),
     stage(
@@ -316,34 +322,39 @@ const TABLE: &[Row] = &[
         &["\u{2190} \u{2191} \u{2192} \u{2193}"],
         label!("change the focused slider, list or number"),
     ),
-    inside(
+    scoped(
         KeyScope::Tabs,
         &["\u{2190}", "\u{2192}"],
         label!("in tabs: previous or next tab"),
         &[("ArrowLeft", Navigation::Previous), ("ArrowRight", Navigation::Next)],
     ),
-    inside(KeyScope::Tabs, &["Home", "End"], label!("in tabs: first or last tab"), ENDS),
-    inside(
+    scoped(KeyScope::Tabs, &["Home", "End"], label!("in tabs: first or last tab"), HOME_AND_END),
+    scoped(
         KeyScope::Log,
         &["\u{2191}", "\u{2193}"],
         label!("in the event log: previous or next line"),
         &[("ArrowUp", Navigation::Previous), ("ArrowDown", Navigation::Next)],
     ),
-    inside(KeyScope::Log, &["Home", "End"], label!("in the event log: first or last line"), ENDS),
-    inside(
+    scoped(
+        KeyScope::Log,
+        &["Home", "End"],
+        label!("in the event log: first or last line"),
+        HOME_AND_END,
+    ),
+    scoped(
         KeyScope::Panel,
         &["Esc"],
         label!("close the panel, or return from a view to the ring"),
         &[("Escape", Navigation::Leave)],
     ),
     browser(&["Esc"], label!("close the dialog")),
-    inside(
+    scoped(
         KeyScope::Diagram,
         &["\u{2190}", "\u{2192}", "\u{2191}", "\u{2193}"],
         label!("in the diagram: move along a lane, along a message, or to the next lane"),
         ARROWS,
     ),
-    inside(
+    scoped(
         KeyScope::Diagram,
         &["Enter", "W", "Esc"],
         label!("in the diagram: select the operation, explain it, or deselect it"),
@@ -354,7 +365,7 @@ const TABLE: &[Row] = &[
             ("Escape", Navigation::Leave),
         ],
     ),
-    inside(
+    scoped(
         KeyScope::Diagram,
         &["[", "]", "\u{2212}", "+"],
         label!("in the diagram: scroll back or forward, and zoom in or out"),
@@ -366,7 +377,7 @@ const TABLE: &[Row] = &[
             ("=", Navigation::Wider),
         ],
     ),
-    inside(
+    scoped(
         KeyScope::Diagram,
         &["N", "F"],
         label!("in the diagram: follow the current time, or show the whole operation"),
@@ -386,32 +397,38 @@ pub(crate) fn rows(group: Group) -> impl Iterator<Item = &'static Row> {
 
 /// Finds the global shortcut for a key, or returns `None` if there is none.
 pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
-    let table = TABLE.iter().find_map(|row| match row.presses {
-        Presses::Page(presses) => presses.iter().find(|press| (press.0, press.1) == (key, shift)),
+    let binding = TABLE.iter().find_map(|row| match row.bindings {
+        Bindings::Global(bindings) => {
+            bindings.iter().find(|binding| (binding.0, binding.1) == (key, shift))
+        }
         _ => None,
     });
-    table.map(|press| press.2).or_else(|| ViewKind::from_shortcut_key(key).map(Shortcut::ShowView))
+    binding
+        .map(|binding| binding.2)
+        .or_else(|| ViewKind::from_shortcut_key(key).map(Shortcut::ShowView))
 }
 
 /// Returns the letter for a physical key code such as `KeyA`. This is needed while Alt is held, because some systems
 /// then report a different character as the key.
-pub(crate) fn letter_of(code: &str) -> Option<String> {
+pub(crate) fn letter_of_code(code: &str) -> Option<String> {
     code.strip_prefix("Key").map(str::to_ascii_lowercase)
 }
 
 /// Finds the action that a key has in stage mode only, or returns `None` if it has none.
-pub(crate) fn on_stage(key: &str) -> Option<Shortcut> {
-    TABLE.iter().find_map(|row| match row.presses {
-        Presses::Stage(presses) => presses.iter().find(|press| press.0 == key).map(|press| press.1),
+pub(crate) fn stage_shortcut(key: &str) -> Option<Shortcut> {
+    TABLE.iter().find_map(|row| match row.bindings {
+        Bindings::Stage(bindings) => {
+            bindings.iter().find(|binding| binding.0 == key).map(|binding| binding.1)
+        }
         _ => None,
     })
 }
 
 /// Finds the action of a key within a component, or returns `None` if it has none.
-pub(crate) fn within(scope: KeyScope, key: &str) -> Option<Navigation> {
-    TABLE.iter().find_map(|row| match row.presses {
-        Presses::Inside(of, presses) if of == scope => {
-            presses.iter().find(|press| press.0 == key).map(|press| press.1)
+pub(crate) fn navigation_in(scope: KeyScope, key: &str) -> Option<Navigation> {
+    TABLE.iter().find_map(|row| match row.bindings {
+        Bindings::Scoped(row_scope, bindings) if row_scope == scope => {
+            bindings.iter().find(|binding| binding.0 == key).map(|binding| binding.1)
         }
         _ => None,
     })
@@ -445,19 +462,21 @@ mod tests {
     #[test]
     fn the_help_shows_the_keys_that_work() {
         for row in TABLE {
-            let shown: BTreeSet<String> =
-                row.shown.iter().map(|shown| shown.replace("Shift ", "")).collect();
-            let handled: BTreeSet<String> = match row.presses {
-                Presses::Page(presses) => presses.iter().map(|press| printed(press.0)).collect(),
-                Presses::Inside(_, presses) => {
-                    presses.iter().map(|binding| printed(binding.0)).collect()
+            let key_labels: BTreeSet<String> =
+                row.key_labels.iter().map(|key_labels| key_labels.replace("Shift ", "")).collect();
+            let handled: BTreeSet<String> = match row.bindings {
+                Bindings::Global(bindings) => {
+                    bindings.iter().map(|binding| printed(binding.0)).collect()
                 }
-                Presses::Stage(presses) => {
-                    presses.iter().map(|binding| printed(binding.0)).collect()
+                Bindings::Scoped(_, bindings) => {
+                    bindings.iter().map(|binding| printed(binding.0)).collect()
                 }
-                Presses::Browser => continue,
+                Bindings::Stage(bindings) => {
+                    bindings.iter().map(|binding| printed(binding.0)).collect()
+                }
+                Bindings::Browser => continue,
             };
-            assert_eq!(shown, handled, "{}", row.does.english());
+            assert_eq!(key_labels, handled, "{}", row.description.english());
         }
     }
 
@@ -470,7 +489,11 @@ mod tests {
         for group in Group::ALL {
             lines.push(format!("\n## {}\n\n| Keys | Action |\n|---|---|", group.name()));
             for row in rows(group) {
-                lines.push(format!("| `{}` | {} |", row.shown.join("`, `"), row.does.english()));
+                lines.push(format!(
+                    "| `{}` | {} |",
+                    row.key_labels.join("`, `"),
+                    row.description.english()
+                ));
             }
             if group == Group::View {
                 lines.extend(ViewKind::ALL.map(|view| {
@@ -485,8 +508,8 @@ mod tests {
     fn no_key_has_two_actions() {
         let mut seen = BTreeSet::new();
         for row in TABLE {
-            if let Presses::Page(presses) = row.presses {
-                for (key, shift, shortcut) in presses {
+            if let Bindings::Global(bindings) = row.bindings {
+                for (key, shift, shortcut) in bindings {
                     assert!(seen.insert((*key, *shift)), "{key} has two actions");
                     assert_eq!(super::shortcut(key, *shift), Some(*shortcut));
                     assert!(
@@ -495,14 +518,14 @@ mod tests {
                     );
                 }
             }
-            if let Presses::Stage(presses) = row.presses {
-                for (key, shortcut) in presses {
-                    assert_eq!(on_stage(key), Some(*shortcut));
+            if let Bindings::Stage(bindings) = row.bindings {
+                for (key, shortcut) in bindings {
+                    assert_eq!(stage_shortcut(key), Some(*shortcut));
                 }
             }
-            if let Presses::Inside(scope, presses) = row.presses {
-                for (key, does) in presses {
-                    assert_eq!(within(scope, key), Some(*does));
+            if let Bindings::Scoped(scope, bindings) = row.bindings {
+                for (key, description) in bindings {
+                    assert_eq!(navigation_in(scope, key), Some(*description));
                 }
             }
         }
@@ -512,7 +535,7 @@ mod tests {
             assert_eq!(shortcut(&key.to_ascii_lowercase(), false), Some(Shortcut::ShowView(view)));
         }
         assert_eq!(shortcut("F5", false), None);
-        assert_eq!(within(KeyScope::Panel, "Home"), None);
+        assert_eq!(navigation_in(KeyScope::Panel, "Home"), None);
     }
 
     #[test]

@@ -81,14 +81,14 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
     }
     // A screen reader takes single letters for itself, and leaves those with Alt to the app. They also work if single
     // keys are switched off.
-    let letter = if event.alt_key() { keys::letter_of(&event.code()) } else { None };
+    let letter = if event.alt_key() { keys::letter_of_code(&event.code()) } else { None };
     let is_off = letter.is_none() && (event.alt_key() || !model.layout.key_settings.on);
     if is_off || event.ctrl_key() || event.meta_key() || is_taken(event, &model, led) {
         return;
     }
     let key = letter.unwrap_or_else(|| event.key());
     let on_stage =
-        if model.presentation == Presentation::Stage { keys::on_stage(&key) } else { None };
+        if model.presentation == Presentation::Stage { keys::stage_shortcut(&key) } else { None };
     let Some(shortcut) = on_stage.or_else(|| keys::shortcut(&key, event.shift_key())) else {
         return;
     };

@@ -6,14 +6,15 @@ use anyhow::{Result, ensure};
 use walrus::ModuleConfig;
 
 /// The prefix of the names that wasm-bindgen generates for imported browser functions.
-const GENERATED: &str = "__wbg_";
+const GENERATED_PREFIX: &str = "__wbg_";
 
 /// Returns the module and its script with short names.
 pub(crate) fn shorten(module: &[u8], mut script: String) -> Result<(Vec<u8>, String)> {
     let mut config = ModuleConfig::new();
     config.generate_name_section(false).generate_producers_section(false);
     let mut module = config.parse(module)?;
-    let generated = module.imports.iter_mut().filter(|import| import.name.starts_with(GENERATED));
+    let generated =
+        module.imports.iter_mut().filter(|import| import.name.starts_with(GENERATED_PREFIX));
     for (number, import) in generated.enumerate() {
         let short = format!("f{number}");
         let definition = format!(" {}: ", import.name);

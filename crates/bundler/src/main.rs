@@ -34,15 +34,15 @@ const LOADER: &str = include_str!("loader.js");
 fn main() -> Result<()> {
     let arguments: Vec<_> = std::env::args_os().skip(1).collect();
     match arguments.as_slice() {
-        [page, folder] => split(Path::new(page), Path::new(folder)),
-        [page, folder, whole] if whole == "--whole" => bind(Path::new(page), Path::new(folder)),
+        [app, folder] => split(Path::new(app), Path::new(folder)),
+        [app, folder, whole] if whole == "--whole" => bind(Path::new(app), Path::new(folder)),
         _ => bail!("usage: ringside-bundler PAGE.wasm FOLDER [--whole]"),
     }
 }
 
 /// Splits the app, and writes all parts into a folder.
-fn split(page: &Path, folder: &Path) -> Result<()> {
-    let compiled = fs::read(page).with_context(|| format!("{} can't be read", page.display()))?;
+fn split(app: &Path, folder: &Path) -> Result<()> {
+    let compiled = fs::read(app).with_context(|| format!("{} can't be read", app.display()))?;
     fs::create_dir_all(folder)?;
     let main = folder.join(MAIN).with_extension("wasm");
     let mut options = Options::new(&compiled);

@@ -11,34 +11,34 @@ use wasm_encoder::{CodeSection, FunctionSection, Module};
 use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
 
 /// The length of the byte sequences by which functions are compared.
-const SEQUENCE: usize = 8;
+const SEQUENCE_LENGTH: usize = 8;
 
 /// A sequence that occurs in this many functions or more is too common to show that they are similar.
 const MAX_FUNCTIONS_PER_SEQUENCE: usize = 200;
 
 /// The factor by which a function's influence on the order decays with each function that is placed after it.
-const FADING: f64 = 0.92;
+const DECAY: f64 = 0.92;
 
 /// Returns the same module with similar functions next to each other.
 pub(crate) fn reorder(module: &[u8]) -> Result<Vec<u8>> {
-    let mut imported = 0;
+    let mut import_count = 0;
     let mut bodies = Vec::new();
     for payload in Parser::new(0).parse_all(module) {
         match payload? {
             Payload::ImportSection(section) => {
                 for import in section.into_imports() {
-                    imported += u32::from(matches!(import?.ty, TypeRef::Func(_)));
+                    import_count += u32::from(matches!(import?.ty, TypeRef::Func(_)));
                 }
             }
             Payload::CodeSectionEntry(body) => bodies.push(body.as_bytes()),
             _ => {}
         }
     }
-    let order = by_likeness(&bodies);
-    let mut new_indices: Vec<u32> = (0..imported).collect();
+    let order = order_by_similarity(&bodies);
+    let mut new_indices: Vec<u32> = (0..import_count).collect();
     new_indices.resize(new_indices.len() + order.len(), 0);
-    for (old, new) in order.iter().zip(imported..) {
-        new_indices[imported as usize + old] = new;
+    for (old, new) in order.iter().zip(import_count..) {
+        new_indices[import_count as usize + old] = new;
     }
     let mut reordered = Module::new();
     Reordering { order, new_indices }.parse_core_module(&mut reordered, Parser::new(0), module)?;
@@ -46,35 +46,35 @@ pub(crate) fn reorder(module: &[u8]) -> Result<Vec<u8>> {
 }
 
 /// Returns the indices of the bodies in their new order.
-pub(crate) fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
+pub(crate) fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let mut occurrences: Vec<(u64, usize)> = Vec::new();
     for (index, body) in bodies.iter().enumerate() {
-        let sequences = body.array_windows::<SEQUENCE>();
+        let sequences = body.array_windows::<SEQUENCE_LENGTH>();
         occurrences.extend(sequences.map(|sequence| (u64::from_le_bytes(*sequence), index)));
     }
     occurrences.sort_unstable();
     occurrences.dedup();
     // For each body and each of its sequences, all bodies that share the sequence.
     let mut shared = vec![Vec::new(); bodies.len()];
-    for holders in occurrences.chunk_by(|one, other| one.0 == other.0) {
-        if (2..MAX_FUNCTIONS_PER_SEQUENCE).contains(&holders.len()) {
-            holders.iter().for_each(|(_, index)| shared[*index].push(holders));
+    for sharers in occurrences.chunk_by(|one, other| one.0 == other.0) {
+        if (2..MAX_FUNCTIONS_PER_SEQUENCE).contains(&sharers.len()) {
+            sharers.iter().for_each(|(_, index)| shared[*index].push(sharers));
         }
     }
     // A long body shares more sequences by chance, so its score is scaled down.
     let scales: Vec<f64> = bodies.iter().map(|body| (body.len() as f64).sqrt().recip()).collect();
-    let mut likeness = vec![0.0_f64; bodies.len()];
-    let mut left: Vec<usize> = (0..bodies.len()).collect();
+    let mut similarity = vec![0.0_f64; bodies.len()];
+    let mut remaining: Vec<usize> = (0..bodies.len()).collect();
     let mut order = Vec::new();
-    while let Some(position) =
-        (0..left.len()).max_by(|one, other| likeness[left[*one]].total_cmp(&likeness[left[*other]]))
+    while let Some(position) = (0..remaining.len())
+        .max_by(|one, other| similarity[remaining[*one]].total_cmp(&similarity[remaining[*other]]))
     {
-        let next = left.remove(position);
+        let next = remaining.remove(position);
         order.push(next);
-        left.iter().for_each(|index| likeness[*index] *= FADING);
-        for holders in &shared[next] {
-            for (_, index) in *holders {
-                likeness[*index] += scales[*index] / holders.len() as f64;
+        remaining.iter().for_each(|index| similarity[*index] *= DECAY);
+        for sharers in &shared[next] {
+            for (_, index) in *sharers {
+                similarity[*index] += scales[*index] / sharers.len() as f64;
             }
         }
     }
@@ -134,7 +134,7 @@ mod tests {
             b"read the first replica again",
             b"x 0123456789",
         ];
-        let order = by_likeness(&bodies);
+        let order = order_by_similarity(&bodies);
         let position_of = |body: usize| order.iter().position(|index| *index == body).unwrap();
         assert_eq!(position_of(0).abs_diff(position_of(3)), 1, "{order:?}");
         assert_eq!(position_of(1).abs_diff(position_of(4)), 1, "{order:?}");

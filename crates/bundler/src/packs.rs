@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::order::by_likeness;
+use crate::order::order_by_similarity;
 
 /// A pack with fewer bytes than this is merged into another pack.
-const SMALLEST_PACK: usize = 100_000;
+const MIN_PACK_BYTES: usize = 100_000;
 
 /// The parts that nearly every visit loads.
 const COMMON_PARTS: [&str; 2] = ["input", "prover"];
@@ -43,7 +43,7 @@ impl Pack {
         config.generate_name_section(false).generate_producers_section(false);
         let mut file = walrus::Module::with_config(config);
         let modules: Vec<&[u8]> = self.modules.iter().map(Vec::as_slice).collect();
-        for index in by_likeness(&modules) {
+        for index in order_by_similarity(&modules) {
             let data = modules[index].to_vec();
             file.customs.add(walrus::RawCustomSection { name: "module".to_owned(), data });
         }
@@ -55,7 +55,7 @@ impl Pack {
 pub(crate) fn merge_small(mut packs: Vec<Pack>) -> Vec<Pack> {
     loop {
         packs.sort_by_cached_key(Pack::size);
-        if packs.len() < 2 || packs[0].size() >= SMALLEST_PACK {
+        if packs.len() < 2 || packs[0].size() >= MIN_PACK_BYTES {
             return packs;
         }
         let small = packs.remove(0);

@@ -16,7 +16,7 @@ use crate::changes::Changes;
 use crate::cluster::Cluster;
 use crate::input;
 use crate::latency::{self, LatencyArguments};
-use crate::output::{print_json, print_link};
+use crate::output::{print_json, print_scenario_link};
 use crate::predict;
 use crate::problem::Problem;
 use crate::source::Source;
@@ -26,9 +26,9 @@ use crate::values;
 /// The largest N that is considered if `-n` is not given.
 const MAX_REPLICAS: u16 = 7;
 /// The maximum number of choices in the text table.
-const ROWS: usize = 20;
+const MAX_TABLE_ROWS: usize = 20;
 /// The assumed width of a terminal, in characters.
-const TERMINAL: usize = 80;
+const TERMINAL_WIDTH: usize = 80;
 
 #[derive(Args, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
@@ -41,7 +41,7 @@ pub(crate) struct Advise {
     slo: String,
 
     /// The values of N to consider, such as 3 or 1..5, in one data centre [default: 1..7, at most --nodes]
-    #[arg(short, long, value_name = "FROM..TO", value_parser = sizes, allow_negative_numbers = true)]
+    #[arg(short, long, value_name = "FROM..TO", value_parser = parse_replica_range, allow_negative_numbers = true)]
     n: Option<RangeInclusive<u16>>,
 
     /// The SLO must also be met while this many of a key's replicas are down
@@ -99,9 +99,9 @@ pub(crate) struct Advise {
 pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     let latencies = latency::read(&arguments.latency)?;
     latencies.print_notes();
-    let splittings = latencies.models.all.iter().map(|model| model.assumption.clone());
+    let assumptions = latencies.models.all.iter().map(|model| model.assumption.clone());
     let names =
-        [latencies.name.clone()].into_iter().chain(splittings).filter(|name| !name.is_empty());
+        [latencies.name.clone()].into_iter().chain(assumptions).filter(|name| !name.is_empty());
     let names: Vec<String> = names.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
@@ -116,7 +116,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
         Some(path) => format!("--{}: {}", path.replace('_', "-"), error.reason),
     })?;
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
-    let advisor = predict::run(advisor, arguments.trials, threads)?;
+    let advisor = predict::run_trials(advisor, arguments.trials, threads)?;
     let advice = advisor.advice();
     if arguments.json {
         let mut json = advice.json();
@@ -132,9 +132,9 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
         let best = advice.rows.first().filter(|row| row.meets());
         let best = best.ok_or("no choice meets the SLO, so there is nothing to run")?;
         let scenario = advisor.deployment().scenario(best);
-        print_link(scenario.map_err(|error| error.to_string())?)?;
+        print_scenario_link(scenario.map_err(|error| error.to_string())?)?;
     } else {
-        print_wrapped(&text(&advice, &names, arguments))?;
+        print_wrapped(&format_advice(&advice, &names, arguments))?;
     }
     Ok(if advice.passing_count() > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -146,10 +146,10 @@ fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
         return text.parse().map_err(|error| format!("--slo: {error}"));
     }
     let source = Source::read(text, &Changes::default())?;
-    let scenario = Scenario::from_value(source.scenario()?);
-    let scenario = scenario.map_err(|error| format!("--slo {}", source.problem(&error)))?;
-    let (slo, left_out) = AdvisorSlo::from_scenario_slo(&scenario.slo);
-    for indicator in left_out {
+    let scenario = Scenario::from_value(source.scenario_json()?);
+    let scenario = scenario.map_err(|error| format!("--slo {}", source.locate_error(&error)))?;
+    let (slo, ignored_indicators) = AdvisorSlo::from_scenario_slo(&scenario.slo);
+    for indicator in ignored_indicators {
         note(&format!(
             "{text}: {} is ignored, because it cannot be predicted",
             indicator_name(indicator)
@@ -159,7 +159,7 @@ fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
 }
 
 /// Parses a range of replica counts, such as `3` or `1..5`. Both ends are included.
-fn sizes(text: &str) -> Result<RangeInclusive<u16>, String> {
+fn parse_replica_range(text: &str) -> Result<RangeInclusive<u16>, String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let (from, to) = (values::replicas(from)?, values::replicas(to.trim_start_matches('='))?);
     if from <= to { Ok(from..=to) } else { Err(format!("{from} is above {to}")) }
@@ -175,25 +175,25 @@ const LEGEND: [&str; 3] = [
 
 /// Formats the advice as a text table, followed by details on the best choice. `names` names the latencies and the
 /// assumptions made about them.
-fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
-    let met = advice.passing_count();
+fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> String {
+    let met_count = advice.passing_count();
     let down = match advice.down {
         0 => String::new(),
         down => format!(", also with {} down", count(down, "node")),
     };
-    let asked = match advice.reads_to {
+    let read_targets = match advice.reads_to {
         ReadsTo::All => "all replicas",
         ReadsTo::Quorum => "R replicas only",
     };
-    let own = arguments
+    let coordinator_note = arguments
         .cluster
         .nodes
         .map_or("", |_| "; a coordinator that is a replica answers itself at once");
     let mut lines = vec![
-        format!("{}; reads ask {asked}{own}", names.join("; ")),
+        format!("{}; reads ask {read_targets}{coordinator_note}", names.join("; ")),
         format!("{}{down}", advice.slo),
         format!(
-            "{met} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
+            "{met_count} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
             count(advice.rows.len() as u64, "choice"),
             advice.trials,
             advice.write_every
@@ -201,11 +201,13 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
         Advice::left_out().to_owned(),
         String::new(),
     ];
-    lines.extend(table(advice));
+    lines.extend(table_lines(advice));
     lines.extend(LEGEND.map(str::to_owned));
-    let more = advice.rows.len().saturating_sub(ROWS);
-    if more > 0 {
-        lines.push(format!("and {more} more: --csv, --markdown and --json print all choices"));
+    let omitted_rows = advice.rows.len().saturating_sub(MAX_TABLE_ROWS);
+    if omitted_rows > 0 {
+        lines.push(format!(
+            "and {omitted_rows} more: --csv, --markdown and --json print all choices"
+        ));
     }
     if lines.iter().any(|line| line.starts_with(' ') && line.contains('?')) {
         lines.push(
@@ -213,39 +215,40 @@ fn text(advice: &Advice, names: &[String], arguments: &Advise) -> String {
                 .to_owned(),
         );
     }
-    let why = |row: &AdviceRow| {
+    let failure_line = |row: &AdviceRow| {
         Some(format!("{} {} {}  {}", row.facts.n, row.facts.r, row.facts.w, row.reasons().first()?))
     };
-    let against: Vec<String> = advice.rows.iter().take(ROWS).filter_map(why).collect();
-    if !against.is_empty() {
-        lines.push(format!("\nN R W  why it fails\n{}", against.join("\n")));
+    let failure_lines: Vec<String> =
+        advice.rows.iter().take(MAX_TABLE_ROWS).filter_map(failure_line).collect();
+    if !failure_lines.is_empty() {
+        lines.push(format!("\nN R W  why it fails\n{}", failure_lines.join("\n")));
     }
     if let Some(row) = advice.rows.first() {
         lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
         lines.extend(row.answers(advice, arguments.cluster.nodes));
-        lines.extend(misses(row));
+        lines.extend(describe_missed_slo(row));
     }
     lines.join("\n")
 }
 
 /// Explains why a choice misses the SLO, or returns `None` if the choice meets it.
-fn misses(row: &AdviceRow) -> Option<String> {
+fn describe_missed_slo(row: &AdviceRow) -> Option<String> {
     let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
     (!row.meets()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
 }
 
 /// Returns the lines of the table. Each column is as wide as its widest cell. The gaps between columns shrink if the
 /// table would be wider than a terminal.
-fn table(advice: &Advice) -> Vec<String> {
+fn table_lines(advice: &Advice) -> Vec<String> {
     let mut cells = advice.table();
-    cells.truncate(ROWS + 1);
+    cells.truncate(MAX_TABLE_ROWS + 1);
     let width = |column: usize| cells.iter().map(|row| row[column].len()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..cells[0].len()).map(width).collect();
-    let is_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL + 3;
+    let is_too_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL_WIDTH + 3;
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {
             // The first three columns (N, R and W) identify the choice, so they stay close together.
-            let gap = if column < 3 || is_wide { 1 } else { 2 };
+            let gap = if column < 3 || is_too_wide { 1 } else { 2 };
             format!("{cell:>width$}", width = width + gap)
         });
         cells.collect::<String>()
@@ -259,9 +262,15 @@ mod tests {
 
     #[test]
     fn a_range_of_replicas_is_read() {
-        assert_eq!(sizes("1..7"), Ok(1..=7));
-        assert_eq!([sizes("3"), sizes("2..=4")], [Ok(3..=3), Ok(2..=4)]);
-        assert_eq!(sizes("5..3"), Err("5 is above 3".to_owned()));
-        assert!(sizes("1..x").is_err_and(|error| error.starts_with("this is not a whole number")));
+        assert_eq!(parse_replica_range("1..7"), Ok(1..=7));
+        assert_eq!(
+            [parse_replica_range("3"), parse_replica_range("2..=4")],
+            [Ok(3..=3), Ok(2..=4)]
+        );
+        assert_eq!(parse_replica_range("5..3"), Err("5 is above 3".to_owned()));
+        assert!(
+            parse_replica_range("1..x")
+                .is_err_and(|error| error.starts_with("this is not a whole number"))
+        );
     }
 }

@@ -17,7 +17,7 @@ use crate::find::Find;
 use crate::grade::Grade;
 use crate::invariants::Invariants;
 use crate::latency::LatencyArguments;
-use crate::lesson::{LessonTask, Lessons};
+use crate::lesson::{LessonArguments, Lessons};
 use crate::man::ManPages;
 use crate::quorum::Quorum;
 use crate::report::Report;
@@ -31,7 +31,7 @@ use crate::version::{VERSION, WITH_FORMATS};
 #[command(name = "ringside", version = VERSION, long_version = &**WITH_FORMATS)]
 pub(crate) struct Arguments {
     #[command(subcommand)]
-    pub(crate) task: CliCommand,
+    pub(crate) command: CliCommand,
 }
 
 // `help.rs` has the group, the examples and the exit statuses of each command.
@@ -59,7 +59,7 @@ pub(crate) enum CliCommand {
     /// List the built-in lessons
     Lessons(Lessons),
     /// Check a lesson, or print its guide or handout
-    Lesson(LessonTask),
+    Lesson(LessonArguments),
     /// Grade the links that students have handed in
     Grade(Grade),
     /// Check a history against a consistency model
@@ -101,7 +101,7 @@ pub(crate) struct ChosenRun {
 
 impl ChosenRun {
     /// Returns the files that the run is read from.
-    pub(crate) fn inputs(&self) -> Vec<&Path> {
+    pub(crate) fn input_paths(&self) -> Vec<&Path> {
         let files = [Some(&self.scenario), self.workload.as_ref()];
         files.into_iter().flatten().map(Path::new).collect()
     }

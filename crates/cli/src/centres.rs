@@ -100,7 +100,7 @@ impl Centres {
 
     /// Places the replicas in the data centres, if any are given, with one more node in each, which
     /// coordinates where coordinators are no replicas.
-    pub(crate) fn place(&self, legs: Legs) -> Legs {
+    pub(crate) fn place_replicas(&self, legs: Legs) -> Legs {
         if self.replicas.is_empty() {
             return legs;
         }

@@ -5,7 +5,7 @@ use ringside_lab::sorted::SortedMap;
 use ringside_teaching::clocks::{Clocks, Relation};
 use serde::Serialize;
 
-use crate::output::{print_json, print_link};
+use crate::output::{print_json, print_scenario_link};
 use crate::problem::Problem;
 use crate::terminal::print_wrapped;
 
@@ -42,7 +42,7 @@ pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
     let clocks =
         Clocks::parse(&arguments.first, &arguments.second).map_err(|error| error.to_string())?;
     if arguments.link {
-        return print_link(clocks.scenario().map_err(|error| error.to_string())?);
+        return print_scenario_link(clocks.scenario().map_err(|error| error.to_string())?);
     }
     let (relation, merged, lamport) =
         (clocks.relation(), clocks.merged(), clocks.lamport_timestamps());

@@ -108,7 +108,7 @@ pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
         ));
     }
     let outputs = [("--out", out.as_deref()), ("--test", test.as_deref())];
-    check_apart(&outputs, &chosen.inputs())?;
+    check_apart(&outputs, &chosen.input_paths())?;
     let timescale = if *compressed { Timescale::Compressed } else { Timescale::Full };
     let store = Store::from(*store);
     let exported = rules(lab.scenario(), RulesFormat::from(*format), store, timescale);

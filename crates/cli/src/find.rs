@@ -25,16 +25,16 @@ use crate::terminal::{note, print_wrapped, warn};
 use crate::values;
 
 /// The exit status if no run meets the condition.
-const NOTHING: u8 = 1;
+const EXIT_NOT_FOUND: u8 = 1;
 
 /// The exit status if model checking cannot decide.
-const UNDECIDED: u8 = 3;
+const EXIT_UNDECIDED: u8 = 3;
 
 /// The number of journal entries that a thread examines before it checks whether it should stop.
-const SLICE: u64 = 20_000;
+const ENTRIES_PER_SLICE: u64 = 20_000;
 
 /// The maximum number of slices of the scenario's own run to examine after model checking has found nothing.
-const OWN_RUN_SLICES: u32 = 250;
+const MAX_OWN_RUN_SLICES: u32 = 250;
 
 #[derive(Args, Debug)]
 pub(crate) struct Find {
@@ -92,7 +92,7 @@ pub(crate) struct Find {
 
 /// The result of a search, as JSON.
 #[derive(Serialize)]
-struct Answer {
+struct SearchSummary {
     /// A description of the condition.
     condition: String,
     /// The number of seeds searched, up to and including the matching seed if there is one.
@@ -114,7 +114,7 @@ struct FoundRun {
 pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     let source = Source::read(&arguments.scenario, &arguments.changes)?;
     let condition = parse(&arguments.condition).map_err(|error| error.to_string())?;
-    let scenario = scenario(&source)?;
+    let scenario = read_scenario(&source)?;
     if arguments.model_check {
         return find_by_model_checking(arguments, scenario, &condition);
     }
@@ -125,30 +125,30 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
         warn("--states has no effect without --orders");
     }
     let query = Query::new(&scenario, condition, arguments.until);
-    let query = query.map_err(|error| source.problem(&error))?;
-    let from = arguments.from.unwrap_or(scenario.seed);
+    let query = query.map_err(|error| source.locate_error(&error))?;
+    let first_seed = arguments.from.unwrap_or(scenario.seed);
     let threads = arguments.threads.or_else(|| thread::available_parallelism().ok());
     let threads = threads.unwrap_or(NonZero::<usize>::MIN);
     let stop = Stop::on_signals()?;
     let seeds = u64::from(arguments.seeds);
-    let result = search(&query, from, seeds, threads, &stop);
+    let result = search(&query, first_seed, seeds, threads, &stop);
     let condition = query.condition().describe();
-    let (found, searched) = match result.map_err(|error| source.problem(&error))? {
+    let (found, searched) = match result.map_err(|error| source.locate_error(&error))? {
         SearchResult::Found(found) => {
-            let searched = found.seed.wrapping_sub(from) + 1;
+            let searched = found.seed.wrapping_sub(first_seed) + 1;
             (Some(found), searched)
         }
-        SearchResult::Nothing => (None, seeds),
+        SearchResult::NotFound => (None, seeds),
         SearchResult::Stopped(searched) => {
-            let so_far = format!("{searched} of {seeds} seeds were searched");
-            note(&format!("interrupted: {so_far}, and none had a run in which {condition}"));
+            let progress = format!("{searched} of {seeds} seeds were searched");
+            note(&format!("interrupted: {progress}, and none had a run in which {condition}"));
             return Ok(ExitCode::from(STOPPED));
         }
     };
     let is_found = found.is_some();
     if arguments.json {
-        let answer = Answer { condition, searched, found: found.map(FoundRun::from) };
-        print_json(&answer)?;
+        let summary = SearchSummary { condition, searched, found: found.map(FoundRun::from) };
+        print_json(&summary)?;
     } else if let Some(found) = found {
         let Found { seed, at, caption, .. } = &found;
         print_wrapped(&format!("seed {seed}, at {at}: {caption}\n{}", found.url_fragment()))?;
@@ -156,7 +156,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
     } else {
         note(&format!("found no run in which {condition}: {searched} seeds were searched"));
     }
-    Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(NOTHING) })
+    Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(EXIT_NOT_FOUND) })
 }
 
 /// Model checks the scenario's requests: searches every message interleaving for the condition, and prints the result.
@@ -171,7 +171,7 @@ fn find_by_model_checking(
     )?;
     let mut lab = Lab::open(scenario).map_err(|error| error.to_string())?;
     let options = &arguments.options;
-    let (tried, answer) =
+    let (checked_operations, answer) =
         match Inquiry::of_scenario(&lab, question, options.faults(), options.limits()) {
             Ok(inquiry) => {
                 let script = inquiry.script();
@@ -185,23 +185,26 @@ fn find_by_model_checking(
             Err(reason) => (String::new(), Orders::Unsupported(reason)),
         };
     let answer = match answer {
-        Orders::Never { scope, .. } if shows(&mut lab, question) => Orders::Unsupported(format!(
-            "No interleaving of {tried} shows it, but the scenario\u{2019}s own run does. Model checking left out: {}.",
-            scope.left_out.join("; ")
-        )),
+        Orders::Never { scope, .. } if own_run_shows_anomaly(&mut lab, question) => {
+            Orders::Unsupported(format!(
+                "No interleaving of {checked_operations} shows it, but the scenario\u{2019}s own run does. Model checking left out: {}.",
+                scope.left_out.join("; ")
+            ))
+        }
         other => other,
     };
     match &answer {
         _ if arguments.json => {
             let summary = ModelCheckSummary::from(&answer);
             print_json(
-                &serde_json::json!({ "condition": condition.describe(), "operations": tried, "orders": summary }),
+                &serde_json::json!({ "condition": condition.describe(), "operations": checked_operations, "orders": summary }),
             )?;
         }
         Orders::Unsupported(_) => note(&answer.describe()),
         Orders::Possible { run, .. } => {
-            let moves = run.moves.iter().map(|(_, description)| description);
-            let steps: Vec<&str> = run.start.iter().chain(moves).map(String::as_str).collect();
+            let step_descriptions = run.moves.iter().map(|(_, description)| description);
+            let steps: Vec<&str> =
+                run.start.iter().chain(step_descriptions).map(String::as_str).collect();
             print_wrapped(&format!(
                 "{}\n{}.\n{}",
                 steps.join("\n"),
@@ -212,32 +215,34 @@ fn find_by_model_checking(
         }
         Orders::Never { scope, .. } => {
             note(&format!(
-                "there is no interleaving of {tried} in which {}. {}\nThis holds only within this scope:\n{}",
+                "there is no interleaving of {checked_operations} in which {}. {}\nThis holds only within this scope:\n{}",
                 condition.describe(),
                 answer.describe(),
                 scope_lines(scope, |_| true).join("\n")
             ));
         }
         Orders::Undecided { states, .. } => {
-            let cure = if *states >= options.limits().states {
+            let suggestion = if *states >= options.limits().states {
                 "To check more states, raise --states."
             } else {
                 "More states would need too much memory."
             };
-            note(&format!("{} {cure}", answer.describe()));
+            note(&format!("{} {suggestion}", answer.describe()));
         }
     }
     Ok(ExitCode::from(
-        answer.is_possible().map_or(UNDECIDED, |is_possible| if is_possible { 0 } else { NOTHING }),
+        answer
+            .is_possible()
+            .map_or(EXIT_UNDECIDED, |is_possible| if is_possible { 0 } else { EXIT_NOT_FOUND }),
     ))
 }
 
 /// Whether the scenario's own run shows the anomaly that `question` asks about. If the run is very long, only its
 /// beginning is examined.
-fn shows(lab: &mut Lab, question: Question) -> bool {
+fn own_run_shows_anomaly(lab: &mut Lab, question: Question) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;
-    for _ in 0..OWN_RUN_SLICES {
-        if lab.advance_with(end, SLICE, &mut |_| {}) || question.is_shown_by(lab) {
+    for _ in 0..MAX_OWN_RUN_SLICES {
+        if lab.advance_with(end, ENTRIES_PER_SLICE, &mut |_| {}) || question.is_shown_by(lab) {
             break;
         }
     }
@@ -253,9 +258,9 @@ impl From<Found> for FoundRun {
 }
 
 /// Returns the scenario that the command line names. For a link, the user's commands become scheduled events.
-fn scenario(source: &Source) -> Result<Scenario, Problem> {
+fn read_scenario(source: &Source) -> Result<Scenario, Problem> {
     let Some((mut lab, moment)) = source.open_link()? else {
-        return source.checked();
+        return source.validated_scenario();
     };
     lab.advance_to(moment);
     Ok(scenario_of(&lab))
@@ -266,7 +271,7 @@ enum SearchResult {
     /// The run of the lowest seed that meets the condition.
     Found(Found),
     /// No run meets the condition.
-    Nothing,
+    NotFound,
     /// The search was interrupted after this many seeds.
     Stopped(u64),
 }
@@ -275,32 +280,32 @@ enum SearchResult {
 /// is skipped only if a lower seed has already met the condition.
 fn search(
     query: &Query,
-    from: u64,
-    seeds: u64,
+    first_seed: u64,
+    seed_count: u64,
     threads: NonZero<usize>,
     stop: &Stop,
 ) -> Result<SearchResult, ScenarioError> {
     // Seeds are identified by their offset from the first seed. The best offset is the lowest that has ended the search.
-    let (next, best) = (AtomicU64::new(0), AtomicU64::new(seeds));
-    let run = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
-        let mut run = query.begin(from.wrapping_add(offset))?;
-        while !stop.is_requested() && offset < best.load(Ordering::Relaxed) {
-            match query.advance(&mut run, SLICE)? {
+    let (next_offset, best_offset) = (AtomicU64::new(0), AtomicU64::new(seed_count));
+    let search_seed = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
+        let mut run = query.begin(first_seed.wrapping_add(offset))?;
+        while !stop.is_requested() && offset < best_offset.load(Ordering::Relaxed) {
+            match query.advance(&mut run, ENTRIES_PER_SLICE)? {
                 Progress::Searching => {}
-                over => return Ok(Some(over)),
+                result => return Ok(Some(result)),
             }
         }
         Ok(None)
     };
-    let work = |sender: &mpsc::Sender<(u64, Result<Progress, ScenarioError>)>| {
+    let run_worker = |sender: &mpsc::Sender<(u64, Result<Progress, ScenarioError>)>| {
         loop {
-            let offset = next.fetch_add(1, Ordering::Relaxed);
-            if offset >= best.load(Ordering::Relaxed) || stop.is_requested() {
+            let offset = next_offset.fetch_add(1, Ordering::Relaxed);
+            if offset >= best_offset.load(Ordering::Relaxed) || stop.is_requested() {
                 return;
             }
-            let Some(result) = run(offset).transpose() else { continue };
+            let Some(result) = search_seed(offset).transpose() else { continue };
             if matches!(result, Ok(Progress::Found(_)) | Err(_)) {
-                best.fetch_min(offset, Ordering::Relaxed);
+                best_offset.fetch_min(offset, Ordering::Relaxed);
             }
             // The receiver is gone only if the program is ending.
             if sender.send((offset, result)).is_err() {
@@ -308,19 +313,19 @@ fn search(
             }
         }
     };
-    let bar = new_bar(seeds);
-    let (mut found, mut empty) = (None, Vec::new());
+    let bar = progress_bar(seed_count);
+    let (mut found, mut offsets_without_match) = (None, Vec::new());
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
-        for _ in 0..threads.get().min(usize::try_from(seeds).unwrap_or(usize::MAX)) {
-            let (work, sender) = (&work, sender.clone());
+        for _ in 0..threads.get().min(usize::try_from(seed_count).unwrap_or(usize::MAX)) {
+            let (work, sender) = (&run_worker, sender.clone());
             scope.spawn(move || work(&sender));
         }
         drop(sender);
         for (offset, result) in receiver {
             match result {
-                Ok(Progress::NotFound | Progress::Searching) => empty.push(offset),
-                other if found.as_ref().is_none_or(|(best, _)| offset < *best) => {
+                Ok(Progress::NotFound | Progress::Searching) => offsets_without_match.push(offset),
+                other if found.as_ref().is_none_or(|(best_offset, _)| offset < *best_offset) => {
                     found = Some((offset, other));
                 }
                 _ => {}
@@ -329,18 +334,19 @@ fn search(
         }
     });
     bar.finish_and_clear();
-    let before = found.as_ref().map_or(seeds, |(offset, _)| *offset);
-    let searched = empty.iter().filter(|offset| **offset < before).count() as u64;
+    let end_offset = found.as_ref().map_or(seed_count, |(offset, _)| *offset);
+    let searched =
+        offsets_without_match.iter().filter(|offset| **offset < end_offset).count() as u64;
     match found {
-        _ if searched < before => Ok(SearchResult::Stopped(searched)),
+        _ if searched < end_offset => Ok(SearchResult::Stopped(searched)),
         Some((_, Ok(Progress::Found(found)))) => Ok(SearchResult::Found(found)),
         Some((_, Err(error))) => Err(error),
-        _ => Ok(SearchResult::Nothing),
+        _ => Ok(SearchResult::NotFound),
     }
 }
 
 /// Creates a progress bar on stderr. The bar is visible only on a terminal.
-fn new_bar(seeds: u64) -> ProgressBar {
+fn progress_bar(seeds: u64) -> ProgressBar {
     let bar = ProgressBar::new(seeds);
     match ProgressStyle::with_template("{bar:40} {pos} of {len} seeds  {eta} left") {
         Ok(style) => bar.with_style(style),

@@ -15,21 +15,21 @@ pub(crate) struct Topic {
     /// Two example command lines. A test runs the examples of all topics in one folder, in the order listed here.
     pub(crate) examples: [&'static str; 2],
     /// A description of the exit statuses other than 0 and 2, or an empty string if there are none.
-    statuses: &'static str,
+    extra_statuses: &'static str,
     /// The name of the command's manual page in `docs/`, without the extension.
-    pub(crate) page: &'static str,
+    pub(crate) manual_page: &'static str,
 }
 
 const fn topic(
     name: &'static str,
     examples: [&'static str; 2],
-    statuses: &'static str,
-    page: &'static str,
+    extra_statuses: &'static str,
+    manual_page: &'static str,
 ) -> Topic {
-    Topic { name, examples, statuses, page }
+    Topic { name, examples, extra_statuses, manual_page }
 }
 
-const STOPPED: &str = "130 if it was interrupted";
+const INTERRUPTED_STATUS: &str = "130 if it was interrupted";
 
 /// The commands, under the headings that `ringside --help` groups them by.
 const GROUPS: [(&str, &[Topic]); 5] = [
@@ -48,7 +48,7 @@ const GROUPS: [(&str, &[Topic]); 5] = [
                     "ringside run partition -r 1 -w 1",
                     "ringside run healthy --until 10s --history history.jsonl",
                 ],
-                STOPPED,
+                INTERRUPTED_STATUS,
                 "output",
             ),
             topic(
@@ -72,7 +72,7 @@ const GROUPS: [(&str, &[Topic]); 5] = [
                     "ringside sweep partition --vary cluster.r=1..3 --seeds 2",
                     "ringside sweep partition --seeds 4 --shard 1/2 --out part-1.jsonl",
                 ],
-                STOPPED,
+                INTERRUPTED_STATUS,
                 "sweeps",
             ),
             topic(
@@ -219,10 +219,13 @@ const LITERAL: Style = Style::new().bold();
 
 impl Topic {
     /// Describes all exit statuses of the command.
-    pub(crate) fn statuses(&self) -> String {
-        let others =
-            if self.statuses.is_empty() { String::new() } else { format!("; {}", self.statuses) };
-        format!("0 on success; 2 for a bad option or file{others}.")
+    pub(crate) fn describe_statuses(&self) -> String {
+        let extra_statuses = if self.extra_statuses.is_empty() {
+            String::new()
+        } else {
+            format!("; {}", self.extra_statuses)
+        };
+        format!("0 on success; 2 for a bad option or file{extra_statuses}.")
     }
 }
 
@@ -234,28 +237,29 @@ pub(crate) fn topics() -> impl Iterator<Item = &'static Topic> {
 /// Builds the clap command with its complete help.
 pub(crate) fn command() -> Command {
     let mut command = Arguments::command().max_term_width(WIDEST);
-    let mut list = String::new();
+    let mut command_list = String::new();
     for (group, topics) in GROUPS {
-        _ = writeln!(list, "{HEADING}{group}:{HEADING:#}");
+        _ = writeln!(command_list, "{HEADING}{group}:{HEADING:#}");
         for Topic { name, .. } in topics {
             let about = command.find_subcommand(name).and_then(Command::get_about);
             let about = about.expect("each topic is a command with a summary");
-            _ = writeln!(list, "  {LITERAL}{name:12}{LITERAL:#} {about}");
+            _ = writeln!(command_list, "  {LITERAL}{name:12}{LITERAL:#} {about}");
         }
-        list.push('\n');
+        command_list.push('\n');
     }
     for topic in topics() {
-        command = command.mut_subcommand(topic.name, |own| own.after_help(after_options(topic)));
+        command = command
+            .mut_subcommand(topic.name, |subcommand| subcommand.after_help(help_footer(topic)));
     }
     command
         .help_template(format!(
-            "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{list}{HEADING}Options:{HEADING:#}\n{{options}}{{after-help}}"
+            "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{command_list}{HEADING}Options:{HEADING:#}\n{{options}}{{after-help}}"
         ))
         .after_help("Start with `ringside tell partition`. `ringside help COMMAND` explains a command, and docs/ has the manual.")
 }
 
 /// Returns the help text that follows a command's options: examples, exit statuses and the manual page.
-fn after_options(topic: &Topic) -> String {
+fn help_footer(topic: &Topic) -> String {
     let mut text = String::new();
     if topic.name == "find" {
         _ = writeln!(text, "{HEADING}Conditions:{HEADING:#}\n  {}\n", condition_names().join(", "));
@@ -264,8 +268,8 @@ fn after_options(topic: &Topic) -> String {
     _ = write!(
         text,
         "{HEADING}Examples:{HEADING:#}\n  {first}\n  {second}\n\n{HEADING}Exit status:{HEADING:#}\n  {}\n\nManual: docs/{}.md",
-        topic.statuses(),
-        topic.page
+        topic.describe_statuses(),
+        topic.manual_page
     );
     text
 }

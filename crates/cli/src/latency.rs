@@ -34,11 +34,11 @@ pub(crate) struct LatencyArguments {
 pub(crate) struct LatencyOptions {
     /// The file format, if auto-detection is ambiguous: hdr, nodetool, prometheus, ycsb, json, delays, percentiles or
     /// operations
-    #[arg(help_heading = "Latency files", long, value_parser = format)]
+    #[arg(help_heading = "Latency files", long, value_parser = parse_format)]
     format: Option<Format>,
 
     /// The unit of the times, if the file does not name it: ns, us, ms or s
-    #[arg(help_heading = "Latency files", long, value_parser = unit)]
+    #[arg(help_heading = "Latency files", long, value_parser = parse_unit)]
     pub(crate) unit: Option<Unit>,
 
     /// Read only the series with this name or part of a name; repeat it for one result per data centre
@@ -50,7 +50,7 @@ pub(crate) struct LatencyOptions {
     column: Option<String>,
 
     /// Read only these seconds of a log, such as 60..120 or 60..
-    #[arg(help_heading = "Latency files", long, value_name = "FROM..TO", value_parser = interval)]
+    #[arg(help_heading = "Latency files", long, value_name = "FROM..TO", value_parser = parse_interval)]
     pub(crate) interval: Option<Interval>,
 
     /// The round-trip time between two nodes, such as 0.5ms
@@ -74,8 +74,8 @@ pub(crate) struct LatencyOptions {
 
 impl LatencyOptions {
     /// Lists the flags that were given on the command line.
-    pub(crate) fn given(&self) -> Vec<&'static str> {
-        let all = [
+    pub(crate) fn given_flags(&self) -> Vec<&'static str> {
+        let flags = [
             ("--format", self.format.is_some()),
             ("--unit", self.unit.is_some()),
             ("--tag", !self.tag.is_empty()),
@@ -86,7 +86,7 @@ impl LatencyOptions {
             ("--measured-level", self.measured_level.is_some()),
             ("--reads-to", self.reads_to.is_some()),
         ];
-        all.into_iter().filter(|(_, is_given)| *is_given).map(|(option, _)| option).collect()
+        flags.into_iter().filter(|(_, is_given)| *is_given).map(|(option, _)| option).collect()
     }
 }
 
@@ -107,7 +107,7 @@ pub(crate) struct Interval {
 }
 
 /// The latencies that a command was given.
-pub(crate) struct Chosen {
+pub(crate) struct ChosenLatencies {
     /// The name of the preset, or the names of the files.
     pub(crate) name: String,
     /// The delays of the four message legs (W, A, R and S), with one model for each assumption that the files allow.
@@ -118,7 +118,7 @@ pub(crate) struct Chosen {
     unused_options: Vec<&'static str>,
 }
 
-impl Chosen {
+impl ChosenLatencies {
     /// Prints the warnings and notes to stderr.
     pub(crate) fn print_notes(&self) {
         for option in &self.unused_options {
@@ -130,7 +130,7 @@ impl Chosen {
     }
 
     /// Prefixes the assumption of each model with the data centre's tag.
-    fn of_centre(mut self, tag: &str) -> Self {
+    fn tagged_with_centre(mut self, tag: &str) -> Self {
         for assumption in self.models.all.iter_mut().map(|model| &mut model.assumption) {
             *assumption =
                 if assumption.is_empty() { tag.to_owned() } else { format!("{tag}, {assumption}") };
@@ -139,7 +139,7 @@ impl Chosen {
     }
 
     /// Adds the latencies of another data centre.
-    fn and(mut self, other: Self) -> Self {
+    fn merge(mut self, other: Self) -> Self {
         self.models.all.extend(other.models.all);
         for note in other.notes {
             if !self.notes.contains(&note) {
@@ -155,32 +155,33 @@ impl Chosen {
 /// # Errors
 ///
 /// Returns an error that names the invalid file and line, or the missing option.
-pub(crate) fn read(arguments: &LatencyArguments) -> Result<Chosen, Problem> {
+pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies, Problem> {
     let (first, others) = match &arguments.options.tag[..] {
         [] => return read_tag(arguments, None),
         [tag] => return read_tag(arguments, Some(tag)),
         [first, others @ ..] => (first, others),
     };
-    let of = |tag: &String| read_tag(arguments, Some(tag)).map(|chosen| chosen.of_centre(tag));
-    others.iter().try_fold(of(first)?, |chosen, tag| Ok(chosen.and(of(tag)?)))
+    let read_centre =
+        |tag: &String| read_tag(arguments, Some(tag)).map(|chosen| chosen.tagged_with_centre(tag));
+    others.iter().try_fold(read_centre(first)?, |chosen, tag| Ok(chosen.merge(read_centre(tag)?)))
 }
 
 /// Reads the series with this tag, or all series if `tag` is `None`.
-fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, Problem> {
+fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies, Problem> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
     let reads_to = options.reads_to.map(|reads_to| match reads_to {
         ReadsTo::All => pbs::ReadsTo::All,
         ReadsTo::Quorum => pbs::ReadsTo::Quorum,
     });
-    if let [only] = &latency[..]
-        && let Ok(preset) = only.parse::<Preset>()
+    if let [only_name] = &latency[..]
+        && let Ok(preset) = only_name.parse::<Preset>()
     {
         let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
-        let mut unused_options = options.given();
+        let mut unused_options = options.given_flags();
         unused_options.retain(|option| *option != "--reads-to");
         let name = preset.name().to_owned();
-        return Ok(Chosen { name, models, notes: Vec::new(), unused_options });
+        return Ok(ChosenLatencies { name, models, notes: Vec::new(), unused_options });
     }
     let mut joined: Option<Latencies> = None;
     let mut notes = Vec::new();
@@ -190,8 +191,8 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
             notes.push(format!("{file}: {}", latencies.summary));
         }
         joined = Some(match joined {
-            Some(before) => {
-                before.join(latencies).map_err(|error| format!("--latency {file}: {error}"))?
+            Some(previous) => {
+                previous.join(latencies).map_err(|error| format!("--latency {file}: {error}"))?
             }
             None => latencies,
         });
@@ -203,27 +204,28 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chosen, P
         level: options.measured_level,
         reads_to,
     };
-    let models = latencies.models(&setup).map_err(|error| refusal(&name, &error))?;
-    let with_option = |Note { message: text, setting, .. }: &Note| match setting {
-        Some(setting) => format!("{name}: {text} ({})", option(*setting)),
+    let models = latencies.models(&setup).map_err(|error| describe_refusal(&name, &error))?;
+    let format_note = |Note { message: text, setting, .. }: &Note| match setting {
+        Some(setting) => format!("{name}: {text} ({})", flag_name(*setting)),
         None => format!("{name}: {text}"),
     };
-    notes.extend(latencies.notes.iter().chain(&models.notes).map(with_option));
+    notes.extend(latencies.notes.iter().chain(&models.notes).map(format_note));
     if matches!(latencies.content, LatencyData::Legs(_)) {
         let given = [
             (Setting::RoundTrip, setup.rtt.is_some()),
             (Setting::MeasuredAt, setup.measured_at.is_some()),
             (Setting::Level, setup.level.is_some()),
         ];
-        let unused = given.into_iter().filter(|entry| entry.1).map(|entry| option(entry.0));
-        notes.extend(unused.map(|flag| {
+        let unused_flags =
+            given.into_iter().filter(|entry| entry.1).map(|entry| flag_name(entry.0));
+        notes.extend(unused_flags.map(|flag| {
             format!("{name}: {flag} is ignored, because the delays are already one-way")
         }));
     }
-    Ok(Chosen { name, models, notes, unused_options: Vec::new() })
+    Ok(ChosenLatencies { name, models, notes, unused_options: Vec::new() })
 }
 
-const fn option(setting: Setting) -> &'static str {
+const fn flag_name(setting: Setting) -> &'static str {
     match setting {
         Setting::Format => "--format",
         Setting::Unit => "--unit",
@@ -237,15 +239,15 @@ const fn option(setting: Setting) -> &'static str {
 }
 
 /// Explains why a file was refused, and names the option that would fix the problem.
-fn refusal(name: &str, error: &LatencyFileError) -> Problem {
+fn describe_refusal(name: &str, error: &LatencyFileError) -> Problem {
     let Some(setting) = error.setting else { return format!("--latency {name}: {error}") };
-    let values = match setting {
+    let suggested_values = match setting {
         Setting::Format => format!(" {}", error.choices.join(" or ")),
         Setting::Unit => " ns, us, ms or s".to_owned(),
         Setting::RoundTrip => ", such as --rtt 0.5ms".to_owned(),
         _ => String::new(),
     };
-    format!("--latency {name}: {error}: add {}{values}", option(setting))
+    format!("--latency {name}: {error}: add {}{suggested_values}", flag_name(setting))
 }
 
 /// Reads a built-in scenario, a file or the standard input.
@@ -261,11 +263,11 @@ fn read_file(
             input::read_bytes(path).map_err(|problem| format!("--latency {problem}"))?
         }
         None => {
-            let unknown = name.parse::<Preset>().map_or_else(
+            let preset_error = name.parse::<Preset>().map_or_else(
                 |error| error.to_string(),
                 |preset| format!("the preset {preset} cannot be combined with a file"),
             );
-            return Err(format!("--latency {name}: there is no such file; {unknown}"));
+            return Err(format!("--latency {name}: there is no such file; {preset_error}"));
         }
     };
     let interval = options.interval.unwrap_or(Interval { from_s: None, to_s: None });
@@ -278,10 +280,10 @@ fn read_file(
         from_s,
         to_s,
     };
-    latencies::read(name, &bytes, &options).map_err(|error| refusal(name, &error))
+    latencies::read(name, &bytes, &options).map_err(|error| describe_refusal(name, &error))
 }
 
-fn format(text: &str) -> Result<Format, String> {
+fn parse_format(text: &str) -> Result<Format, String> {
     Format::find(text.trim())
         .ok_or_else(|| format!("the formats are {}", Format::ALL.map(Format::id).join(", ")))
 }
@@ -291,13 +293,13 @@ fn parse_measured_at(text: &str) -> Result<MeasurementPoint, String> {
         .ok_or_else(|| "the choices are client, coordinator and replica".to_owned())
 }
 
-fn unit(text: &str) -> Result<Unit, String> {
+fn parse_unit(text: &str) -> Result<Unit, String> {
     Unit::find(text.trim()).ok_or_else(|| "the units are ns, us, ms and s".to_owned())
 }
 
-fn interval(text: &str) -> Result<Interval, String> {
+fn parse_interval(text: &str) -> Result<Interval, String> {
     let (from, to) = text.split_once("..").ok_or("write it as 60..120")?;
-    let seconds = |text: &str| match text.trim() {
+    let parse_seconds = |text: &str| match text.trim() {
         "" => Ok(None),
         text => {
             let seconds =
@@ -305,7 +307,7 @@ fn interval(text: &str) -> Result<Interval, String> {
             seconds.map(Some).ok_or_else(|| format!("{text:?} is not a number of seconds"))
         }
     };
-    let (from_s, to_s) = (seconds(from)?, seconds(to)?);
+    let (from_s, to_s) = (parse_seconds(from)?, parse_seconds(to)?);
     match (from_s, to_s) {
         (Some(from_s), Some(to_s)) if from_s >= to_s => {
             Err("the range ends before it begins".to_owned())
@@ -321,15 +323,15 @@ mod tests {
     #[test]
     fn an_interval_may_have_one_end() {
         let both = Interval { from_s: Some(60.0), to_s: Some(90.5) };
-        assert_eq!(interval("60..90.5"), Ok(both));
-        assert_eq!(interval("60.."), Ok(Interval { to_s: None, ..both }));
+        assert_eq!(parse_interval("60..90.5"), Ok(both));
+        assert_eq!(parse_interval("60.."), Ok(Interval { to_s: None, ..both }));
         for (text, expected) in [
             ("60", "write it as 60..120"),
             ("a..2", "\"a\" is not a number of seconds"),
             ("-1..2", "\"-1\" is not a number"),
             ("3..2", "the range ends before it begins"),
         ] {
-            let error = interval(text).expect_err(text);
+            let error = parse_interval(text).expect_err(text);
             assert!(error.starts_with(expected), "{error}");
         }
     }

@@ -57,7 +57,7 @@ const BAD_INPUT: u8 = 2;
 const LICENCES: &str = include_str!("../../../static/licences.txt");
 
 fn main() -> ExitCode {
-    let done = match parse().task {
+    let done = match parse().command {
         CliCommand::Run(arguments) => run::run(&arguments),
         CliCommand::Scenarios(arguments) => scenarios::list(&arguments).map(|()| ExitCode::SUCCESS),
         CliCommand::Tell(arguments) => tell::tell(&arguments),
@@ -97,8 +97,10 @@ fn parse() -> Arguments {
     let parsed =
         help::command().try_get_matches().and_then(|matches| Arguments::from_arg_matches(&matches));
     parsed.unwrap_or_else(|error| {
-        let arguments: Vec<String> =
-            std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+        let arguments: Vec<String> = std::env::args_os()
+            .skip(1)
+            .map(|argument| argument.to_string_lossy().into_owned())
+            .collect();
         if let Some(hint) =
             help::hint(&arguments).filter(|_| error.kind() == ErrorKind::InvalidSubcommand)
         {

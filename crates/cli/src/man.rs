@@ -45,9 +45,11 @@ fn page(command: &Command, topic: Option<&Topic>) -> io::Result<String> {
         for example in topic.examples {
             more.text([roman(example)]);
         }
-        more.control("fi", []).control("SH", ["EXIT STATUS"]).text([roman(topic.statuses())]);
+        more.control("fi", [])
+            .control("SH", ["EXIT STATUS"])
+            .text([roman(topic.describe_statuses())]);
         more.control("SH", ["SEE ALSO"])
-            .text([roman(format!("ringside(1), docs/{}.md", topic.page))]);
+            .text([roman(format!("ringside(1), docs/{}.md", topic.manual_page))]);
     }
     Ok(format!("{}{}", String::from_utf8_lossy(&page), more.to_roff()))
 }

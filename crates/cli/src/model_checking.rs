@@ -31,13 +31,13 @@ pub(crate) struct ModelCheckOptions {
     timeouts: u8,
 
     /// Give up on a question after this many states
-    #[arg(long, default_value_t = STATES, value_name = "N", value_parser = values::count)]
+    #[arg(long, default_value_t = DEFAULT_MAX_STATES, value_name = "N", value_parser = values::count)]
     #[arg(allow_negative_numbers = true)]
     states: u32,
 }
 
 /// The default limit on states. Three replicas with the default settings need fewer.
-const STATES: u32 = 300_000;
+const DEFAULT_MAX_STATES: u32 = 300_000;
 
 /// An answer, as JSON.
 #[derive(Serialize)]
@@ -70,7 +70,7 @@ impl ModelCheckOptions {
 
     /// Whether `--states` has another value than its default.
     pub(crate) const fn has_limit(&self) -> bool {
-        self.states != STATES
+        self.states != DEFAULT_MAX_STATES
     }
 
     pub(crate) fn limits(&self) -> Limits {

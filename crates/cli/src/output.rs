@@ -30,13 +30,13 @@ struct RunSummary<'a> {
     #[serde(flatten)]
     measured: Measured,
     slo: SloOutput,
-    refused: Vec<Refused<'a>>,
+    refused: Vec<RefusedCommand<'a>>,
     requests: Vec<AnswerJson<'a>>,
 }
 
 /// A scheduled command that was refused.
 #[derive(Serialize)]
-struct Refused<'a> {
+struct RefusedCommand<'a> {
     at_ms: f64,
     command: &'a str,
     reason: &'a str,
@@ -84,7 +84,7 @@ impl From<SloStatus> for SloWindowOutput {
 }
 
 /// Prints a link that opens the run in the app at its current time.
-pub(crate) fn link(lab: &mut Lab) -> Result<(), Problem> {
+pub(crate) fn print_run_link(lab: &mut Lab) -> Result<(), Problem> {
     print(&format!("#{}", lab.link()))?;
     explain_link();
     Ok(())
@@ -96,12 +96,12 @@ pub(crate) fn explain_link() {
 }
 
 /// Prints a link that opens a scenario in the app at its start.
-pub(crate) fn print_link(scenario: Scenario) -> Result<(), Problem> {
-    link(&mut Lab::open(scenario).map_err(|error| error.to_string())?)
+pub(crate) fn print_scenario_link(scenario: Scenario) -> Result<(), Problem> {
+    print_run_link(&mut Lab::open(scenario).map_err(|error| error.to_string())?)
 }
 
 /// Prints the run as one JSON object.
-pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
+pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
     let summary = RunSummary {
         title: &lab.scenario().title,
         seed: lab.scenario().seed,
@@ -118,7 +118,11 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
         refused: lab
             .refusals()
             .iter()
-            .map(|Refusal { at, command, reason }| Refused { at_ms: at.as_ms(), command, reason })
+            .map(|Refusal { at, command, reason }| RefusedCommand {
+                at_ms: at.as_ms(),
+                command,
+                reason,
+            })
             .collect(),
         requests: answers.iter().map(AnswerJson::of).collect(),
     };
@@ -136,16 +140,16 @@ pub(crate) fn json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
 
 /// Prints the run as text. For a typed example without a workload, only the answers to its requests are printed. Any
 /// other run also gets a section for each active mechanism, and percentiles and SLOs if it has a workload.
-pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
+pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
     let answers = recorder.answers(lab);
     let has_workload = recorder.has_workload() || lab.workload().on;
-    let listed = match &lab.scenario().example {
+    let answer_lines = match &lab.scenario().example {
         Some(example) => answers::with_lines(&example.text, &answers),
         None => answers::with_times(&answers),
     };
     if lab.scenario().example.is_some() && !has_workload {
-        note_refusals(lab);
-        return print_wrapped(&format!("{}\n\n{}", lab.scenario().title, listed.join("\n")));
+        warn_of_refusals(lab);
+        return print_wrapped(&format!("{}\n\n{}", lab.scenario().title, answer_lines.join("\n")));
     }
     let report = lab.summary().report();
     let ring = lab.ring_report();
@@ -161,9 +165,9 @@ pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
             ring.nodes, ring.tokens, ring.balance
         ),
     ];
-    if !listed.is_empty() {
+    if !answer_lines.is_empty() {
         lines.extend([String::new(), "requests".to_owned()]);
-        lines.extend(listed);
+        lines.extend(answer_lines);
     }
     if has_workload {
         lines.extend([
@@ -172,13 +176,13 @@ pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
                 "{:<12} {:>8} {:>8} {:>11} {:>11} {:>11}",
                 "operations", "ok", "failed", "p50 ms", "p99 ms", "p99.9 ms"
             ),
-            operations("reads", &report.reads),
-            operations("writes", &report.writes),
+            operations_line("reads", &report.reads),
+            operations_line("writes", &report.writes),
         ]);
-        lines.extend(staleness(lab));
-        lines.extend(anomalies(lab));
+        lines.extend(staleness_lines(lab));
+        lines.extend(anomaly_lines(lab));
         lines.extend(slo_lines(lab));
-    } else if let anomalies = anomalies(lab)
+    } else if let anomalies = anomaly_lines(lab)
         && !anomalies.is_empty()
     {
         lines.push(String::new());
@@ -202,24 +206,26 @@ pub(crate) fn table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
     }
     if !lab.refusals().is_empty() {
         lines.extend([String::new(), "scheduled commands that were refused".to_owned()]);
-        lines.extend(lab.refusals().iter().map(|refusal| format!("  {}", describe(refusal))));
+        lines.extend(
+            lab.refusals().iter().map(|refusal| format!("  {}", describe_refusal(refusal))),
+        );
     }
     print_wrapped(&lines.join("\n"))
 }
 
-fn describe(Refusal { at, command, reason }: &Refusal) -> String {
+fn describe_refusal(Refusal { at, command, reason }: &Refusal) -> String {
     format!("{at}: {command}: {reason}")
 }
 
 /// Prints a warning for each scheduled command that was refused. Use this if the output does not list them.
-pub(crate) fn note_refusals(lab: &Lab) {
+pub(crate) fn warn_of_refusals(lab: &Lab) {
     for refusal in lab.refusals() {
-        warn(&format!("refused at {}", describe(refusal)));
+        warn(&format!("refused at {}", describe_refusal(refusal)));
     }
 }
 
 /// Returns the lines about staleness, convergence and lost updates.
-fn staleness(lab: &Lab) -> Vec<String> {
+fn staleness_lines(lab: &Lab) -> Vec<String> {
     let measured = lab.measured();
     let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
     let Measured { staleness, convergence_ms: convergence, debt: backlog, .. } = &measured;
@@ -260,49 +266,49 @@ fn staleness(lab: &Lab) -> Vec<String> {
     let Updates { ok, lost, siblings } = lab.updates();
     if ok > 0 {
         let at_least = if lost > 0 { "at least " } else { "" };
-        let of = format!("{at_least}{lost} of {ok} lost");
-        let beside =
+        let lost_text = format!("{at_least}{lost} of {ok} lost");
+        let siblings_text =
             if siblings > 0 { format!("  {siblings} became siblings") } else { String::new() };
-        lines.push(format!("{:<12} {of:>20}{beside}", "updates"));
+        lines.push(format!("{:<12} {lost_text:>20}{siblings_text}", "updates"));
     }
     lines
 }
 
 /// Returns a line with the count of each kind of anomaly that occurred, other than stale reads.
-fn anomalies(lab: &Lab) -> Vec<String> {
+fn anomaly_lines(lab: &Lab) -> Vec<String> {
     let Measured { convergence_ms: convergence, sessions, conflicts, .. } = lab.measured();
-    let broken = [
+    let counts = [
         ("reads that went back in time", sessions.monotonic_reads),
         ("reads that missed their client's own write", sessions.read_your_writes),
         ("reads that returned siblings", conflicts.reads),
         ("acknowledged writes that were lost", convergence.lost),
     ];
-    broken
+    counts
         .iter()
         .filter(|(_, count)| *count > 0)
-        .map(|(what, count)| format!("{what:<40} {count:>8}"))
+        .map(|(label, count)| format!("{label:<40} {count:>8}"))
         .collect()
 }
 
 /// Returns the lines about the SLOs. A run that is shorter than the full window is too short to evaluate on that
 /// window, so the compressed window is used.
 fn slo_lines(lab: &Lab) -> Vec<String> {
-    let full = lab.slo_status(Timescale::Full);
-    let is_short = lab.now().as_ms() < full.window_ms;
-    let slo_status = if is_short { lab.slo_status(Timescale::Compressed) } else { full };
+    let full_status = lab.slo_status(Timescale::Full);
+    let is_short = lab.now().as_ms() < full_status.window_ms;
+    let slo_status = if is_short { lab.slo_status(Timescale::Compressed) } else { full_status };
     let window = Duration::from_ms(slo_status.window_ms as u64);
     let title = format!("SLOs over {window}");
     let mut lines = vec![
         String::new(),
         format!("{title:<28} {:>11} {:>11} {:>11}  alert", "value", "target", "budget left"),
     ];
-    for standing in &slo_status.objectives {
-        let indicator = standing.objective.indicator;
-        let show = |value: Option<f64>| {
+    for status in &slo_status.objectives {
+        let indicator = status.objective.indicator;
+        let format_value = |value: Option<f64>| {
             value.map_or("-".to_owned(), |value| indicator_value(indicator, value))
         };
-        let left = standing.budget_left.filter(|_| !standing.has_few_reads());
-        let budget = match left {
+        let budget_left = status.budget_left.filter(|_| !status.has_few_reads());
+        let budget = match budget_left {
             None => "-".to_owned(),
             Some(..0.0) => coloured("   exceeded", false),
             Some(share) => format!("{}%", fixed(100.0 * share, 0)),
@@ -310,23 +316,25 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         lines.push(format!(
             "{:<28} {:>11} {:>11} {budget:>11}  {}",
             indicator_name(indicator),
-            show(standing.value),
-            indicator_value(indicator, standing.objective.target),
-            standing_name(standing.standing())
+            format_value(status.value),
+            indicator_value(indicator, status.objective.target),
+            standing_name(status.standing())
         ));
     }
     if is_short {
-        let full = Duration::from_ms((slo_status.window_ms * slo_status.compression) as u64);
-        lines.push(format!("The run is short, so the window of {full} is compressed to {window}."));
+        let full_window = Duration::from_ms((slo_status.window_ms * slo_status.compression) as u64);
+        lines.push(format!(
+            "The run is short, so the window of {full_window} is compressed to {window}."
+        ));
     }
     lines
 }
 
-fn operations(name: &str, operations: &OperationReport) -> String {
+fn operations_line(name: &str, operations_line: &OperationReport) -> String {
     let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
-    let latency = &operations.latency_ms;
+    let latency = &operations_line.latency_ms;
     let [p50, p99, p99_9] = [ms(latency.p50), ms(latency.p99), ms(latency.p99_9)];
-    let (ok, failed) = (operations.ok, operations.failed);
+    let (ok, failed) = (operations_line.ok, operations_line.failed);
     format!("{name:<12} {ok:>8} {failed:>8} {p50:>11} {p99:>11} {p99_9:>11}")
 }
 

@@ -15,7 +15,7 @@ use crate::changes::apply_settings;
 use crate::cluster::Cluster;
 use crate::latency::{self, LatencyArguments, LatencyOptions};
 use crate::model_checking::{self, ModelCheckOptions};
-use crate::output::{print_json, print_link};
+use crate::output::{print_json, print_scenario_link};
 use crate::problem::Problem;
 use crate::terminal::{print_wrapped, warn};
 use crate::{values, warnings};
@@ -42,7 +42,7 @@ pub(crate) struct Quorum {
     latency: Vec<String>,
 
     #[command(flatten)]
-    options: LatencyOptions,
+    latency_options: LatencyOptions,
 
     #[command(flatten)]
     cluster: Cluster,
@@ -92,19 +92,19 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     arguments.cluster.check(n)?;
     if arguments.link {
         let base = facts.scenario().map_err(|error| error.to_string())?;
-        let scenario = changed(&base, &arguments.settings)?;
+        let scenario = with_settings(&base, &arguments.settings)?;
         warnings::of_settings(&scenario, &arguments.settings)
             .iter()
             .for_each(|warning| warn(warning));
-        return print_link(scenario);
+        return print_scenario_link(scenario);
     }
-    let chances = p_stale(&facts, arguments)?;
+    let chances = stale_chances(&facts, arguments)?;
     let p_stale = chances.iter().copied().reduce(f64::max);
     let p_stale_least = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
-    let scenario = checked_scenario(&facts, arguments)?;
+    let scenario = scenario_for_model_checking(&facts, arguments)?;
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
-    let answers =
-        setting(scenario, arguments)?.map(|setting| arguments.model_check.answers(&setting));
+    let answers = model_check_setting(scenario, arguments)?
+        .map(|setting| arguments.model_check.answers(&setting));
     if arguments.json {
         let (model_check, model_check_refusal) =
             (answers.as_deref().ok().map(model_checking::summaries), answers.err());
@@ -117,7 +117,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
         });
     }
     let QuorumFacts { overlap, reads_survive, writes_survive, p_miss, writes_overlap, .. } = facts;
-    let meets = match u32::try_from(overlap) {
+    let overlap_text = match u32::try_from(overlap) {
         Ok(1..) if is_sloppy => {
             "not always: during a partition, fallbacks answer for replicas".to_owned()
         }
@@ -127,7 +127,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     let mut lines = vec![
         format!("N = {n}, R = {r}, W = {w}: R + W - N = {overlap}"),
         String::new(),
-        format!("reads overlap writes         {meets}"),
+        format!("reads overlap writes         {overlap_text}"),
         format!(
             "two writes overlap           {}",
             if writes_overlap && !is_sloppy { "always" } else { "not always" }
@@ -140,9 +140,12 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
         ),
     ];
     lines.extend(p_stale.map(|max_chance| {
-        let least = p_stale_least
+        let range_start = p_stale_least
             .map_or_else(String::new, |min_chance| format!("{} to ", percent(min_chance)));
-        format!("stale right after the write  {least}{} with these delays", percent(max_chance))
+        format!(
+            "stale right after the write  {range_start}{} with these delays",
+            percent(max_chance)
+        )
     }));
     lines.push(String::new());
     match answers {
@@ -156,10 +159,10 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
 }
 
 /// Returns a copy of a scenario with the changes of `--set` applied.
-fn changed(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
-    let mut file = serde_json::to_value(base).map_err(|error| error.to_string())?;
-    apply_settings(&mut file, settings)?;
-    let scenario = Scenario::from_value(file).map_err(|error| format!("--set: {error}"))?;
+fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
+    let mut json = serde_json::to_value(base).map_err(|error| error.to_string())?;
+    apply_settings(&mut json, settings)?;
+    let scenario = Scenario::from_value(json).map_err(|error| format!("--set: {error}"))?;
     let sizes = scenario.cluster.quorum_in_force().map_err(|error| format!("--set: {error}"))?;
     if [sizes.n(), sizes.r(), sizes.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
         return Err("--set: give N, R and W with -n, -r and -w".to_owned());
@@ -168,15 +171,18 @@ fn changed(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
 }
 
 /// Returns the scenario whose settings are model checked: the store's defaults with the changes of `--set`.
-fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario, Problem> {
+fn scenario_for_model_checking(
+    facts: &QuorumFacts,
+    arguments: &Quorum,
+) -> Result<Scenario, Problem> {
     // N may exceed a scenario's limit on nodes. Clamping is harmless, because model checking supports far fewer replicas.
     let n = facts.n.min(MAX_NODES);
     let sizes = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
     let mut base = sizes.scenario().map_err(|error| error.to_string())?;
     base.store = Settings::default();
-    let enough = base.cluster.nodes.max(2 * n);
-    base.cluster.nodes = arguments.cluster.nodes.unwrap_or(enough).min(MAX_NODES);
-    let scenario = changed(&base, &arguments.settings)?;
+    let default_nodes = base.cluster.nodes.max(2 * n);
+    base.cluster.nodes = arguments.cluster.nodes.unwrap_or(default_nodes).min(MAX_NODES);
+    let scenario = with_settings(&base, &arguments.settings)?;
     warnings::of_model_checking(&scenario, &arguments.settings)
         .iter()
         .for_each(|warning| warn(warning));
@@ -184,28 +190,35 @@ fn checked_scenario(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario,
 }
 
 /// Returns the configuration to model check. The inner error explains why model checking does not support it.
-fn setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup, String>, Problem> {
+fn model_check_setting(
+    scenario: Scenario,
+    arguments: &Quorum,
+) -> Result<Result<ModelSetup, String>, Problem> {
     let lab = Lab::open(scenario).map_err(|error| format!("--set: {error}"))?;
     Ok(ModelSetup::of_run(&lab)
         .and_then(|setting| setting.with_faults(arguments.model_check.faults())))
 }
 
 /// Returns the chance that a read right after the write is stale, for each assumption that the latencies allow.
-fn p_stale(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>, Problem> {
-    let Quorum { latency, options, .. } = arguments;
+fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>, Problem> {
+    let Quorum { latency, latency_options, .. } = arguments;
     if latency.is_empty() {
-        for option in options.given() {
+        for option in latency_options.given_flags() {
             warn(&format!("{option} has no effect without --latency"));
         }
         return Ok(Vec::new());
     }
-    let given = LatencyArguments { latency: latency.clone(), options: options.clone() };
-    let chosen = latency::read(&given)?;
-    chosen.print_notes();
+    let latency_arguments =
+        LatencyArguments { latency: latency.clone(), options: latency_options.clone() };
+    let chosen_latencies = latency::read(&latency_arguments)?;
+    chosen_latencies.print_notes();
     let chance = |model: Model| {
-        let wars = Wars::new(facts.n, facts.r, facts.w, chosen.models.reads_to, model.legs)
-            .map_err(|error| format!("--latency {}: {}", chosen.name, error.reason()))?;
+        let wars =
+            Wars::new(facts.n, facts.r, facts.w, chosen_latencies.models.reads_to, model.legs)
+                .map_err(|error| {
+                    format!("--latency {}: {}", chosen_latencies.name, error.reason())
+                })?;
         Ok(p_stale_at_once(arguments.cluster.apply(wars)?, TRIALS))
     };
-    chosen.models.all.iter().cloned().map(chance).collect()
+    chosen_latencies.models.all.iter().cloned().map(chance).collect()
 }

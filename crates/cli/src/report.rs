@@ -46,7 +46,7 @@ pub(crate) fn write(arguments: &Report) -> Result<(), Problem> {
     let format = out.as_deref().map_or(Ok(ReportFormat::Markdown), format)?;
     let (run, end) = chosen.open(*until)?;
     let second = second(arguments).map(|run| run.open(*until)).transpose()?;
-    let mut inputs = chosen.inputs();
+    let mut inputs = chosen.input_paths();
     inputs.extend(other.as_deref().map(Path::new));
     check_apart(&[("--out", out.as_deref())], &inputs)?;
     let file = Sink::open("--out", out.as_deref())?;

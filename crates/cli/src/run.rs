@@ -33,7 +33,7 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
         ("--shiviz", arguments.shiviz.as_deref()),
         ("--series", arguments.series.as_deref()),
     ];
-    check_apart(&outputs, &arguments.chosen.inputs())?;
+    check_apart(&outputs, &arguments.chosen.input_paths())?;
     // The standard output has room for one text.
     let is_taken = outputs.iter().find(|(_, path)| path.is_some_and(input::is_standard));
     if let (Some((option, _)), true) = (is_taken, arguments.json || arguments.link) {
@@ -76,13 +76,13 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
         note(&format!("interrupted at {} of {all}: the results cover the run so far", lab.now()));
     }
     match (arguments.link, arguments.json) {
-        _ if is_taken.is_some() => output::note_refusals(&lab),
+        _ if is_taken.is_some() => output::warn_of_refusals(&lab),
         (true, _) => {
-            output::note_refusals(&lab);
-            output::link(&mut lab)?;
+            output::warn_of_refusals(&lab);
+            output::print_run_link(&mut lab)?;
         }
-        (false, true) => output::json(&lab, &recorder.answers(&lab))?,
-        (false, false) => output::table(&lab, &recorder)?,
+        (false, true) => output::print_run_json(&lab, &recorder.answers(&lab))?,
+        (false, false) => output::print_run_table(&lab, &recorder)?,
     }
     Ok(if is_finished { ExitCode::SUCCESS } else { ExitCode::from(STOPPED) })
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::arguments::Scenarios;
 use crate::output::print_json;
 use crate::problem::Problem;
-use crate::source::proposal;
+use crate::source::suggest_scenario;
 use crate::terminal::print;
 
 #[derive(Serialize)]
@@ -34,7 +34,10 @@ impl ScenarioRow {
 pub(crate) fn list(arguments: &Scenarios) -> Result<(), Problem> {
     if let Some(name) = &arguments.name {
         let built_in = BuiltIn::find(name).ok_or_else(|| {
-            format!("{name}: there is no built-in scenario with this name{}", proposal(name))
+            format!(
+                "{name}: there is no built-in scenario with this name{}",
+                suggest_scenario(name)
+            )
         })?;
         return print(built_in.json().trim_end());
     }

@@ -16,7 +16,7 @@ use crate::warnings;
 use crate::workload::replace_workload;
 
 /// The minimum similarity, from 0 to 1, at which a built-in scenario is suggested for an unknown name.
-const SIMILAR: f64 = 0.8;
+const MIN_SIMILARITY: f64 = 0.8;
 
 /// The text of a scenario or a link.
 pub(crate) struct Source<'a> {
@@ -50,7 +50,7 @@ impl Source<'_> {
         } else {
             return Err(format!(
                 "{name}: there is no file or built-in scenario with this name{}",
-                proposal(name)
+                suggest_scenario(name)
             ));
         };
         Ok(Self { name, text, is_argument, workload: None, settings: changes.settings() })
@@ -66,11 +66,11 @@ impl Source<'_> {
     }
 
     /// Returns the scenario as JSON, with `--workload` and `--set` applied. The scenario is not validated yet.
-    pub(crate) fn scenario(&self) -> Result<Value, Problem> {
+    pub(crate) fn scenario_json(&self) -> Result<Value, Problem> {
         let is_json = matches!(self.text.trim_start().chars().next(), Some('{' | '[' | '/') | None);
         let mut scenario = match read_json(&self.text) {
             Ok(scenario) => scenario,
-            Err(error) if is_json => return Err(self.problem(&error)),
+            Err(error) if is_json => return Err(self.locate_error(&error)),
             Err(_) => self.typed_example()?,
         };
         for warning in duplicate_field_warnings(&self.text) {
@@ -98,29 +98,31 @@ impl Source<'_> {
             }
         })?;
         let title = Path::new(name).file_stem().unwrap_or_default().to_string_lossy();
-        let as_file = |scenario: &Scenario| {
-            read_json(&scenario.to_json()).map_err(|error| self.problem(&error))
+        let to_json_value = |scenario: &Scenario| {
+            read_json(&scenario.to_json()).map_err(|error| self.locate_error(&error))
         };
         let mut setup = script.setup(&title).map_err(|error| format!("{name}: {error}"))?;
-        let is_of_setup = |setting: &&String| {
+        let affects_setup = |setting: &&String| {
             ["cluster", "store", "network", "seed"]
                 .iter()
                 .any(|field| setting.trim_start().starts_with(field))
         };
-        let changes: Vec<String> = self.settings.iter().filter(is_of_setup).cloned().collect();
+        let changes: Vec<String> = self.settings.iter().filter(affects_setup).cloned().collect();
         if !changes.is_empty() {
-            let mut file = as_file(&setup)?;
-            apply_settings(&mut file, &changes)?;
-            setup = Scenario::from_value(file).map_err(|error| self.problem(&error))?;
+            let mut json = to_json_value(&setup)?;
+            apply_settings(&mut json, &changes)?;
+            setup = Scenario::from_value(json).map_err(|error| self.locate_error(&error))?;
         }
-        as_file(&script.compile_on(setup).map_err(|error| format!("{name}: {error}"))?.scenario)
+        to_json_value(
+            &script.compile_on(setup).map_err(|error| format!("{name}: {error}"))?.scenario,
+        )
     }
 
     /// Returns the validated scenario with all changes applied, and prints any warnings. From then on, all output uses
     /// the scenario's names.
-    pub(crate) fn checked(&self) -> Result<Scenario, Problem> {
-        let scenario =
-            Scenario::from_value(self.scenario()?).map_err(|error| self.problem(&error))?;
+    pub(crate) fn validated_scenario(&self) -> Result<Scenario, Problem> {
+        let scenario = Scenario::from_value(self.scenario_json()?)
+            .map_err(|error| self.locate_error(&error))?;
         for warning in warnings::of_settings(&scenario, &self.settings) {
             warn(&warning);
         }
@@ -146,16 +148,19 @@ impl Source<'_> {
     }
 
     /// Formats a scenario error with its location: the file, the line and the field.
-    pub(crate) fn problem(&self, error: &ScenarioError) -> Problem {
+    pub(crate) fn locate_error(&self, error: &ScenarioError) -> Problem {
         let name = &self.name;
         let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
         // A field that came from `--set` has no line in the file.
         let mut paths =
             self.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
-        let set = paths.rfind(|set| path.starts_with(set) || set.starts_with(&path));
-        if let Some(valid) = set.and_then(|path| changes::proposal(path, &self.settings)) {
-            format!("{name}: {error}. For example: {valid}")
-        } else if set.is_some() || BuiltIn::find(name).is_some() {
+        let overridden_path =
+            paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
+        if let Some(valid_example) =
+            overridden_path.and_then(|path| changes::proposal(path, &self.settings))
+        {
+            format!("{name}: {error}. For example: {valid_example}")
+        } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {
             format!("{name}: {error}")
         } else {
             format!("{name}: {}", error.with_line(&self.text))
@@ -181,7 +186,7 @@ impl ChosenRun {
             }
             return Ok((lab, until.unwrap_or(moment)));
         }
-        let mut scenario = source.checked()?;
+        let mut scenario = source.validated_scenario()?;
         scenario.seed = self.seed.unwrap_or(scenario.seed);
         let end = Instant::ZERO + scenario.duration;
         if let Some(warning) =
@@ -189,7 +194,7 @@ impl ChosenRun {
         {
             warn(&format!("{}: {warning}", source.name));
         }
-        let lab = Lab::open(scenario).map_err(|error| source.problem(&error))?;
+        let lab = Lab::open(scenario).map_err(|error| source.locate_error(&error))?;
         Ok((lab, until.unwrap_or(end)))
     }
 }
@@ -201,14 +206,16 @@ fn has_fragment(text: &str) -> bool {
 
 /// Returns the end of the error message for an unknown scenario. It suggests the most similar built-in scenario, and
 /// says how to list them all.
-pub(crate) fn proposal(name: &str) -> String {
+pub(crate) fn suggest_scenario(name: &str) -> String {
     let lower = name.to_lowercase();
-    let similar = BUILT_IN
+    let similarities = BUILT_IN
         .iter()
         .map(|built_in| (strsim::jaro_winkler(&lower, built_in.name), built_in.name));
-    let question = match similar.max_by(|one, other| one.0.total_cmp(&other.0)) {
-        Some((similarity, best)) if similarity > SIMILAR => format!("; did you mean {best}?"),
+    let suggestion = match similarities.max_by(|one, other| one.0.total_cmp(&other.0)) {
+        Some((similarity, best)) if similarity > MIN_SIMILARITY => {
+            format!("; did you mean {best}?")
+        }
         _ => ".".to_owned(),
     };
-    format!("{question} `ringside scenarios` lists the built-in scenarios")
+    format!("{suggestion} `ringside scenarios` lists the built-in scenarios")
 }

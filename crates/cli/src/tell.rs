@@ -38,7 +38,7 @@ pub(crate) struct Tell {
 
 /// A story with the time of each step, as JSON.
 #[derive(Serialize)]
-struct Story<'a> {
+struct StoryOutput<'a> {
     title: &'a str,
     steps: Vec<StepOutput<'a>>,
     rules: &'a [String],
@@ -71,23 +71,23 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     let (mut scenario, built_in) = if let Some((lab, _)) = source.open_link()? {
         (lab.scenario().clone(), BuiltIn::of(lab.scenario()))
     } else {
-        (source.checked()?, BuiltIn::find(name))
+        (source.validated_scenario()?, BuiltIn::find(name))
     };
     scenario.seed = seed.unwrap_or(scenario.seed);
     scenario.duration = arguments.until.unwrap_or(scenario.duration);
     if let (None, Some(built_in)) = (&scenario.story, built_in) {
         scenario.story = Some(Arc::new(built_in.story().map_err(|error| error.to_string())?));
     }
-    let timed_story = scenario.time_story().map_err(|error| source.problem(&error))?;
+    let timed_story = scenario.time_story().map_err(|error| source.locate_error(&error))?;
     let (Some(story), Some(timed_story)) = (&scenario.story, timed_story) else {
         return tell_events(arguments, &source, &scenario);
     };
-    let lab = Lab::open(scenario.clone()).map_err(|error| source.problem(&error))?;
+    let lab = Lab::open(scenario.clone()).map_err(|error| source.locate_error(&error))?;
     let rehearsal = timed_story.rehearse(lab);
     let unreached = timed_story.unreached.as_ref().map(ToString::to_string);
-    let output = Story {
+    let output = StoryOutput {
         title: &scenario.title,
-        steps: steps(&timed_story, &rehearsal.steps_ms),
+        steps: step_outputs(&timed_story, &rehearsal.steps_ms),
         rules: &story.rules,
         suggestion: &story.suggestion,
         length_ms: Some(rehearsal.length_ms.round()),
@@ -96,7 +96,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     if arguments.json {
         print_json(&output)?;
     } else {
-        print_wrapped(&text(&output))?;
+        print_wrapped(&format_story(&output))?;
     }
     for remark in scenario.remarks(&rehearsal) {
         note(&format!("{name}: {remark}"));
@@ -126,7 +126,7 @@ fn tell_events(
             ));
         }
     }
-    for answer in answers_of(scenario.clone()).map_err(|error| source.problem(&error))? {
+    for answer in answers_of(scenario.clone()).map_err(|error| source.locate_error(&error))? {
         let caption = format!("{} {}", answer.sentence(), answer.reason);
         captions.push((answer.at, printable(caption.trim_end()), Some(answer.key)));
     }
@@ -146,7 +146,7 @@ fn tell_events(
         key: key.as_deref(),
         shown_at_ms: None,
     });
-    let output = Story {
+    let output = StoryOutput {
         title: &scenario.title,
         steps: steps.collect(),
         rules: &[],
@@ -157,12 +157,12 @@ fn tell_events(
     if arguments.json {
         print_json(&output)?;
     } else {
-        print_wrapped(&text(&output))?;
+        print_wrapped(&format_story(&output))?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn steps<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<StepOutput<'a>> {
+fn step_outputs<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<StepOutput<'a>> {
     let steps = timed_story.steps.iter().zip(shown_at_ms);
     let step = |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
         at_ms: timed_step.at.as_ms(),
@@ -175,7 +175,7 @@ fn steps<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<StepOutput
 }
 
 /// Formats the story for a terminal.
-fn text(story: &Story) -> String {
+fn format_story(story: &StoryOutput) -> String {
     let mut lines = vec![story.title.to_owned(), String::new()];
     lines.extend(
         story.steps.iter().map(|step| format!("{:>9.3} s  {}", step.at_ms / 1e3, step.caption)),

@@ -13,22 +13,22 @@ use template::{Name, Placeholder};
 /// Returns a text in the reader's language: `text!("Copy link")`, `text!("{node} is down")`.
 #[proc_macro]
 pub fn text(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    expanded(parse_macro_input!(input as Text).expand())
+    tokens_or_compile_error(parse_macro_input!(input as Text).expand())
 }
 
 /// Returns a constant text, which is translated when it is read: `label!("Copy link")`.
 #[proc_macro]
 pub fn label(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    expanded(parse_macro_input!(input as Text).expand_label())
+    tokens_or_compile_error(parse_macro_input!(input as Text).expand_label())
 }
 
 /// Returns a number with its noun: `count!(keys, "# key", "# keys")`.
 #[proc_macro]
 pub fn count(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    expanded(parse_macro_input!(input as Count).expand())
+    tokens_or_compile_error(parse_macro_input!(input as Count).expand())
 }
 
-fn expanded(tokens: syn::Result<TokenStream>) -> proc_macro::TokenStream {
+fn tokens_or_compile_error(tokens: syn::Result<TokenStream>) -> proc_macro::TokenStream {
     tokens.unwrap_or_else(syn::Error::into_compile_error).into()
 }
 
@@ -96,8 +96,8 @@ impl Text {
 /// The input of `count!`: the number, the singular and the plural, and arguments.
 struct Count {
     number: Expr,
-    one: LitStr,
-    many: Entry,
+    singular: LitStr,
+    plural: Entry,
     arguments: Arguments,
 }
 
@@ -105,35 +105,37 @@ impl Parse for Count {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         let number = input.parse()?;
         input.parse::<Token![,]>()?;
-        let one = input.parse()?;
+        let singular = input.parse()?;
         input.parse::<Token![,]>()?;
-        Ok(Self { number, one, many: input.parse()?, arguments: input.parse()? })
+        Ok(Self { number, singular, plural: input.parse()?, arguments: input.parse()? })
     }
 }
 
 impl Count {
     fn expand(&self) -> syn::Result<TokenStream> {
-        let Self { number, one, many: entry, arguments } = self;
-        let (key, many) = (entry.key(), &entry.english);
-        let placeholders = template::read(many)?;
-        if template::read(one)? != placeholders {
+        let Self { number, singular, plural: entry, arguments } = self;
+        let (key, plural) = (entry.key(), &entry.english);
+        let placeholders = template::read(plural)?;
+        if template::read(singular)? != placeholders {
             let problem = "the singular and the plural have the same values";
-            return Err(syn::Error::new(one.span(), problem));
+            return Err(syn::Error::new(singular.span(), problem));
         }
-        let values = arguments.values(&placeholders, many)?;
+        let values = arguments.values(&placeholders, plural)?;
         let number = quote!(u64::from(#number));
-        Ok(quote!(::ringside_language::counted(#number, [#one, #many], #key, &[#(&#values),*])))
+        Ok(
+            quote!(::ringside_language::counted(#number, [#singular, #plural], #key, &[#(&#values),*])),
+        )
     }
 }
 
 /// Arguments as in `format!`: positional arguments first, then named arguments.
 struct Arguments {
-    given: Vec<(Option<Ident>, Expr)>,
+    entries: Vec<(Option<Ident>, Expr)>,
 }
 
 impl Parse for Arguments {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
-        let mut given = Vec::new();
+        let mut entries = Vec::new();
         while !input.is_empty() {
             input.parse::<Token![,]>()?;
             if input.is_empty() {
@@ -149,9 +151,9 @@ impl Parse for Arguments {
             } else {
                 None
             };
-            given.push((name, input.parse()?));
+            entries.push((name, input.parse()?));
         }
-        Ok(Self { given })
+        Ok(Self { entries })
     }
 }
 
@@ -159,7 +161,7 @@ impl Arguments {
     /// Returns the expression that fills each placeholder of a text, in the order of the placeholders.
     fn values(&self, placeholders: &[Placeholder], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
         let mut unnamed =
-            self.given.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
+            self.entries.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
         let mut values = Vec::new();
         for placeholder in placeholders {
             let value = match &placeholder.name {
@@ -169,13 +171,12 @@ impl Arguments {
                         .ok_or_else(|| syn::Error::new(text.span(), "a value is missing"))?;
                     quote!((#value))
                 }
-                Name::Named(wanted) => {
-                    let given = self
-                        .given
-                        .iter()
-                        .find(|(name, _)| name.as_ref().is_some_and(|name| name == wanted));
-                    let captured = format_ident!("{wanted}", span = text.span());
-                    given.map_or_else(|| quote!(#captured), |(_, value)| quote!((#value)))
+                Name::Named(placeholder_name) => {
+                    let argument = self.entries.iter().find(|(name, _)| {
+                        name.as_ref().is_some_and(|name| name == placeholder_name)
+                    });
+                    let captured = format_ident!("{placeholder_name}", span = text.span());
+                    argument.map_or_else(|| quote!(#captured), |(_, value)| quote!((#value)))
                 }
             };
             values.push(match &placeholder.format {
@@ -191,11 +192,10 @@ impl Arguments {
             return Err(syn::Error::new_spanned(surplus, "the text has no place for this value"));
         }
         let is_used = |name: &Ident| {
-            placeholders
-                .iter()
-                .any(|placeholder| matches!(&placeholder.name, Name::Named(used) if name == used))
+            placeholders.iter().any(|placeholder| matches!(&placeholder.name, Name::Named(used_name) if name == used_name))
         };
-        match self.given.iter().filter_map(|(name, _)| name.as_ref()).find(|name| !is_used(name)) {
+        match self.entries.iter().filter_map(|(name, _)| name.as_ref()).find(|name| !is_used(name))
+        {
             Some(name) => Err(syn::Error::new(name.span(), "the text has no place of this name")),
             None => Ok(values),
         }

@@ -49,7 +49,7 @@ pub struct Language {
     pub decimal: String,
     /// The thousands separator.
     pub group: String,
-    /// Returns the plural category of a number, by its name in Unicode's rules: `one`, `few`, `other`.
+    /// Returns the plural category of a number, by its name in Unicode's rules: `singular`, `few`, `other`.
     pub category: fn(u64) -> String,
 }
 
@@ -62,9 +62,9 @@ pub fn choose(language: Language) {
 /// Calls a function with translation turned off, for texts that are always English, such as a journal or an exported
 /// file.
 pub fn in_english<T>(call: impl FnOnce() -> T) -> T {
-    let before = IS_ENGLISH.replace(true);
+    let was_english = IS_ENGLISH.replace(true);
     let result = call();
-    IS_ENGLISH.set(before);
+    IS_ENGLISH.set(was_english);
     result
 }
 
@@ -117,20 +117,20 @@ impl Label {
 #[inline(never)]
 pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String {
     let mut text = String::new();
-    let mut unnamed = 0;
+    let mut positional_count = 0;
     let mut rest = translation;
     while let Some((before, after)) = rest.split_once('{') {
         let (placeholder, after) = after.split_once('}').unwrap_or((after, ""));
         let name = placeholder.split(':').next().unwrap_or_default();
         let index = if name.is_empty() {
-            unnamed += 1;
-            names(english)
+            positional_count += 1;
+            placeholder_names(english)
                 .enumerate()
                 .filter(|(_, name)| name.is_empty())
-                .nth(unnamed - 1)
+                .nth(positional_count - 1)
                 .map(|(index, _)| index)
         } else {
-            names(english).position(|english_name| english_name == name)
+            placeholder_names(english).position(|english_name| english_name == name)
         };
         text.push_str(before);
         if let Some(value) = index.and_then(|index| values.get(index)) {
@@ -143,7 +143,7 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
 }
 
 /// Returns the name of each placeholder in a text. A positional placeholder has an empty name.
-fn names(text: &str) -> impl Iterator<Item = &str> {
+fn placeholder_names(text: &str) -> impl Iterator<Item = &str> {
     text.split('{')
         .skip(1)
         .map(|placeholder| placeholder.split(['}', ':']).next().unwrap_or_default())
@@ -155,28 +155,28 @@ fn names(text: &str) -> impl Iterator<Item = &str> {
 #[inline(never)]
 pub fn counted(
     number: u64,
-    [one, many]: [&'static str; 2],
+    [singular, plural]: [&'static str; 2],
     key: &'static str,
     values: &[&dyn Display],
 ) -> String {
     let translated = language().and_then(|language| {
-        let of_category = format!("{key} [{}]", (language.category)(number));
-        let found = language.texts.get(of_category.as_str());
-        found.or_else(|| language.texts.get(key)).copied()
+        let category_key = format!("{key} [{}]", (language.category)(number));
+        let translation = language.texts.get(category_key.as_str());
+        translation.or_else(|| language.texts.get(key)).copied()
     });
-    let translation = translated.unwrap_or(if number == 1 { one } else { many });
-    fill(many, &translation.replace('#', &grouped(number)), values)
+    let translation = translated.unwrap_or(if number == 1 { singular } else { plural });
+    fill(plural, &translation.replace('#', &grouped(number)), values)
 }
 
 /// Formats a whole number with thousands separators. In English, the separator is a narrow no-break space.
 #[inline(never)]
 pub fn grouped(number: u64) -> String {
-    let group = language().map_or("\u{202f}", |language| &language.group);
+    let separator = language().map_or("\u{202f}", |language| &language.group);
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() * 2);
     for (index, digit) in digits.chars().enumerate() {
         if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push_str(group);
+            text.push_str(separator);
         }
         text.push(digit);
     }

@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 use ringside_store::{HashTable, NodeId};
 use smallvec::SmallVec;
 
-use crate::parts::Letter;
+use crate::interner::Envelope;
 use crate::plan::operation_of;
-use crate::state::{Space, State, Step};
-use crate::{MAX_OPERATIONS, Move, Plan, Run, Sent};
+use crate::state::{CompactStep, State, StateSpace};
+use crate::{MAX_OPERATIONS, MessageRef, Plan, Run, RunStep};
 
 /// The estimated bytes per state in the table of states, including the table's spare capacity.
 const STATE_BYTES: u64 = 200;
@@ -45,10 +45,10 @@ pub enum Progress {
 #[derive(Debug)]
 struct Origin {
     parent: u32,
-    step: Step,
+    step: CompactStep,
     /// The sleep set, as a bit mask over the state's messages in flight. These messages need not be delivered next,
     /// because an equivalent interleaving already delivers them.
-    asleep: u32,
+    sleep_set: u32,
 }
 
 /// The observable result of a run: the clients' history, and the contents of the disks if the plan watches them.
@@ -58,26 +58,26 @@ struct Outcome {
     /// The IDs of the distinct disk contents, each with whether the disk belongs to a replica of the key.
     disk_contents: SmallVec<[(bool, u32); 4]>,
     /// Whether the last step ended an operation. Whether a write is lost depends on the disks at that moment.
-    is_at_end: bool,
+    ends_operation: bool,
 }
 
 /// An incremental search through all interleavings of a plan.
 #[derive(Debug)]
 pub struct Explorer {
-    space: Space,
+    space: StateSpace,
     limits: Limits,
     /// The states in order of discovery, which is also the order of their depths.
     states: HashTable<State, Origin>,
     /// The index of the first state that has not been expanded.
-    next: usize,
+    next_state: usize,
     /// The number of steps from the initial state to `next`.
     depth: u32,
     /// The index of the first state at the next depth.
-    deeper: usize,
+    next_depth_start: usize,
     outcomes: HashTable<Outcome, ()>,
     /// The outcomes that have not been returned yet, each as a state and the step from it that reaches the outcome.
-    news: VecDeque<(usize, Step)>,
-    moves: u64,
+    pending_outcomes: VecDeque<(usize, CompactStep)>,
+    steps_tried: u64,
 }
 
 impl Explorer {
@@ -88,11 +88,23 @@ impl Explorer {
     /// Panics if the plan has more than [`MAX_OPERATIONS`] operations, no nodes, or more than 32 nodes.
     pub fn new(plan: Plan, limits: Limits) -> Self {
         assert!(plan.operations.len() <= MAX_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
-        let (space, first) = Space::new(plan);
+        let (space, initial_state) = StateSpace::new(plan);
         let states =
-            [(first, Origin { parent: 0, step: Step::Timeout, asleep: 0 })].into_iter().collect();
-        let (outcomes, news) = (HashTable::default(), VecDeque::new());
-        Self { space, limits, states, next: 0, depth: 0, deeper: 1, outcomes, news, moves: 0 }
+            [(initial_state, Origin { parent: 0, step: CompactStep::Timeout, sleep_set: 0 })]
+                .into_iter()
+                .collect();
+        let (outcomes, pending_outcomes) = (HashTable::default(), VecDeque::new());
+        Self {
+            space,
+            limits,
+            states,
+            next_state: 0,
+            depth: 0,
+            next_depth_start: 1,
+            outcomes,
+            pending_outcomes,
+            steps_tried: 0,
+        }
     }
 
     /// Returns the number of distinct states found so far.
@@ -101,8 +113,8 @@ impl Explorer {
     }
 
     /// Returns the number of steps tried so far.
-    pub const fn moves(&self) -> u64 {
-        self.moves
+    pub const fn steps_tried(&self) -> u64 {
+        self.steps_tried
     }
 
     /// Returns the current depth. The outcomes of all runs with up to this many steps have been returned.
@@ -112,21 +124,21 @@ impl Explorer {
 
     /// An estimate of the memory in use, in bytes.
     pub fn bytes(&self) -> u64 {
-        u64::from(self.states()) * STATE_BYTES + self.space.parts.bytes()
+        u64::from(self.states()) * STATE_BYTES + self.space.interner.bytes()
     }
 
     /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `max_states` states.
     pub fn advance(&mut self, max_states: u32) -> Progress {
         for _ in 0..max_states {
-            if let Some((state, step)) = self.news.pop_front() {
+            if let Some((state, step)) = self.pending_outcomes.pop_front() {
                 return Progress::Outcome(self.run_to(state, step));
             }
-            if self.next == self.states.len() {
+            if self.next_state == self.states.len() {
                 return Progress::Exhausted;
             }
-            if self.next == self.deeper {
+            if self.next_state == self.next_depth_start {
                 self.depth += 1;
-                self.deeper = self.states.len();
+                self.next_depth_start = self.states.len();
                 return Progress::Searching;
             }
             if self.states() >= self.limits.states
@@ -134,74 +146,81 @@ impl Explorer {
             {
                 return Progress::Stopped(self.depth);
             }
-            self.try_steps();
-            self.next += 1;
+            self.expand_next_state();
+            self.next_state += 1;
         }
         Progress::Searching
     }
 
     /// Tries each step that can follow the next state in the queue.
-    fn try_steps(&mut self) {
-        let Some((state, &Origin { asleep, .. })) = self.states.get_index(self.next) else {
+    fn expand_next_state(&mut self) {
+        let Some((state, &Origin { sleep_set, .. })) = self.states.get_index(self.next_state)
+        else {
             return;
         };
         let state = state.clone();
         let sleeping_messages =
-            state.letters.iter().zip(0..32).filter(|(_, index)| asleep >> index & 1 == 1);
+            state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
         // The deliveries that are invisible to clients and were already tried, in this state or in an ancestor.
-        let mut tried: SmallVec<[u32; 8]> = sleeping_messages.map(|(letter, _)| *letter).collect();
+        let mut tried: SmallVec<[u32; 8]> =
+            sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
-            let letter = if let Step::Deliver(letter) = step { Some(letter) } else { None };
-            if letter.is_some_and(|message| tried.contains(&message)) {
+            let message =
+                if let CompactStep::Deliver(message) = step { Some(message) } else { None };
+            if message.is_some_and(|message| tried.contains(&message)) {
                 continue;
             }
             let next = self.space.after(&state, step);
-            let unnoticed =
-                letter.filter(|_| (next.history, next.time) == (state.history, state.time));
-            let asleep = unnoticed.map_or(0, |letter| {
+            let invisible_delivery = message
+                .filter(|_| (next.history, next.elapsed_us) == (state.history, state.elapsed_us));
+            let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {
-                    tried.contains(&other) && self.receiver(other) != self.receiver(letter)
+                    tried.contains(&other) && self.receiver(other) != self.receiver(message)
                 };
                 let commuting_messages =
-                    next.letters.iter().zip(0..32).filter(|(other, _)| commutes(**other));
+                    next.in_flight.iter().zip(0..32).filter(|(other, _)| commutes(**other));
                 commuting_messages.fold(0, |set, (_, index)| set | 1 << index)
             });
-            tried.extend(unnoticed);
-            self.moves += 1;
-            self.reach(&state, next, Origin { parent: self.next as u32, step, asleep });
+            tried.extend(invisible_delivery);
+            self.steps_tried += 1;
+            self.add_successor(
+                &state,
+                next,
+                Origin { parent: self.next_state as u32, step, sleep_set },
+            );
         }
     }
 
-    fn receiver(&self, letter: u32) -> NodeId {
-        self.space.parts.letter(letter).to
+    fn receiver(&self, message: u32) -> NodeId {
+        self.space.interner.envelope(message).to
     }
 
     /// Adds the state that a step has led to, and records its outcome if that is new.
-    fn reach(&mut self, before: &State, state: State, origin: Origin) {
+    fn add_successor(&mut self, parent_state: &State, state: State, origin: Origin) {
         let ended = self.space.histories.clients(state.history).ended;
-        let is_at_end = ended != self.space.histories.clients(before.history).ended;
-        if is_at_end {
-            self.note_outcome(&state, &origin, true);
+        let ends_operation = ended != self.space.histories.clients(parent_state.history).ended;
+        if ends_operation {
+            self.record_outcome(&state, &origin, true);
         }
-        if let Some((index, _, known)) = self.states.get_full_mut(&state) {
+        if let Some((index, _, known_origin)) = self.states.get_full_mut(&state) {
             // A shortest run passes each state at its minimum depth, so a longer path need not shrink the sleep set.
-            if index >= self.deeper {
-                known.asleep &= origin.asleep;
+            if index >= self.next_depth_start {
+                known_origin.sleep_set &= origin.sleep_set;
             }
             return;
         }
-        if !is_at_end && ended != 0 && self.space.plan.watches_disks {
-            self.note_outcome(&state, &origin, false);
+        if !ends_operation && ended != 0 && self.space.plan.watches_disks {
+            self.record_outcome(&state, &origin, false);
         }
         self.states.insert(state, origin);
     }
 
-    fn note_outcome(&mut self, state: &State, origin: &Origin, is_at_end: bool) {
-        let Space { plan, parts, .. } = &self.space;
+    fn record_outcome(&mut self, state: &State, origin: &Origin, ends_operation: bool) {
+        let StateSpace { plan, interner, .. } = &self.space;
         let mut disk_contents = SmallVec::new();
         if plan.watches_disks {
             for (id, node) in (0..).map(NodeId).zip(&state.nodes) {
-                let contents = (plan.replicas.contains(&id), parts.disk_id(*node));
+                let contents = (plan.replicas.contains(&id), interner.disk_id(*node));
                 if let Err(index) = disk_contents.binary_search(&contents) {
                     disk_contents.insert(index, contents);
                 }
@@ -209,52 +228,58 @@ impl Explorer {
         }
         if self
             .outcomes
-            .insert(Outcome { history: state.history, disk_contents, is_at_end }, ())
+            .insert(Outcome { history: state.history, disk_contents, ends_operation }, ())
             .is_none()
         {
-            self.news.push_back((origin.parent as usize, origin.step));
+            self.pending_outcomes.push_back((origin.parent as usize, origin.step));
         }
     }
 
-    /// Reconstructs the run that leads to the state at `index` and then takes the step `last`.
-    fn run_to(&mut self, mut index: usize, last: Step) -> Run {
-        let mut way = vec![(index, last)];
+    /// Reconstructs the run that leads to the state at `index` and then takes the step `last_step`.
+    fn run_to(&mut self, mut index: usize, last_step: CompactStep) -> Run {
+        let mut path = vec![(index, last_step)];
         while index > 0 {
             let Origin { parent, step, .. } = self.states[index];
-            way.push((parent as usize, step));
+            path.push((parent as usize, step));
             index = parent as usize;
         }
-        let (mut moves, mut history) = (Vec::new(), 0);
+        let (mut steps, mut history) = (Vec::new(), 0);
         // Every message sent so far, with its ID while it is still in flight.
-        let mut messages: Vec<(Option<u32>, Sent)> = Vec::new();
-        for (parent, step) in way.into_iter().rev() {
-            let mut find = |letter: u32, stays: bool| {
-                let (number, sent) = messages.iter_mut().find(|entry| entry.0 == Some(letter))?;
-                *number = number.filter(|_| stays);
+        let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
+        for (parent, step) in path.into_iter().rev() {
+            let mut find_in_flight = |message: u32, stays_in_flight: bool| {
+                let (id, sent) = messages.iter_mut().find(|entry| entry.0 == Some(message))?;
+                *id = id.filter(|_| stays_in_flight);
                 Some(*sent)
             };
-            moves.extend(match step {
-                Step::Begin(operation, through) => {
-                    Some(Move::Begin { operation: operation.into(), through })
+            steps.extend(match step {
+                CompactStep::Begin(operation, through) => {
+                    Some(RunStep::Begin { operation: operation.into(), through })
                 }
-                Step::Deliver(letter) => find(letter, false).map(Move::Deliver),
-                Step::Duplicate(letter) => find(letter, true).map(Move::Duplicate),
-                Step::Lose(letter) => find(letter, false).map(Move::Lose),
-                Step::Crash(node, is_wiped) => Some(Move::Crash { node, is_wiped }),
-                Step::Timeout => Some(Move::Timeout),
+                CompactStep::Deliver(message) => {
+                    find_in_flight(message, false).map(RunStep::Deliver)
+                }
+                CompactStep::Duplicate(message) => {
+                    find_in_flight(message, true).map(RunStep::Duplicate)
+                }
+                CompactStep::Lose(message) => find_in_flight(message, false).map(RunStep::Lose),
+                CompactStep::Crash(node, is_wiped) => Some(RunStep::Crash { node, is_wiped }),
+                CompactStep::Timeout => Some(RunStep::Timeout),
             });
             if let Some((state, _)) = self.states.get_index(parent) {
                 history = self.space.after(state, step).history;
             }
-            for &letter in &self.space.sent {
-                let Letter { from, to, message } = self.space.parts.letter(letter);
+            for &message_id in &self.space.sent {
+                let Envelope { from, to, message } = self.space.interner.envelope(message_id);
                 let (kind, operation) = (message.kind(), operation_of(message.cause()).into());
-                let sent = Sent { from: *from, to: *to, kind, operation, earlier: 0 };
-                let earlier =
-                    messages.iter().filter(|entry| Sent { earlier: 0, ..entry.1 } == sent).count();
-                messages.push((Some(letter), Sent { earlier, ..sent }));
+                let sent = MessageRef { from: *from, to: *to, kind, operation, earlier: 0 };
+                let earlier = messages
+                    .iter()
+                    .filter(|entry| MessageRef { earlier: 0, ..entry.1 } == sent)
+                    .count();
+                messages.push((Some(message_id), MessageRef { earlier, ..sent }));
             }
         }
-        Run { moves, answers: self.space.histories.clients(history).answers.clone() }
+        Run { steps, answers: self.space.histories.clients(history).answers.clone() }
     }
 }

@@ -18,15 +18,15 @@ pub(crate) struct Clients {
 
 /// The last event of a history: an operation begins, or ends with an answer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Last {
-    before: u32,
+struct LastEvent {
+    previous_history: u32,
     operation: u8,
     answer: Option<Answer>,
 }
 
 /// All histories found so far. The empty history has ID 0.
 #[derive(Debug)]
-pub(crate) struct Histories(HashTable<Option<Last>, Clients>);
+pub(crate) struct Histories(HashTable<Option<LastEvent>, Clients>);
 
 impl Histories {
     pub(crate) fn new(plan: &Plan) -> Self {
@@ -38,26 +38,26 @@ impl Histories {
         &self.0[history as usize]
     }
 
-    /// Returns the ID of the history that extends `before` by one event: `operation` ends with `answer`, or begins if
+    /// Returns the ID of the history that extends `previous_history` by one event: `operation` ends with `answer`, or begins if
     /// `answer` is `None`.
     pub(crate) fn after(
         &mut self,
         plan: &Plan,
-        before: u32,
+        previous_history: u32,
         operation: u8,
         answer: Option<&Answer>,
     ) -> u32 {
-        let last = Some(Last { before, operation, answer: answer.cloned() });
-        if let Some(known) = self.0.get_index_of(&last) {
-            return known as u32;
+        let last_event = Some(LastEvent { previous_history, operation, answer: answer.cloned() });
+        if let Some(id) = self.0.get_index_of(&last_event) {
+            return id as u32;
         }
-        let (mut clients, index) = (self.clients(before).clone(), usize::from(operation));
+        let (mut clients, index) = (self.clients(previous_history).clone(), usize::from(operation));
         clients.begun |= 1 << operation;
         clients.ended |= u8::from(answer.is_some()) << operation;
         clients.answers[index] = answer.cloned();
         if let Some(Answer::Versions(versions)) = answer {
             clients.contexts[plan.operations[index].client].merge(&versions.context());
         }
-        self.0.insert_full(last, clients).0 as u32
+        self.0.insert_full(last_event, clients).0 as u32
     }
 }

@@ -1,7 +1,7 @@
 //! A model checker that tries every interleaving of the messages of a few operations, on the store's own nodes.
 //!
 //! A [`Plan`] has the nodes of a small cluster, some operations on one key, and the faults that may happen. An
-//! [`Explorer`] tries every [`Move`] in every state, breadth first, and returns a shortest [`Run`] for each *outcome*: each
+//! [`Explorer`] tries every [`RunStep`] in every state, breadth first, and returns a shortest [`Run`] for each *outcome*: each
 //! different sequence of requests and answers that the clients can see.
 //!
 //! The crate does not classify outcomes. Its caller replays each run as an ordinary run, and applies the usual
@@ -24,11 +24,11 @@
 
 mod explorer;
 mod history;
-mod parts;
+mod interner;
 mod plan;
 mod run;
 mod state;
 
 pub use explorer::{Explorer, Limits, Progress};
-pub use plan::{Faults, MAX_OPERATIONS, Plan, Planned, Through};
-pub use run::{Answer, Move, Run, Sent};
+pub use plan::{Faults, MAX_OPERATIONS, Plan, PlannedOperation, Through};
+pub use run::{Answer, MessageRef, Run, RunStep};

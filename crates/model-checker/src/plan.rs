@@ -21,11 +21,11 @@ pub struct Plan {
     /// Each client's context for the key: the versions that the client has seen.
     pub contexts: Vec<Context>,
     /// The operations, at most [`MAX_OPERATIONS`]. Each client runs its operations in this order, one at a time.
-    pub operations: Vec<Planned>,
+    pub operations: Vec<PlannedOperation>,
     /// The faults that may happen.
     pub faults: Faults,
     /// The time after which coordinators and clients have given up.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// The symmetry class of each node. Nodes of the same class differ only in their names.
     pub classes: Vec<usize>,
     /// Whether the contents of the disks are part of an outcome. If so, a crash may also lose a disk.
@@ -34,7 +34,7 @@ pub struct Plan {
 
 /// An operation of a plan.
 #[derive(Clone, Debug)]
-pub struct Planned {
+pub struct PlannedOperation {
     /// The index of its client.
     pub client: usize,
     /// Its kind.
@@ -84,10 +84,11 @@ impl Plan {
     }
 
     /// Returns the operations that must end before `operation` begins, as a bit mask.
-    pub(crate) fn before(&self, operation: usize) -> u8 {
-        let own = &self.operations[operation];
-        let counts = |earlier: &usize| own.waits || self.operations[*earlier].client == own.client;
-        (0..operation).filter(counts).fold(0, |set, earlier| set | 1 << earlier)
+    pub(crate) fn prerequisites(&self, operation: usize) -> u8 {
+        let planned = &self.operations[operation];
+        let must_wait_for =
+            |earlier: &usize| planned.waits || self.operations[*earlier].client == planned.client;
+        (0..operation).filter(must_wait_for).fold(0, |set, earlier| set | 1 << earlier)
     }
 
     /// Lists the nodes that may coordinate an operation. `used` is the bit mask of the nodes that have already
@@ -98,13 +99,13 @@ impl Plan {
         let is_first = |node: &usize| {
             unused().find(|other| self.classes[*other] == self.classes[*node]) == Some(*node)
         };
-        let fresh = unused().filter(is_first).fold(0, |set, node| set | 1 << node);
-        let set = match self.operations[operation].through {
-            Through::Another if fresh != 0 => fresh,
-            Through::Another | Through::Any => used | fresh,
+        let representatives = unused().filter(is_first).fold(0, |set, node| set | 1 << node);
+        let candidates = match self.operations[operation].through {
+            Through::Another if representatives != 0 => representatives,
+            Through::Another | Through::Any => used | representatives,
             Through::Node(node) => 1 << node.0,
         };
-        (0..self.nodes.len() as u16).filter(move |node| set >> node & 1 == 1).map(NodeId)
+        (0..self.nodes.len() as u16).filter(move |node| candidates >> node & 1 == 1).map(NodeId)
     }
 }
 

@@ -9,14 +9,14 @@ use ringside_store::{MessageKind, NodeId, Response};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
     /// The steps, in order.
-    pub moves: Vec<Move>,
+    pub steps: Vec<RunStep>,
     /// The answer to each operation of the plan after the last step, or `None` if the operation has not ended.
     pub answers: Vec<Option<Answer>>,
 }
 
 /// One step of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Move {
+pub enum RunStep {
     /// A client's request reaches its coordinator.
     Begin {
         /// The index of the operation.
@@ -25,11 +25,11 @@ pub enum Move {
         through: NodeId,
     },
     /// A message arrives.
-    Deliver(Sent),
+    Deliver(MessageRef),
     /// A duplicate of a message arrives, and the original stays in flight.
-    Duplicate(Sent),
+    Duplicate(MessageRef),
     /// A message is lost.
-    Lose(Sent),
+    Lose(MessageRef),
     /// A node crashes and starts again.
     Crash {
         /// The node.
@@ -43,7 +43,7 @@ pub enum Move {
 
 /// A message between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Sent {
+pub struct MessageRef {
     /// The sender.
     pub from: NodeId,
     /// The receiver.

@@ -6,7 +6,7 @@ use ringside_store::NodeId;
 use smallvec::SmallVec;
 
 use crate::history::Histories;
-use crate::parts::{Input, Parts};
+use crate::interner::{Input, Interner};
 use crate::{Answer, Faults, Plan};
 
 /// A state of the cluster and its clients. The history, the nodes and the messages are stored as interned IDs.
@@ -16,24 +16,29 @@ pub(crate) struct State {
     /// The faults that may still happen.
     faults: Faults,
     /// The nodes that have coordinated an operation, as a bit mask.
-    used: u32,
+    used_coordinators: u32,
     /// The microseconds since the plan's beginning.
-    pub(crate) time: u64,
+    pub(crate) elapsed_us: u64,
     pub(crate) nodes: SmallVec<[u32; 4]>,
     /// The IDs of the messages in flight, sorted.
-    pub(crate) letters: SmallVec<[u32; 8]>,
+    pub(crate) in_flight: SmallVec<[u32; 8]>,
 }
 
 impl Hash for State {
-    fn hash<H: Hasher>(&self, into: &mut H) {
-        (self.faults, self.time, u64::from(self.history) << 32 | u64::from(self.used)).hash(into);
-        self.nodes.iter().chain(&self.letters).for_each(|part| into.write_u64(u64::from(*part)));
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (
+            self.faults,
+            self.elapsed_us,
+            u64::from(self.history) << 32 | u64::from(self.used_coordinators),
+        )
+            .hash(hasher);
+        self.nodes.iter().chain(&self.in_flight).for_each(|id| hasher.write_u64(u64::from(*id)));
     }
 }
 
 /// The compact form of a [`Move`](crate::Move), which refers to a message by its interned ID.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Step {
+pub(crate) enum CompactStep {
     Begin(u8, NodeId),
     Deliver(u32),
     Duplicate(u32),
@@ -44,26 +49,33 @@ pub(crate) enum Step {
 
 /// The state space of a plan, with the interned nodes, messages and histories that its states refer to.
 #[derive(Debug)]
-pub(crate) struct Space {
+pub(crate) struct StateSpace {
     pub(crate) plan: Plan,
-    pub(crate) parts: Parts,
+    pub(crate) interner: Interner,
     pub(crate) histories: Histories,
     /// The messages that the latest step has sent, in their order.
     pub(crate) sent: Vec<u32>,
 }
 
-impl Space {
+impl StateSpace {
     /// Returns the state space of a plan, and its initial state.
     pub(crate) fn new(plan: Plan) -> (Self, State) {
-        let mut parts = Parts::default();
-        let nodes = plan.nodes.iter().map(|node| parts.add_node(&plan, node.clone())).collect();
-        let letters = SmallVec::new();
-        let state = State { history: 0, faults: plan.faults, used: 0, time: 0, nodes, letters };
-        (Self { histories: Histories::new(&plan), plan, parts, sent: Vec::new() }, state)
+        let mut interner = Interner::default();
+        let nodes = plan.nodes.iter().map(|node| interner.add_node(&plan, node.clone())).collect();
+        let in_flight = SmallVec::new();
+        let state = State {
+            history: 0,
+            faults: plan.faults,
+            used_coordinators: 0,
+            elapsed_us: 0,
+            nodes,
+            in_flight,
+        };
+        (Self { histories: Histories::new(&plan), plan, interner, sent: Vec::new() }, state)
     }
 
     /// Lists the steps that can follow a state and can lead to another outcome.
-    pub(crate) fn steps(&self, state: &State) -> SmallVec<[Step; 16]> {
+    pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
         let (plan, clients) = (&self.plan, self.histories.clients(state.history));
         let mut steps = SmallVec::new();
         if clients.ended.count_ones() as usize == plan.operations.len() && !plan.watches_disks {
@@ -72,64 +84,68 @@ impl Space {
         for operation in
             (0..plan.operations.len()).filter(|operation| clients.begun >> operation & 1 == 0)
         {
-            if plan.before(operation) & !clients.ended == 0 {
-                let nodes = plan.coordinators(operation, state.used);
-                steps.extend(nodes.map(|node| Step::Begin(operation as u8, node)));
+            if plan.prerequisites(operation) & !clients.ended == 0 {
+                let nodes = plan.coordinators(operation, state.used_coordinators);
+                steps.extend(nodes.map(|node| CompactStep::Begin(operation as u8, node)));
             }
         }
-        let letters = || state.letters.chunk_by(u32::eq).map(|equal| equal[0]);
+        let distinct_messages = || state.in_flight.chunk_by(u32::eq).map(|equal| equal[0]);
         let Faults { losses, duplicates, crashes, timeouts } = state.faults;
-        steps.extend(letters().map(Step::Deliver));
-        steps.extend(letters().filter(|_| duplicates > 0).map(Step::Duplicate));
-        steps.extend(letters().filter(|_| losses > 0).map(Step::Lose));
+        steps.extend(distinct_messages().map(CompactStep::Deliver));
+        steps.extend(distinct_messages().filter(|_| duplicates > 0).map(CompactStep::Duplicate));
+        steps.extend(distinct_messages().filter(|_| losses > 0).map(CompactStep::Lose));
         for node in (0..state.nodes.len() as u16).map(NodeId).filter(|_| crashes > 0) {
-            steps.push(Step::Crash(node, false));
-            steps.extend(plan.watches_disks.then_some(Step::Crash(node, true)));
+            steps.push(CompactStep::Crash(node, false));
+            steps.extend(plan.watches_disks.then_some(CompactStep::Crash(node, true)));
         }
-        let is_open = || {
+        let has_open_operation = || {
             clients.begun != clients.ended
-                || state.nodes.iter().any(|node| self.parts.is_busy(*node))
+                || state.nodes.iter().any(|node| self.interner.is_busy(*node))
         };
-        steps.extend((timeouts > 0 && is_open()).then_some(Step::Timeout));
+        steps.extend((timeouts > 0 && has_open_operation()).then_some(CompactStep::Timeout));
         steps
     }
 
     /// Returns the state after a step.
-    pub(crate) fn after(&mut self, state: &State, step: Step) -> State {
+    pub(crate) fn after(&mut self, state: &State, step: CompactStep) -> State {
         let mut next = state.clone();
         self.sent.clear();
-        if let Step::Deliver(letter) | Step::Lose(letter) = step
-            && let Ok(index) = next.letters.binary_search(&letter)
+        if let CompactStep::Deliver(message) | CompactStep::Lose(message) = step
+            && let Ok(index) = next.in_flight.binary_search(&message)
         {
-            next.letters.remove(index);
+            next.in_flight.remove(index);
         }
         match step {
-            Step::Begin(operation, node) => {
+            CompactStep::Begin(operation, node) => {
                 next.history = self.histories.after(&self.plan, state.history, operation, None);
-                next.used |= 1 << node.0;
-                self.pass(&mut next, node, Input::Request(operation, state.history));
+                next.used_coordinators |= 1 << node.0;
+                self.apply_input(&mut next, node, Input::Request(operation, state.history));
             }
-            Step::Deliver(letter) | Step::Duplicate(letter) => {
-                next.faults.duplicates -= u8::from(matches!(step, Step::Duplicate(_)));
-                self.pass(&mut next, self.parts.letter(letter).to, Input::Message(letter));
+            CompactStep::Deliver(message) | CompactStep::Duplicate(message) => {
+                next.faults.duplicates -= u8::from(matches!(step, CompactStep::Duplicate(_)));
+                self.apply_input(
+                    &mut next,
+                    self.interner.envelope(message).to,
+                    Input::Message(message),
+                );
             }
-            Step::Lose(_) => next.faults.losses -= 1,
-            Step::Crash(node, is_wiped) => {
+            CompactStep::Lose(_) => next.faults.losses -= 1,
+            CompactStep::Crash(node, is_wiped) => {
                 next.faults.crashes -= 1;
-                self.pass(&mut next, node, Input::Crash(is_wiped));
+                self.apply_input(&mut next, node, Input::Crash(is_wiped));
             }
-            Step::Timeout => self.time_out(&mut next),
+            CompactStep::Timeout => self.time_out(&mut next),
         }
-        next.letters.retain(|letter| !self.parts.is_idle(*letter, &next.nodes));
+        next.in_flight.retain(|message| !self.interner.is_late_answer(*message, &next.nodes));
         next
     }
 
     /// Times out every coordinator, and then every client whose coordinator has crashed.
     fn time_out(&mut self, state: &mut State) {
         state.faults.timeouts -= 1;
-        state.time += self.plan.patience.as_us();
+        state.elapsed_us += self.plan.timeout.as_us();
         for node in (0..state.nodes.len() as u16).map(NodeId) {
-            self.pass(state, node, Input::Timeout);
+            self.apply_input(state, node, Input::Timeout);
         }
         let clients = self.histories.clients(state.history);
         let open = clients.begun & !clients.ended;
@@ -140,15 +156,17 @@ impl Space {
     }
 
     /// Passes an input to a node of a state.
-    fn pass(&mut self, state: &mut State, node: NodeId, input: Input) {
+    fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
         let contexts = &self.histories.clients(state.history).contexts;
-        let cause = (state.nodes[node.index()], input, state.time);
-        let effect = self.parts.effect(&self.plan, contexts, cause);
+        let cache_key = (state.nodes[node.index()], input, state.elapsed_us);
+        let effect = self.interner.effect(&self.plan, contexts, cache_key);
         state.nodes[node.index()] = effect.node;
-        state.time += u64::from(effect.takes_time);
-        for &letter in &effect.sent {
-            state.letters.insert(state.letters.partition_point(|other| *other < letter), letter);
-            self.sent.push(letter);
+        state.elapsed_us += u64::from(effect.advances_clock);
+        for &message in &effect.sent {
+            state
+                .in_flight
+                .insert(state.in_flight.partition_point(|other| *other < message), message);
+            self.sent.push(message);
         }
         for (operation, answer) in &effect.answers {
             state.history =

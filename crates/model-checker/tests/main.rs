@@ -5,7 +5,7 @@ mod naive;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ringside_model_checker::{Explorer, Faults, Limits, Plan, Planned, Progress, Through};
+use ringside_model_checker::{Explorer, Faults, Limits, Plan, PlannedOperation, Progress, Through};
 use ringside_store::settings::{Ask, Order, ReadRepair};
 use ringside_store::version::Context;
 use ringside_store::{
@@ -32,7 +32,7 @@ fn plan(quorum: Quorum, settings: &Settings, operations: &[&str], faults: Faults
     let node = |id| Node::new(config.clone(), Disk::new(id, 0, ids.clone()), Instant::ZERO);
     let planned = |text: &&str| {
         let (client, value) = text.trim_end_matches('!').split_at(1);
-        Planned {
+        PlannedOperation {
             client: client.parse().unwrap(),
             operation: if value.is_empty() { Operation::Get } else { Operation::Put },
             value: (!value.is_empty()).then(|| Value::new(value)),
@@ -48,7 +48,7 @@ fn plan(quorum: Quorum, settings: &Settings, operations: &[&str], faults: Faults
         contexts: vec![Context::new(); 2],
         operations: operations.iter().map(planned).collect(),
         faults,
-        patience: Duration::from_secs(2),
+        timeout: Duration::from_secs(2),
         classes: ids
             .map(|id| if settings.quorum.ask == Ask::All { 0 } else { id.index() })
             .collect(),
@@ -65,9 +65,9 @@ fn explored(plan: &Plan) -> Outcomes {
             Progress::Searching => {}
             Progress::Outcome(run) => {
                 let end =
-                    run.moves.iter().fold(Naive::new(plan), |state, step| state.after(plan, *step));
+                    run.steps.iter().fold(Naive::new(plan), |state, step| state.after(plan, *step));
                 assert_eq!(end.answers, run.answers, "{run:?}");
-                outcomes.entry(end.outcome(plan)).or_insert(run.moves.len());
+                outcomes.entry(end.outcome(plan)).or_insert(run.steps.len());
             }
             Progress::Exhausted => return outcomes,
             Progress::Stopped(_) => panic!("the plan is too large"),
@@ -157,7 +157,7 @@ fn a_search_that_reaches_its_limit_has_returned_all_outcomes_up_to_its_depth() {
         loop {
             match explorer.advance(7) {
                 Progress::Searching => {}
-                Progress::Outcome(run) => lengths.push(run.moves.len() as u32),
+                Progress::Outcome(run) => lengths.push(run.steps.len() as u32),
                 end => return (lengths, end),
             }
         }
@@ -170,7 +170,11 @@ fn a_search_that_reaches_its_limit_has_returned_all_outcomes_up_to_its_depth() {
         let (some, Progress::Stopped(depth)) = lengths(limits) else {
             panic!("{limits:?} is no limit")
         };
-        let short = |lengths: &[u32]| lengths.iter().filter(|length| **length <= depth).count();
-        assert!(depth >= 3 && short(&some) == short(&all), "{depth}: {some:?}, {all:?}");
+        let count_within_depth =
+            |lengths: &[u32]| lengths.iter().filter(|length| **length <= depth).count();
+        assert!(
+            depth >= 3 && count_within_depth(&some) == count_within_depth(&all),
+            "{depth}: {some:?}, {all:?}"
+        );
     }
 }

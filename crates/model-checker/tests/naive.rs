@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
-use ringside_model_checker::{Answer, Move, Plan, Sent};
+use ringside_model_checker::{Answer, MessageRef, Plan, RunStep};
 use ringside_store::version::{Context, Siblings};
 use ringside_store::{Duration, Event, Instant, Message, Node, NodeId, Output, RequestId};
 
@@ -17,7 +17,7 @@ pub(crate) struct Naive {
     nodes: Vec<Rc<Node>>,
     now: Instant,
     /// Every message sent so far, with its content while it is in flight.
-    messages: Vec<(Sent, Option<Rc<Message>>)>,
+    messages: Vec<(MessageRef, Option<Rc<Message>>)>,
     contexts: Vec<Context>,
     /// The operations as they begin and end.
     events: Vec<usize>,
@@ -39,7 +39,7 @@ impl Naive {
         }
     }
 
-    fn moves(&self, plan: &Plan) -> Vec<Move> {
+    fn moves(&self, plan: &Plan) -> Vec<RunStep> {
         let (mut moves, nodes) = (Vec::new(), (0..self.nodes.len() as u16).map(NodeId));
         for (operation, own) in plan.operations.iter().enumerate() {
             let mut earlier = plan.operations[..operation].iter().zip(&self.answers);
@@ -47,38 +47,39 @@ impl Naive {
                 answer.is_none() && (own.waits || other.client == own.client)
             });
             if !waits && !self.events.contains(&operation) {
-                moves.extend(nodes.clone().map(|through| Move::Begin { operation, through }));
+                moves.extend(nodes.clone().map(|through| RunStep::Begin { operation, through }));
             }
         }
         let [losses, duplicates, crashes, timeouts] = self.faults;
         for (sent, _) in self.messages.iter().filter(|message| message.1.is_some()) {
-            moves.push(Move::Deliver(*sent));
-            moves.extend((losses < plan.faults.losses).then_some(Move::Lose(*sent)));
-            moves.extend((duplicates < plan.faults.duplicates).then_some(Move::Duplicate(*sent)));
+            moves.push(RunStep::Deliver(*sent));
+            moves.extend((losses < plan.faults.losses).then_some(RunStep::Lose(*sent)));
+            moves
+                .extend((duplicates < plan.faults.duplicates).then_some(RunStep::Duplicate(*sent)));
         }
         let crashing = nodes.filter(|_| crashes < plan.faults.crashes);
-        moves.extend(crashing.map(|node| Move::Crash { node, is_wiped: false }));
-        moves.extend((timeouts < plan.faults.timeouts).then_some(Move::Timeout));
+        moves.extend(crashing.map(|node| RunStep::Crash { node, is_wiped: false }));
+        moves.extend((timeouts < plan.faults.timeouts).then_some(RunStep::Timeout));
         moves
     }
 
-    pub(crate) fn after(&self, plan: &Plan, chosen: Move) -> Self {
+    pub(crate) fn after(&self, plan: &Plan, chosen: RunStep) -> Self {
         let mut next = self.clone();
         match chosen {
-            Move::Begin { operation, through } => {
+            RunStep::Begin { operation, through } => {
                 let request =
                     plan.request(operation, &self.contexts[plan.operations[operation].client]);
                 next.events.push(operation);
                 let id = RequestId(operation as u64);
                 next.drive(plan, through, |node, now| node.handle_request(now, id, request));
             }
-            Move::Deliver(sent) | Move::Duplicate(sent) | Move::Lose(sent) => {
+            RunStep::Deliver(sent) | RunStep::Duplicate(sent) | RunStep::Lose(sent) => {
                 let slot =
                     &mut next.messages.iter_mut().find(|message| message.0 == sent).unwrap().1;
-                let stays = chosen == Move::Duplicate(sent);
+                let stays = chosen == RunStep::Duplicate(sent);
                 let message = (*if stays { slot.clone() } else { slot.take() }.unwrap()).clone();
                 next.faults[1] += u8::from(stays);
-                if chosen == Move::Lose(sent) {
+                if chosen == RunStep::Lose(sent) {
                     next.faults[0] += 1;
                 } else {
                     next.drive(plan, sent.to, |node, now| {
@@ -86,13 +87,13 @@ impl Naive {
                     });
                 }
             }
-            Move::Crash { node, is_wiped } => {
+            RunStep::Crash { node, is_wiped } => {
                 next.faults[2] += 1;
                 next.drive(plan, node, |node, now| *node = node.restarted(now, is_wiped));
             }
-            Move::Timeout => {
+            RunStep::Timeout => {
                 next.faults[3] += 1;
-                next.now = next.now + plan.patience;
+                next.now = next.now + plan.timeout;
                 for node in (0..self.nodes.len() as u16).map(NodeId) {
                     next.drive(plan, node, Node::handle_timeout);
                 }
@@ -118,13 +119,13 @@ impl Naive {
             match output {
                 Output::Send { to, message } => {
                     let (kind, operation) = (message.kind(), message.cause().0 as usize);
-                    let sent = Sent { from, to, kind, operation, earlier: 0 };
+                    let sent = MessageRef { from, to, kind, operation, earlier: 0 };
                     let earlier = self
                         .messages
                         .iter()
-                        .filter(|message| Sent { earlier: 0, ..message.0 } == sent)
+                        .filter(|message| MessageRef { earlier: 0, ..message.0 } == sent)
                         .count();
-                    self.messages.push((Sent { earlier, ..sent }, Some(Rc::new(message))));
+                    self.messages.push((MessageRef { earlier, ..sent }, Some(Rc::new(message))));
                 }
                 Output::Reply { id, response } => {
                     let (operation, answer) = (id.0 as usize, Answer::from(&response));

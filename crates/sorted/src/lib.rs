@@ -26,7 +26,7 @@ use std::ops::{Bound, Range, RangeBounds};
 
 /// Returns the range of indices whose keys lie within `bounds`. `partition_point` returns the index of the first key
 /// that does not satisfy a predicate.
-fn indices<Q: Ord + ?Sized>(
+fn index_range<Q: Ord + ?Sized>(
     bounds: &impl RangeBounds<Q>,
     length: usize,
     partition_point: impl Fn(&dyn Fn(&Q) -> bool) -> usize,

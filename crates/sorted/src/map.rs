@@ -8,7 +8,7 @@ use std::{slice, vec};
 
 use serde::{Serialize, Serializer};
 
-use crate::indices;
+use crate::index_range;
 
 /// A map that stores its entries in a vector, sorted by key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -100,8 +100,8 @@ impl<K, V> SortedMap<K, V> {
     }
 
     /// Keeps only the entries that meet a condition.
-    pub fn retain(&mut self, mut keeps: impl FnMut(&K, &mut V) -> bool) {
-        self.entries.retain_mut(|(key, value)| keeps(key, value));
+    pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
+        self.entries.retain_mut(|(key, value)| keep(key, value));
     }
 }
 
@@ -170,7 +170,7 @@ impl<K: Ord, V> SortedMap<K, V> {
 
     /// Returns the entry for a key, through which its value can be read, changed or inserted.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        Entry { found: self.find(&key), key, map: self }
+        Entry { search_result: self.find(&key), key, map: self }
     }
 
     /// Iterates over the entries whose keys lie within bounds.
@@ -178,7 +178,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.entries[self.within(&bounds)].iter().map(|(key, value)| (key, value))
+        self.entries[self.index_range(&bounds)].iter().map(|(key, value)| (key, value))
     }
 
     /// Iterates over the entries whose keys lie within bounds, with mutable references to the values.
@@ -189,19 +189,19 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let within = self.within(&bounds);
-        self.entries[within].iter_mut().map(|(key, value)| (&*key, value))
+        let indices = self.index_range(&bounds);
+        self.entries[indices].iter_mut().map(|(key, value)| (&*key, value))
     }
 
     /// Returns the indices of the keys within bounds.
-    fn within<Q: Ord + ?Sized>(&self, bounds: &impl RangeBounds<Q>) -> Range<usize>
+    fn index_range<Q: Ord + ?Sized>(&self, bounds: &impl RangeBounds<Q>) -> Range<usize>
     where
         K: Borrow<Q>,
     {
-        let point = |holds: &dyn Fn(&Q) -> bool| {
-            self.entries.partition_point(|(key, _)| holds(key.borrow()))
+        let partition_point = |predicate: &dyn Fn(&Q) -> bool| {
+            self.entries.partition_point(|(key, _)| predicate(key.borrow()))
         };
-        indices(bounds, self.len(), point)
+        index_range(bounds, self.len(), partition_point)
     }
 }
 
@@ -210,14 +210,14 @@ impl<K: Ord, V> SortedMap<K, V> {
 pub struct Entry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     key: K,
-    found: Result<usize, usize>,
+    search_result: Result<usize, usize>,
 }
 
 impl<'a, K, V> Entry<'a, K, V> {
     /// Returns the value. If the entry is vacant, first inserts the result of `default`.
     pub fn or_insert_with(self, default: impl FnOnce() -> V) -> &'a mut V {
-        let (Ok(index) | Err(index)) = self.found;
-        if self.found.is_err() {
+        let (Ok(index) | Err(index)) = self.search_result;
+        if self.search_result.is_err() {
             self.map.entries.insert(index, (self.key, default()));
         }
         &mut self.map.entries[index].1

@@ -6,7 +6,7 @@ use std::{fmt, slice, vec};
 
 use serde::{Serialize, Serializer};
 
-use crate::indices;
+use crate::index_range;
 
 /// A set that stores its items in a sorted vector.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -56,14 +56,14 @@ impl<T> SortedSet<T> {
     }
 
     /// Keeps only the items that meet a condition.
-    pub fn retain(&mut self, keeps: impl FnMut(&T) -> bool) {
-        self.items.retain(keeps);
+    pub fn retain(&mut self, keep: impl FnMut(&T) -> bool) {
+        self.items.retain(keep);
     }
 }
 
 impl<T: Ord> SortedSet<T> {
     /// Creates a set with a single sort. For many items this is faster than `collect`, which inserts them one by one.
-    pub fn of_many(items: impl IntoIterator<Item = T>) -> Self {
+    pub fn from_unsorted(items: impl IntoIterator<Item = T>) -> Self {
         let mut items: Vec<T> = items.into_iter().collect();
         crate::sort_by(&mut items, Ord::cmp);
         items.dedup();
@@ -80,11 +80,11 @@ impl<T: Ord> SortedSet<T> {
 
     /// Adds an item, and returns whether it is new.
     pub fn insert(&mut self, item: T) -> bool {
-        let found = self.items.binary_search(&item);
-        if let Err(index) = found {
+        let search_result = self.items.binary_search(&item);
+        if let Err(index) = search_result {
             self.items.insert(index, item);
         }
-        found.is_err()
+        search_result.is_err()
     }
 
     /// Removes an item, and returns whether the set had it.
@@ -92,8 +92,8 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        let found = self.items.binary_search_by(|other| other.borrow().cmp(item));
-        found.is_ok_and(|index| {
+        let search_result = self.items.binary_search_by(|other| other.borrow().cmp(item));
+        search_result.is_ok_and(|index| {
             self.items.remove(index);
             true
         })
@@ -104,9 +104,10 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        let point =
-            |holds: &dyn Fn(&Q) -> bool| self.items.partition_point(|item| holds(item.borrow()));
-        self.items[indices(&bounds, self.len(), point)].iter()
+        let partition_point = |predicate: &dyn Fn(&Q) -> bool| {
+            self.items.partition_point(|item| predicate(item.borrow()))
+        };
+        self.items[index_range(&bounds, self.len(), partition_point)].iter()
     }
 
     /// Whether all items are in another set.

@@ -19,7 +19,7 @@ pub fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 
 /// Sorts items by a comparison. Equal items keep their order.
 pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
-    let mut order = order(items.len(), &|one, other| compare(&items[one], &items[other]));
+    let mut order = sorted_indices(items.len(), &|one, other| compare(&items[one], &items[other]));
     for index in 0..items.len() {
         // If an earlier swap moved the item away, follow the chain of swaps to its current index.
         let mut from = order[index];
@@ -34,15 +34,15 @@ pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
 /// Sorts a handful of items, such as the replicas of a key. It allocates nothing, and its time grows with the square of
 /// their number.
 pub fn sort_few<T: Ord>(items: &mut [T]) {
-    insert_each(items, |one, other| one < other);
+    insertion_sort(items, |one, other| one < other);
 }
 
 /// Sorts a handful of items by a key. Items of equal keys keep their order.
 pub fn sort_few_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
-    insert_each(items, |one, other| key(one) < key(other));
+    insertion_sort(items, |one, other| key(one) < key(other));
 }
 
-fn insert_each<T>(items: &mut [T], is_less: impl Fn(&T, &T) -> bool) {
+fn insertion_sort<T>(items: &mut [T], is_less: impl Fn(&T, &T) -> bool) {
     for end in 1..items.len() {
         let mut index = end;
         while index > 0 && is_less(&items[index], &items[index - 1]) {
@@ -53,7 +53,7 @@ fn insert_each<T>(items: &mut [T], is_less: impl Fn(&T, &T) -> bool) {
 }
 
 /// Returns the indices of `length` items in the order of a comparison.
-fn order(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+fn sorted_indices(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut order: Vec<usize> = (0..length).collect();
     order.sort_by(|one, other| compare(*one, *other));
     order

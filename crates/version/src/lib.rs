@@ -8,7 +8,7 @@ use std::process::Command;
 
 /// The length of the abbreviated commit hash. Git's own choice differs between clones, which would give identical
 /// builds different versions.
-const DIGITS: usize = 10;
+const COMMIT_DIGITS: usize = 10;
 
 /// Returns the version, such as `0.1.0 (6b02414c3f 2026-12-23)` with the last commit and its date.
 ///
@@ -35,9 +35,9 @@ fn commit(root: &Path) -> Option<String> {
     if !git(root, &["rev-parse", "--show-prefix"])?.is_empty() {
         return None;
     }
-    let shown = git(root, &["log", "-1", "--no-show-signature", "--format=%H %cs"])?;
-    let (commit, date) = shown.split_once(' ')?;
-    Some(format!("{} {date}", commit.get(..DIGITS)?))
+    let output = git(root, &["log", "-1", "--no-show-signature", "--format=%H %cs"])?;
+    let (commit, date) = output.split_once(' ')?;
+    Some(format!("{} {date}", commit.get(..COMMIT_DIGITS)?))
 }
 
 /// Returns the output of a git command, or `None` if it fails.
@@ -85,7 +85,7 @@ mod tests {
         git(root, &commit).expect("a commit");
         let hash = git(root, &["rev-parse", "HEAD"]).expect("a commit");
         let found = version(root);
-        assert!(found.starts_with(&format!("{plain} ({} 2", &hash[..DIGITS])), "{found}");
+        assert!(found.starts_with(&format!("{plain} ({} 2", &hash[..COMMIT_DIGITS])), "{found}");
         assert_eq!(version(&root.join("inside")), plain);
         let log = changing_files(root).pop().expect("a log");
         let before = fs::read(&log).expect("it is there");

@@ -9,7 +9,7 @@ use crate::invocation::Invocation;
 use crate::project::Project;
 
 /// The files that affect every build.
-const ALL: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
+const BUILD_SETTINGS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
 
 /// The store, the simulator, and the crates and tests that check them.
 const CORE: [&str; 8] = [
@@ -24,13 +24,13 @@ const CORE: [&str; 8] = [
 ];
 
 /// Packages that only build and check the others.
-const HOUSE: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
+const BUILD_TOOLS: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
 
 /// The translations.
 const LANGUAGES: &str = "static/languages/";
 
 /// The app's own files, without the libraries, and the app's tests.
-const PAGE: [&str; 8] = [
+const APP: [&str; 8] = [
     "web/",
     "crates/viewer/src/",
     "static/",
@@ -87,8 +87,8 @@ impl Changes {
         self.any(|file| is_at(file, paths))
     }
 
-    fn any(&self, is_it: impl Fn(&str) -> bool) -> bool {
-        self.files.iter().any(|file| is_it(file) || is_at(file, &ALL))
+    fn any(&self, is_relevant: impl Fn(&str) -> bool) -> bool {
+        self.files.iter().any(|file| is_relevant(file) || is_at(file, &BUILD_SETTINGS))
     }
 
     /// Whether a Rust file has changed.
@@ -134,14 +134,15 @@ impl Changes {
     }
 
     /// Whether the app itself has changed, and not only a library below it.
-    pub(crate) fn page(&self) -> bool {
-        self.touch(&PAGE) || self.builder()
+    pub(crate) fn app(&self) -> bool {
+        self.touch(&APP) || self.builder()
     }
 
     /// Whether the site can have changed.
     pub(crate) fn site(&self) -> bool {
-        let is_apart = |file: &str| is_at(file, &HOUSE) || is_at(file, &["crates/cli/"]);
-        self.page() || self.any(|file| file.starts_with("crates/") && !is_apart(file))
+        let is_outside_site =
+            |file: &str| is_at(file, &BUILD_TOOLS) || is_at(file, &["crates/cli/"]);
+        self.app() || self.any(|file| file.starts_with("crates/") && !is_outside_site(file))
     }
 
     /// Whether a file that assembles the site has changed.
@@ -178,17 +179,17 @@ mod tests {
     }
 
     #[test]
-    fn a_change_of_the_page_leaves_the_packages_alone() {
-        let page = changes("web/src/app.rs");
-        assert!(page.code() && page.page() && page.site() && page.rust());
-        assert!(page.tests() && !page.package_tests());
-        assert!(!page.packages() && !page.core() && !page.builder());
+    fn a_change_of_the_app_leaves_the_packages_alone() {
+        let app = changes("web/src/app.rs");
+        assert!(app.code() && app.app() && app.site() && app.rust());
+        assert!(app.tests() && !app.package_tests());
+        assert!(!app.packages() && !app.core() && !app.builder());
     }
 
     #[test]
-    fn a_change_of_the_store_reaches_the_site_but_not_the_page() {
+    fn a_change_of_the_store_reaches_the_site_but_not_the_app() {
         let store = changes("crates/store/src/ring.rs");
-        assert!(store.core() && store.packages() && store.site() && !store.page());
+        assert!(store.core() && store.packages() && store.site() && !store.app());
     }
 
     #[test]

@@ -119,7 +119,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     }
     let mut report = Report::default();
     for check in checks {
-        let missing = check.programs.iter().find(|program| !program.is_here(&context.project));
+        let missing = check.programs.iter().find(|program| !program.is_installed(&context.project));
         if options.fail_fast && report.has_failure() {
             report.not_run(check.name, "an earlier check failed");
         } else if let Some(need) = check.needs.iter().find(|need| !report.has_passed(need)) {
@@ -142,11 +142,11 @@ fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     let broken = checks.iter().filter(|check| (check.broken_by)(changes));
     let needed: Vec<&str> =
         broken.flat_map(|check| check.needs.iter().chain([&check.name])).copied().collect();
-    let (kept, left): (Vec<_>, Vec<_>) =
+    let (kept, skipped): (Vec<_>, Vec<_>) =
         checks.into_iter().partition(|check| needed.contains(&check.name));
-    let left: Vec<&str> = left.iter().map(|check| check.name).collect();
+    let skipped: Vec<&str> = skipped.iter().map(|check| check.name).collect();
     println!("{changes}");
-    println!("Left to the whole run: {}.", left.join(", "));
+    println!("Left to the whole run: {}.", skipped.join(", "));
     kept
 }
 
@@ -220,9 +220,9 @@ fn check_tests(context: &Context) -> Result<()> {
 ///
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
 pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
-    let page = &context.packages()?.page()?.name;
-    let is_page_alone = context.changes().is_some_and(|changes| !changes.package_tests());
-    let targets: &[&str] = if is_page_alone { &["--bin", page] } else { &["--tests"] };
+    let app = &context.packages()?.app()?.name;
+    let is_only_app = context.changes().is_some_and(|changes| !changes.package_tests());
+    let targets: &[&str] = if is_only_app { &["--bin", app] } else { &["--tests"] };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let (test, profile): (&[&str], _) = if has_nextest {
         (&["nextest", "run"], "--cargo-profile")
@@ -280,8 +280,8 @@ fn check_docs(context: &Context) -> Result<()> {
             .env("RUSTDOCFLAGS", "-D warnings")
     };
     context.times.compile(doc().args(packages.native()?), SEE_ABOVE)?;
-    let page = ["--target", WASM, "-p", &packages.page()?.name];
-    context.times.compile(doc().args(page), SEE_ABOVE)
+    let app = ["--target", WASM, "-p", &packages.app()?.name];
+    context.times.compile(doc().args(app), SEE_ABOVE)
 }
 
 fn check_wasm(context: &Context) -> Result<()> {
@@ -308,9 +308,9 @@ fn check_site(context: &Context) -> Result<()> {
 
 fn check_browser(context: &Context) -> Result<()> {
     // The content of the app is tested natively, so the smoke test is enough if only a library has changed.
-    let is_below = context.changes().is_some_and(|changes| !changes.page());
+    let is_only_library = context.changes().is_some_and(|changes| !changes.app());
     browser::playwright(context, "chromium", |playwright| {
-        playwright.args(is_below.then_some("browser/smoke.spec.mjs"))
+        playwright.args(is_only_library.then_some("browser/smoke.spec.mjs"))
     })
 }
 
@@ -331,9 +331,9 @@ fn check_single_file(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("single-file");
     // Trunk has compiled the libraries in this profile.
     site::build_single_in(context, Profile::SERVED, &folder)?;
-    let page = format!("file://{}", folder.join(site::SINGLE).display());
+    let app = format!("file://{}", folder.join(site::SINGLE).display());
     browser::playwright(context, "chromium", |playwright| {
-        playwright.arg("engines/").env("RINGSIDE_PAGE", page)
+        playwright.arg("engines/").env("RINGSIDE_PAGE", app)
     })
 }
 

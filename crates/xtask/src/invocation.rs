@@ -112,12 +112,16 @@ impl Invocation {
         self.check(status, advice).map(|()| text)
     }
 
-    /// Runs the program with its output on the screen, and calls `see` with each line of it, errors included.
+    /// Runs the program with its output on the screen, and calls `on_line` with each line of it, errors included.
     ///
     /// # Errors
     ///
     /// As [`Invocation::run`].
-    pub(crate) fn run_and_watch(mut self, advice: &str, mut see: impl FnMut(&str)) -> Result<()> {
+    pub(crate) fn run_and_watch(
+        mut self,
+        advice: &str,
+        mut on_line: impl FnMut(&str),
+    ) -> Result<()> {
         self.echo();
         // One pipe for both outputs keeps their lines in order.
         let (output, input) = io::pipe()?;
@@ -131,7 +135,7 @@ impl Invocation {
         for line in BufReader::new(output).lines() {
             let Ok(line) = line else { break };
             println!("{line}");
-            see(&line);
+            on_line(&line);
         }
         let status = child.wait();
         self.check(status, advice)

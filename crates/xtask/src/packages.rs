@@ -65,7 +65,7 @@ impl Packages {
     }
 
     /// The app: the one package that is compiled for the browser only.
-    pub(crate) fn page(&self) -> Result<&Package> {
+    pub(crate) fn app(&self) -> Result<&Package> {
         self.all
             .iter()
             .find(|package| package.folder == "web")
@@ -74,7 +74,7 @@ impl Packages {
 
     /// The arguments that select the packages for native lints: all but the app, which has its own in wasm.
     pub(crate) fn native(&self) -> Result<[&str; 3]> {
-        Ok(["--workspace", "--exclude", &self.page()?.name])
+        Ok(["--workspace", "--exclude", &self.app()?.name])
     }
 
     /// The arguments that select the packages for wasm checks: the app and the packages with wasm tests.
@@ -82,8 +82,8 @@ impl Packages {
     /// Always both, because cargo compiles a dependency again for each selection of packages that enables
     /// other features of it.
     pub(crate) fn in_wasm(&self) -> Result<Vec<String>> {
-        let page = ["-p".to_owned(), self.page()?.name.clone()];
-        Ok(page.into_iter().chain(self.with_wasm_tests()).collect())
+        let app = ["-p".to_owned(), self.app()?.name.clone()];
+        Ok(app.into_iter().chain(self.with_wasm_tests()).collect())
     }
 
     /// The arguments that select the packages with tests for WebAssembly.
@@ -108,7 +108,7 @@ mod tests {
     }"#;
 
     #[test]
-    fn lints_of_the_page_are_checked_in_wasm() {
+    fn lints_of_the_app_are_checked_in_wasm() {
         let packages = Packages::parse(METADATA, Path::new("/project")).unwrap();
         assert_eq!(packages.in_wasm().unwrap(), ["-p", "ringside-web", "-p", "ringside-tests"]);
         assert_eq!(packages.native().unwrap(), ["--workspace", "--exclude", "ringside-web"]);

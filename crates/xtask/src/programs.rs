@@ -114,7 +114,7 @@ impl Program {
     }
 
     /// Whether the program is on this machine.
-    pub(crate) fn is_here(&self, project: &Project) -> bool {
+    pub(crate) fn is_installed(&self, project: &Project) -> bool {
         matches!(self.find(project), Ok(Some(_)))
     }
 

@@ -44,7 +44,7 @@ mod work {
     /// The virtual duration in seconds of a measured run, of the run with a million operations, and of each run in the
     /// sweep.
     const RUN_S: u64 = 10;
-    const MILLION_S: u64 = 100;
+    const HISTORY_RUN_S: u64 = 100;
     const CELL_S: u64 = 1;
     /// The field that the sweep varies, and the number of seeds for each value.
     const VARY: &str = "cluster.r=1..2";
@@ -54,9 +54,9 @@ mod work {
     const SWEEP_TRIALS: u32 = 100_000;
     const TIMES_MS: [f64; 5] = [0.0, 1.0, 5.0, 10.0, 100.0];
     /// The file name of the history with a million operations.
-    const MILLION: &str = "million.jsonl";
+    const HISTORY_FILE: &str = "million.jsonl";
     /// The file name of the latency log, and the number of intervals in it.
-    const LOG: &str = "million.hlog";
+    const LOG_FILE: &str = "million.hlog";
     const INTERVALS: usize = 1_000_000;
 
     pub(super) fn main() {
@@ -64,16 +64,16 @@ mod work {
         let [name, folder] = &arguments[..] else { panic!("a name and a folder are missing") };
         let folder = Path::new(folder);
         let work: Box<dyn FnOnce()> = match name.as_str() {
-            "list" => return println!("{}", list(folder)),
-            "run" => Box::new(|| advance(false)),
-            "run --history" => Box::new(|| advance(true)),
+            "list" => return println!("{}", list_commands(folder)),
+            "run" => Box::new(|| run_scenario(false)),
+            "run --history" => Box::new(|| run_scenario(true)),
             "check" => {
-                let text = fs::read(folder.join(MILLION)).expect("the history has been made");
+                let text = fs::read(folder.join(HISTORY_FILE)).expect("the history has been made");
                 Box::new(move || check(&text))
             }
             "predict" => Box::new(predict),
             "predict, measured" => {
-                let log = fs::read(folder.join(LOG)).expect("the log has been made");
+                let log = fs::read(folder.join(LOG_FILE)).expect("the log has been made");
                 Box::new(move || read_log(&log))
             }
             "sweep" => Box::new(sweep),
@@ -86,7 +86,7 @@ mod work {
 
     /// Returns the name and arguments of each command. The first command generates the history. Also writes the latency
     /// log.
-    fn list(folder: &Path) -> Value {
+    fn list_commands(folder: &Path) -> Value {
         let run = |seconds: u64, history: Option<&str>| {
             let until = format!("{seconds}s");
             let settings = SETTINGS.iter().flat_map(|setting| ["--set", setting]);
@@ -97,24 +97,25 @@ mod work {
             }
             arguments
         };
-        let million = folder.join(MILLION).display().to_string();
-        fs::write(folder.join(LOG), interval_log(INTERVALS)).expect("the log can be written");
-        let log = folder.join(LOG).display().to_string();
+        let history_path = folder.join(HISTORY_FILE).display().to_string();
+        fs::write(folder.join(LOG_FILE), interval_log(INTERVALS)).expect("the log can be written");
+        let log_path = folder.join(LOG_FILE).display().to_string();
         let (trials, seeds) = (TRIALS.to_string(), SEEDS.to_string());
         let sweep_trials = SWEEP_TRIALS.to_string();
         let mut sweep: Vec<String> = run(CELL_S, None);
         "sweep".clone_into(&mut sweep[0]);
-        let more = ["--vary", VARY, "--seeds", &seeds, "--trials", &sweep_trials, "--jobs", "1"];
-        sweep.extend(more.map(str::to_owned));
+        let sweep_options =
+            ["--vary", VARY, "--seeds", &seeds, "--trials", &sweep_trials, "--jobs", "1"];
+        sweep.extend(sweep_options.map(str::to_owned));
         json!([
-            [MILLION, run(MILLION_S, Some(MILLION))],
+            [HISTORY_FILE, run(HISTORY_RUN_S, Some(HISTORY_FILE))],
             ["run", run(RUN_S, None)],
             ["run --history", run(RUN_S, Some("run.jsonl"))],
-            ["check", ["check", million]],
+            ["check", ["check", history_path]],
             ["predict", ["predict", "--latency", "LNKD-DISK", "--trials", trials]],
             [
                 "predict, measured",
-                ["predict", "--latency", log, "--unit", "us", "--trials", "1000"]
+                ["predict", "--latency", log_path, "--unit", "us", "--trials", "1000"]
             ],
             ["sweep", sweep],
         ])
@@ -131,7 +132,7 @@ mod work {
     }
 
     /// Runs the scenario, and writes its history to memory if `history` is set.
-    fn advance(history: bool) {
+    fn run_scenario(history: bool) {
         let scenario = Scenario::from_value(scenario()).expect("it is possible");
         let mut lab = Lab::open(scenario).expect("it is possible");
         let until = Instant::ZERO + Duration::from_ms(RUN_S * 1_000);
@@ -156,27 +157,29 @@ mod work {
         let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("it is possible");
         let empty = Prediction::new(wars, &TIMES_MS, 1).expect("they are times");
         let threads = thread::available_parallelism().map_or(1, |count| count.get() as u32);
-        let part = TRIALS.div_ceil(threads);
-        let mut whole = empty.clone();
+        let trials_per_thread = TRIALS.div_ceil(threads);
+        let mut merged = empty.clone();
         thread::scope(|scope| {
-            let parts = (0..threads).map(|number| {
+            let workers = (0..threads).map(|number| {
                 let mut prediction = empty.clone();
                 scope.spawn(move || {
-                    prediction.run(number * part..TRIALS.min((number + 1) * part));
+                    prediction.run(
+                        number * trials_per_thread..TRIALS.min((number + 1) * trials_per_thread),
+                    );
                     prediction
                 })
             });
-            for part in parts.collect::<Vec<_>>() {
-                whole.merge(&part.join().expect("it does not panic")).expect("they are parts");
+            for worker in workers.collect::<Vec<_>>() {
+                merged.merge(&worker.join().expect("it does not panic")).expect("they are parts");
             }
         });
-        black_box(whole.report());
+        black_box(merged.report());
     }
 
     /// Reads the log on one core. The real command reads it on all cores, and then makes a short prediction.
     fn read_log(log: &[u8]) {
         let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
-        black_box(latencies::read(LOG, log, &options).expect("it is a log"));
+        black_box(latencies::read(LOG_FILE, log, &options).expect("it is a log"));
     }
 
     fn sweep() {

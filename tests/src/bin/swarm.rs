@@ -61,10 +61,10 @@ mod sweep {
 
     /// The results of all threads.
     #[derive(Default)]
-    struct Findings {
+    struct SweepResults {
         case_counts: CaseCounts,
         failures: Vec<(u64, String)>,
-        handled: u64,
+        handled_events: u64,
         /// The number of seeds that were run, which is less than requested if too many have failed.
         seeds: u64,
     }
@@ -74,7 +74,7 @@ mod sweep {
         let default_hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
             default_hook(panic);
-            eprintln!("\nit panicked: {}", repeat(SEED.get()));
+            eprintln!("\nit panicked: {}", repeat_hint(SEED.get()));
         }));
         if let Some(path) = &arguments.journal
             && let Err(error) = write_journal(path, arguments.from)
@@ -85,9 +85,9 @@ mod sweep {
         let saved = if arguments.saved { parse_seeds(SAVED_SEEDS) } else { Vec::new() };
         let start = Instant::now();
         let bar = ProgressBar::new(arguments.seeds).with_style(style());
-        let findings = sweep(&arguments, &saved, &bar);
+        let results = sweep(&arguments, &saved, &bar);
         bar.finish_and_clear();
-        print_summary(&arguments, &findings, start.elapsed().as_secs_f64())
+        print_summary(&arguments, &results, start.elapsed().as_secs_f64())
     }
 
     /// Reads one seed from each line, and skips blank lines and comments.
@@ -103,14 +103,14 @@ mod sweep {
     fn write_journal(path: &Path, seed: u64) -> std::io::Result<()> {
         SEED.set(seed);
         let mut file = BufWriter::new(File::create(path)?);
-        let mut done = Ok(());
+        let mut result = Ok(());
         swarm::run(seed, false, &mut |entry| {
-            if done.is_ok() {
+            if result.is_ok() {
                 let line = serde_json::to_writer(&mut file, entry).map_err(std::io::Error::from);
-                done = line.and_then(|()| file.write_all(b"\n"));
+                result = line.and_then(|()| file.write_all(b"\n"));
             }
         });
-        done.and_then(|()| file.flush())
+        result.and_then(|()| file.flush())
     }
 
     fn style() -> ProgressStyle {
@@ -119,19 +119,19 @@ mod sweep {
     }
 
     /// Replays the saved seeds, and then runs the range of seeds on as many threads as there are cores.
-    fn sweep(arguments: &Arguments, saved: &[u64], bar: &ProgressBar) -> Findings {
-        let next = AtomicU64::new(0);
-        let findings = Mutex::new(Findings::default());
+    fn sweep(arguments: &Arguments, saved: &[u64], bar: &ProgressBar) -> SweepResults {
+        let next_ordinal = AtomicU64::new(0);
+        let results = Mutex::new(SweepResults::default());
         for &seed in saved {
             SEED.set(seed);
-            add_report(&findings, seed, &swarm::run(seed, true, &mut |_| {}), bar);
+            add_report(&results, seed, &swarm::run(seed, true, &mut |_| {}), bar);
         }
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         std::thread::scope(|scope| {
             for _ in 0..threads {
                 scope.spawn(|| {
                     loop {
-                        let ordinal = next.fetch_add(1, Ordering::Relaxed);
+                        let ordinal = next_ordinal.fetch_add(1, Ordering::Relaxed);
                         if ordinal >= arguments.seeds {
                             return;
                         }
@@ -143,52 +143,52 @@ mod sweep {
                             &mut |_| {},
                         );
                         bar.inc(1);
-                        if !add_report(&findings, seed, &report, bar) {
-                            next.store(arguments.seeds, Ordering::Relaxed);
+                        if !add_report(&results, seed, &report, bar) {
+                            next_ordinal.store(arguments.seeds, Ordering::Relaxed);
                         }
                     }
                 });
             }
         });
-        findings.into_inner().expect("no thread panicked")
+        results.into_inner().expect("no thread panicked")
     }
 
     /// Adds the report of a seed, and returns whether to continue the sweep.
     fn add_report(
-        findings: &Mutex<Findings>,
+        results: &Mutex<SweepResults>,
         seed: u64,
         report: &SeedReport,
         bar: &ProgressBar,
     ) -> bool {
-        let mut findings = findings.lock().expect("no thread panicked");
-        findings.case_counts.add(&report.case_counts);
-        findings.handled += report.handled;
-        findings.seeds += 1;
+        let mut results = results.lock().expect("no thread panicked");
+        results.case_counts.add(&report.case_counts);
+        results.handled_events += report.handled;
+        results.seeds += 1;
         if let Some(failure) = &report.failure {
             bar.set_message(format!("seed {seed} failed"));
-            findings.failures.push((seed, failure.clone()));
+            results.failures.push((seed, failure.clone()));
         }
-        findings.failures.len() < FAILURES_MAX
+        results.failures.len() < FAILURES_MAX
     }
 
-    fn print_summary(arguments: &Arguments, findings: &Findings, seconds: f64) -> ExitCode {
-        let (seeds, from) = (findings.seeds, arguments.from);
-        let millions = findings.handled as f64 / 1e6;
+    fn print_summary(arguments: &Arguments, results: &SweepResults, seconds: f64) -> ExitCode {
+        let (seeds, from) = (results.seeds, arguments.from);
+        let millions = results.handled_events as f64 / 1e6;
         println!(
             "{seeds} seeds from {from} in {seconds:.0} s, {millions:.1} million queue events\n"
         );
         let mut missing = 0;
-        for (case, times) in findings.case_counts.iter() {
+        for (case, times) in results.case_counts.iter() {
             println!("{times:>10}  {case}");
             missing += u32::from(times == 0);
         }
         println!();
-        for (seed, failure) in &findings.failures {
-            println!("seed {seed}: {failure}\n  {}", repeat(*seed));
+        for (seed, failure) in &results.failures {
+            println!("seed {seed}: {failure}\n  {}", repeat_hint(*seed));
         }
         if missing > 0 && seeds >= SEEDS_FOR_ALL_CASES {
             println!("{missing} cases were never reached: the sweep covers less than it should");
-        } else if findings.failures.is_empty() {
+        } else if results.failures.is_empty() {
             println!("nothing broke");
             return ExitCode::SUCCESS;
         }
@@ -196,7 +196,7 @@ mod sweep {
     }
 
     /// Returns the instructions for running a seed again and for saving it.
-    fn repeat(seed: u64) -> String {
+    fn repeat_hint(seed: u64) -> String {
         format!(
             "repeat it with: cargo xtask swarm --seeds 1 --from {seed}\n  \
              save it by adding the line `{seed}` to {SAVED_SEEDS_PATH}"

@@ -54,23 +54,23 @@ mod table {
     /// Measures all setups on all cores and prints the table.
     pub(super) fn main() -> ExitCode {
         let arguments = Arguments::parse();
-        let rows = rows(&arguments, &setups());
+        let rows = measure_all(&arguments, &setups());
         println!(
             "| delays | N, R, W | coordinator | trials | RMSE, points | most, points | reads, % | writes, % |"
         );
         println!("|---|---|---|---:|---:|---:|---:|---:|");
-        rows.iter().for_each(|row| println!("{}", line(row)));
+        rows.iter().for_each(|row| println!("{}", format_row(row)));
         if arguments.points {
             rows.iter().for_each(print_points);
         }
-        let is_off = |(setup, _, compared): &&Row| {
-            let counts = setup.coordinator == Coordinator::Apart || setup.levels.is_some();
-            counts && compared.rmse_points() > MAX_RMSE_POINTS
+        let exceeds_tolerance = |(setup, _, comparison): &&Row| {
+            let is_checked = setup.coordinator == Coordinator::Apart || setup.levels.is_some();
+            is_checked && comparison.rmse_points() > MAX_RMSE_POINTS
         };
-        let off = rows.iter().filter(is_off).count();
-        if off > 0 {
+        let failure_count = rows.iter().filter(exceeds_tolerance).count();
+        if failure_count > 0 {
             eprintln!(
-                "{off} setups under the assumptions of WARS differ by over {MAX_RMSE_POINTS} points"
+                "{failure_count} setups under the assumptions of WARS differ by over {MAX_RMSE_POINTS} points"
             );
             return ExitCode::FAILURE;
         }
@@ -81,7 +81,7 @@ mod table {
         let mut setups = Vec::new();
         for coordinator in [Coordinator::Apart, Coordinator::Replica] {
             for preset in Preset::ALL {
-                let fits = |sizes: &(u16, u16, u16)| preset != Preset::Wan || sizes.0 <= 3;
+                let is_supported = |sizes: &(u16, u16, u16)| preset != Preset::Wan || sizes.0 <= 3;
                 let setup = |sizes| Setup {
                     preset,
                     sizes,
@@ -89,22 +89,22 @@ mod table {
                     coordinator,
                     levels: None,
                 };
-                setups.extend(SIZES.into_iter().filter(fits).map(setup));
+                setups.extend(SIZES.into_iter().filter(is_supported).map(setup));
             }
         }
         // Clients ask any node of either data centre.
-        let of_levels = |levels| Setup {
+        let setup_with_levels = |levels| Setup {
             preset: Preset::LnkdSsd,
             sizes: (6, 1, 1),
             reads_to: ReadsTo::All,
             coordinator: Coordinator::Any { nodes: NODES },
             levels: Some(levels),
         };
-        setups.extend(LEVELS.into_iter().map(of_levels));
+        setups.extend(LEVELS.into_iter().map(setup_with_levels));
         setups
     }
 
-    fn rows(arguments: &Arguments, setups: &[Setup]) -> Vec<Row> {
+    fn measure_all(arguments: &Arguments, setups: &[Setup]) -> Vec<Row> {
         let threads = thread::available_parallelism().map_or(1, NonZero::get);
         let (next, rows) = (AtomicUsize::new(0), Mutex::new(BTreeMap::new()));
         thread::scope(|scope| {
@@ -113,7 +113,7 @@ mod table {
                     loop {
                         let index = next.fetch_add(1, Ordering::Relaxed);
                         let Some(setup) = setups.get(index) else { return };
-                        let row = row(arguments, setup);
+                        let row = measure_setup(arguments, setup);
                         rows.lock().unwrap_or_else(PoisonError::into_inner).insert(index, row);
                     }
                 });
@@ -122,7 +122,7 @@ mod table {
         rows.into_inner().unwrap_or_else(PoisonError::into_inner).into_values().collect()
     }
 
-    fn row(arguments: &Arguments, setup: &Setup) -> Row {
+    fn measure_setup(arguments: &Arguments, setup: &Setup) -> Row {
         let times_us = times_us(setup);
         let predicted = Predicted::new(setup, &times_us, arguments.predicted);
         let trials = predicted.trials_for(arguments.noise_points).max(arguments.fewest);
@@ -130,35 +130,40 @@ mod table {
         (*setup, trials, predicted.compare(&measured))
     }
 
-    fn line((setup, trials, compared): &Row) -> String {
+    fn format_row((setup, trials, comparison): &Row) -> String {
         let percent = |latency: &Latency| format!("{:.2}", latency.rmse_percent());
         let cells = [
             setup.preset.name().to_owned(),
-            sizes(setup),
-            name(setup.coordinator).to_owned(),
+            format_sizes(setup),
+            coordinator_label(setup.coordinator).to_owned(),
             trials.to_string(),
-            format!("{:.3}", compared.rmse_points()),
-            format!("{:.3}", compared.max_points()),
-            percent(&compared.reads),
-            percent(&compared.writes),
+            format!("{:.3}", comparison.rmse_points()),
+            format!("{:.3}", comparison.max_points()),
+            percent(&comparison.reads),
+            percent(&comparison.writes),
         ];
         format!("| {} |", cells.join(" | "))
     }
 
-    fn print_points((setup, _, compared): &Row) {
-        println!("\n{} {}, {}", setup.preset, sizes(setup), name(setup.coordinator));
+    fn print_points((setup, _, comparison): &Row) {
+        println!(
+            "\n{} {}, {}",
+            setup.preset,
+            format_sizes(setup),
+            coordinator_label(setup.coordinator)
+        );
         println!("\n| t, ms | measured | predicted |\n|---:|---:|---:|");
-        for point in &compared.points {
+        for point in &comparison.points {
             let [measured, predicted] =
                 [point.measured, point.predicted].map(|share| share * 100.0);
             println!("| {} | {measured:.2}% | {predicted:.2}% |", point.t_ms);
         }
-        for (what, latency) in [("reads", &compared.reads), ("writes", &compared.writes)] {
+        for (operation, latency) in [("reads", &comparison.reads), ("writes", &comparison.writes)] {
             for share in [0.5, 0.99, 0.999] {
                 let Some(percentile) = latency.percentile(share) else { continue };
                 let percent = (share * 1e3) / 10.0;
                 println!(
-                    "| {what} p{percent} | {:.3} ms | {:.3} ms |",
+                    "| {operation} p{percent} | {:.3} ms | {:.3} ms |",
                     percentile.measured_ms, percentile.predicted_ms
                 );
             }
@@ -166,7 +171,7 @@ mod table {
     }
 
     /// Formats N, R and W, or N and the consistency levels of reads and writes.
-    fn sizes(setup: &Setup) -> String {
+    fn format_sizes(setup: &Setup) -> String {
         let (n, r, w) = setup.sizes;
         match setup.levels {
             Some([read, write]) => format!("{n}, {read}, {write}"),
@@ -174,7 +179,7 @@ mod table {
         }
     }
 
-    const fn name(coordinator: Coordinator) -> &'static str {
+    const fn coordinator_label(coordinator: Coordinator) -> &'static str {
         match coordinator {
             Coordinator::Apart => "apart",
             Coordinator::Replica => "a replica",

@@ -50,12 +50,12 @@ impl Checkers {
 
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
     /// many anomalies as the app counts, and each operation must have the anomalies that the app shows.
-    fn check_front_ends(&self, page: &mut Lab) -> Result<(), String> {
-        let (command, end) = Lab::open_link(&page.link()).map_err(|error| error.to_string())?;
+    fn check_front_ends(&self, app: &mut Lab) -> Result<(), String> {
+        let (command, end) = Lab::open_link(&app.link()).map_err(|error| error.to_string())?;
         let mut command = command.for_interest(Interest::Operations);
         command.advance_to(end);
         let marks = command.take_marks();
-        let measured = page.measured();
+        let measured = app.measured();
         for (kind, counted) in [
             (MarkKind::StaleRead, measured.staleness.stale),
             (MarkKind::BackwardRead, measured.sessions.monotonic_reads),
@@ -69,7 +69,7 @@ impl Checkers {
         }
         for request in self.ended.iter().rev().take(OPERATIONS_COMPARED) {
             let focus = Focus { key: None, operation: Some(*request) };
-            let Some(operation) = page.frame(&focus).operation else { continue };
+            let Some(operation) = app.frame(&focus).operation else { continue };
             let failure =
                 operation.outcome.filter(|outcome| !outcome.ok).map(|_| MarkKind::Failure);
             let shown: Vec<_> = operation
@@ -112,10 +112,10 @@ impl Checkers {
                 ("the invariants", status.and_then(|status| is_kept(&status.finding))),
                 ("the check of the history", checked.is_kept(guarantee)),
             ];
-            let who = |says: bool| {
+            let checker_saying = |says: bool| {
                 verdicts.iter().find(|verdict| verdict.1 == Some(says)).map(|verdict| verdict.0)
             };
-            if let (Some(kept), Some(broken)) = (who(true), who(false)) {
+            if let (Some(kept), Some(broken)) = (checker_saying(true), checker_saying(false)) {
                 let why = match (checked.of(guarantee), status.map(|status| &status.finding)) {
                     (GuaranteeVerdict::Broken(witness), _) => format!(": {}", witness.why),
                     (_, Some(Finding::Broken(evidence))) => {

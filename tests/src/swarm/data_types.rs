@@ -20,7 +20,7 @@ use super::plan::Plan;
 use super::{CHECK_PERIOD, QUIESCENCE_TIMEOUT, quiescence};
 
 /// The maximum number of keys in the workload. It is small, so that each key gets many concurrent updates.
-const KEYS: u32 = 4;
+const MAX_KEYS: u32 = 4;
 
 /// An update, and what the journal has reported about it.
 #[derive(Debug)]
@@ -32,11 +32,11 @@ struct Update {
     seen: VersionVector,
     dot: Option<Dot>,
     /// The number of the journal entry that acknowledged the update.
-    acknowledged: Option<u64>,
+    acknowledged_entry: Option<u64>,
     /// The nodes that stored the update when it was made, and have not lost their disks since.
     disks: BTreeSet<NodeId>,
     /// Whether any node has lost its disk since the update began.
-    has_seen_loss: bool,
+    any_disk_lost_since: bool,
 }
 
 /// The naive model, which records all updates of a run and counts its stale reads.
@@ -58,10 +58,10 @@ struct Model {
 pub fn check(seed: u64) -> Result<(), String> {
     let mut plan = Plan::draw(seed);
     let scenario = &mut plan.scenario;
-    scenario.workload.keys = scenario.workload.keys.min(KEYS);
+    scenario.workload.keys = scenario.workload.keys.min(MAX_KEYS);
     scenario.workload.shared_keys = true;
     let types = [DataType::Counter, DataType::Set].into_iter().cycle().skip(seed as usize % 2);
-    scenario.keys = (0..KEYS)
+    scenario.keys = (0..MAX_KEYS)
         .zip(types)
         .map(|(number, data_type)| DeclaredKey {
             key: format!("k{number}"),
@@ -89,10 +89,10 @@ pub fn check(seed: u64) -> Result<(), String> {
 
 impl Model {
     fn command(&mut self, lab: &mut Lab, command: Command) {
-        let before = lab.entries_written();
+        let first_entry = lab.entries_written();
         // The cluster may refuse the command in its current state.
         let _ = lab.command(command);
-        lab.journal(before..lab.entries_written()).for_each(|entry| self.observe(entry));
+        lab.journal(first_entry..lab.entries_written()).for_each(|entry| self.observe(entry));
     }
 
     fn observe(&mut self, entry: &Entry) {
@@ -110,9 +110,9 @@ impl Model {
                     value,
                     seen,
                     dot: None,
-                    acknowledged: None,
+                    acknowledged_entry: None,
                     disks: BTreeSet::new(),
-                    has_seen_loss: false,
+                    any_disk_lost_since: false,
                 };
                 self.updates.insert(*request, update);
             }
@@ -134,34 +134,36 @@ impl Model {
             } => {
                 self.updates.remove(request);
             }
-            EntryKind::Returned { request, outcome } => self.end(entry.number, *request, outcome),
+            EntryKind::Returned { request, outcome } => {
+                self.finish_operation(entry.number, *request, outcome)
+            }
             EntryKind::Intervention(
                 Intervention::Wipe(node) | Intervention::Remove { node, .. },
             ) => {
                 for update in self.updates.values_mut() {
                     update.disks.remove(node);
-                    update.has_seen_loss = true;
+                    update.any_disk_lost_since = true;
                 }
             }
             _ => {}
         }
     }
 
-    fn end(&mut self, number: u64, request: RequestId, outcome: &Outcome) {
+    fn finish_operation(&mut self, entry_number: u64, request: RequestId, outcome: &Outcome) {
         match (outcome, self.reads.remove(&request)) {
             (Outcome::Answered(Response::Found { siblings, .. }), Some((key, began))) => {
                 let clock = siblings.clock();
                 let is_missed = |update: &Update| {
-                    update.acknowledged.is_some_and(|at| at < began)
+                    update.acknowledged_entry.is_some_and(|at| at < began)
                         && update.dot.is_some_and(|dot| !clock.contains(dot))
                 };
-                let is_stale = self.of_key(&key).any(is_missed);
+                let is_stale = self.updates_of(&key).any(is_missed);
                 self.stale_reads += u64::from(is_stale);
                 self.seen_by(request, &key, None).merge(&clock);
             }
             (Outcome::Answered(Response::Stored { version }), _) => {
                 let update = self.updates.get_mut(&request).expect("only updates are stored");
-                update.acknowledged = Some(number);
+                update.acknowledged_entry = Some(entry_number);
                 if update.operation == Operation::Add {
                     let key = update.key.clone();
                     let member = update.value.clone();
@@ -181,7 +183,7 @@ impl Model {
         self.seen.entry((ClientId::of(request), key.clone(), member)).or_default()
     }
 
-    fn of_key<'model>(&'model self, key: &'model Key) -> impl Iterator<Item = &'model Update> {
+    fn updates_of<'model>(&'model self, key: &'model Key) -> impl Iterator<Item = &'model Update> {
         self.updates.values().filter(move |update| update.key == *key)
     }
 
@@ -201,7 +203,7 @@ impl Model {
                 return Err(format!("the replicas of {key} differ"));
             }
             self.check_value(&key, &agreed)?;
-            self.check_kept(&key, &agreed, plan)?;
+            self.check_durability(&key, &agreed, plan)?;
         }
         let agreement = lab
             .invariants(None)
@@ -218,23 +220,26 @@ impl Model {
         let Some(state) = agreed.state() else { return Ok(()) };
         let clock = agreed.clock();
         let included: Vec<(&Update, Dot)> = self
-            .of_key(key)
+            .updates_of(key)
             .filter_map(|update| Some((update, update.dot.filter(|dot| clock.contains(*dot))?)))
             .collect();
-        let all =
+        let with_operation =
             |operation| included.iter().filter(move |(update, _)| update.operation == operation);
         let expected = match state {
             State::Counter(_) => vec![
-                (all(Operation::Add).count() as i128 - all(Operation::Subtract).count() as i128)
+                (with_operation(Operation::Add).count() as i128
+                    - with_operation(Operation::Subtract).count() as i128)
                     .to_string(),
             ],
             State::Set(_) => {
                 let is_removed = |add: &Update, dot| {
-                    all(Operation::Remove)
+                    with_operation(Operation::Remove)
                         .any(|(remove, _)| remove.value == add.value && remove.seen.contains(dot))
                 };
-                let kept = all(Operation::Add).filter(|(add, dot)| !is_removed(add, *dot));
-                let members: BTreeSet<String> = kept.map(|(add, _)| add.value.clone()).collect();
+                let surviving_adds =
+                    with_operation(Operation::Add).filter(|(add, dot)| !is_removed(add, *dot));
+                let members: BTreeSet<String> =
+                    surviving_adds.map(|(add, _)| add.value.clone()).collect();
                 members.into_iter().collect()
             }
         };
@@ -252,7 +257,7 @@ impl Model {
     }
 
     /// Checks that a state lacks an acknowledged update only if every disk that held it was lost.
-    fn check_kept(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<(), String> {
+    fn check_durability(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<(), String> {
         // A node drops the keys that it hands over, and the journal does not say which node holds them afterwards.
         let keys_move = plan.steps.iter().any(|(_, step)| {
             matches!(
@@ -265,8 +270,9 @@ impl Model {
         });
         let clock = agreed.clock();
         let may_be_lost =
-            |update: &Update| update.disks.is_empty() || (keys_move && update.has_seen_loss);
-        let mut acknowledged = self.of_key(key).filter(|update| update.acknowledged.is_some());
+            |update: &Update| update.disks.is_empty() || (keys_move && update.any_disk_lost_since);
+        let mut acknowledged =
+            self.updates_of(key).filter(|update| update.acknowledged_entry.is_some());
         match acknowledged.find(|update| {
             !update.dot.is_some_and(|dot| clock.contains(dot)) && !may_be_lost(update)
         }) {

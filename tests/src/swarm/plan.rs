@@ -16,7 +16,7 @@ use ringside_random::{Draws, Seed};
 use ringside_store::{Detection, Quorum};
 
 /// The IDs of the independent random streams from which a plan is drawn.
-mod purpose {
+mod stream {
     pub(super) const PLAN: u64 = 0x5741_524D;
     pub(super) const CLUSTER: u64 = 1;
     pub(super) const SETTINGS: u64 = 2;
@@ -40,23 +40,23 @@ pub struct Plan {
 impl Plan {
     /// Draws the plan of a seed.
     pub fn draw(seed: u64) -> Self {
-        let seed = Seed::new(seed).child(purpose::PLAN);
-        let settings = settings(&mut seed.child(purpose::SETTINGS).draws());
-        let (mut cluster, mut network) = cluster(&mut seed.child(purpose::CLUSTER).draws());
-        draw_placement(&mut seed.child(purpose::PLACEMENT).draws(), &mut cluster, &mut network);
-        let mut draws = seed.child(purpose::STEPS).draws();
+        let seed = Seed::new(seed).child(stream::PLAN);
+        let settings = draw_settings(&mut seed.child(stream::SETTINGS).draws());
+        let (mut cluster, mut network) = draw_cluster(&mut seed.child(stream::CLUSTER).draws());
+        draw_placement(&mut seed.child(stream::PLACEMENT).draws(), &mut cluster, &mut network);
+        let mut draws = seed.child(stream::STEPS).draws();
         let end = Instant::from_us(6_000_000 + draws.below(8_000_000));
-        let steps = steps(&mut draws, cluster.nodes, end);
+        let steps = draw_steps(&mut draws, cluster.nodes, end);
         let scenario = Scenario {
             format: FORMAT,
             title: String::from("Swarm"),
             description: String::new(),
-            seed: seed.child(purpose::RUN).draws().bits(),
+            seed: seed.child(stream::RUN).draws().bits(),
             duration: end.since(Instant::ZERO),
             cluster,
             store: settings,
             network,
-            workload: draw_workload(&mut seed.child(purpose::WORKLOAD).draws()),
+            workload: draw_workload(&mut seed.child(stream::WORKLOAD).draws()),
             slo: Slo::default(),
             events: Vec::new(),
             ..Scenario::default()
@@ -83,16 +83,16 @@ impl Plan {
 
     /// Whether every acknowledged write must survive: no disk is lost, no tombstone is collected, no clock is
     /// truncated, and no hint that counted as an acknowledgement expires.
-    pub fn keeps_all(&self) -> bool {
+    pub fn must_keep_all_writes(&self) -> bool {
         let Settings { versions, quorum, hints, deletes, .. } = &self.scenario.store;
-        let loses = |(_, step): &(Instant, Command)| {
+        let loses_disk = |(_, step): &(Instant, Command)| {
             matches!(step, Command::Wipe(_) | Command::Remove { .. })
         };
-        let safe = !quorum.sloppy || hints.window >= Duration::from_secs(3_600);
-        !self.steps.iter().any(loses)
+        let hints_outlast_run = !quorum.sloppy || hints.window >= Duration::from_secs(3_600);
+        !self.steps.iter().any(loses_disk)
             && deletes.grace.is_none()
             && versions.truncation.is_none()
-            && safe
+            && hints_outlast_run
     }
 
     /// Returns the commands that end all faults in a cluster of `nodes` nodes, and enable the mechanisms that make
@@ -119,8 +119,8 @@ impl Plan {
             Command::Service(Service::default()),
         ];
         for node in (0..nodes).map(NodeId) {
-            let fast = Command::Slow { node, by: Duration::ZERO };
-            commands.extend([Command::Restart(node), Command::Resume(node), fast]);
+            let end_slowdown = Command::Slow { node, by: Duration::ZERO };
+            commands.extend([Command::Restart(node), Command::Resume(node), end_slowdown]);
         }
         commands.push(Command::Settings(Box::new(settings)));
         commands
@@ -137,7 +137,7 @@ fn between_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
     Duration::from_ms(low + draws.below(high - low))
 }
 
-fn cluster(draws: &mut Draws) -> (Cluster, Network) {
+fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
     let nodes = 3 + draws.below(5) as u16;
     let n = 1 + draws.below(u64::from(nodes.min(5))) as u16;
     let n = if n < 3 && draws.happens(0.8) { 3 } else { n };
@@ -163,7 +163,7 @@ fn cluster(draws: &mut Draws) -> (Cluster, Network) {
         Service::default()
     };
     let clocks = if draws.happens(0.4) {
-        (0..nodes).map(|node| clock(draws, NodeId(node))).collect()
+        (0..nodes).map(|node| draw_clock(draws, NodeId(node))).collect()
     } else {
         Vec::new()
     };
@@ -212,8 +212,8 @@ fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Networ
     if !draws.happens(0.25) {
         return;
     }
-    let smaller = u64::from(cluster.nodes / 2);
-    let mut replicas = || 1 + draws.below(smaller.min(3)) as u16;
+    let smaller_centre_nodes = u64::from(cluster.nodes / 2);
+    let mut replicas = || 1 + draws.below(smaller_centre_nodes.min(3)) as u16;
     let replicas = vec![replicas(), replicas()];
     let racks = if draws.happens(0.5) { cluster.nodes } else { 0 };
     let racks = (0..racks).map(|_| draws.below(3) as u16).collect();
@@ -226,12 +226,12 @@ fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Networ
     network.regions = Some(Regions { count: 2, apart: between_ms(draws, 1, 20) });
 }
 
-fn clock(draws: &mut Draws, node: NodeId) -> Clock {
+fn draw_clock(draws: &mut Draws, node: NodeId) -> Clock {
     let skew_us = draws.below(2_000_000).cast_signed() - 1_000_000;
     Clock { node, skew: Skew(skew_us), drift_ppm: (draws.below(2_000) as i32) - 1_000 }
 }
 
-fn settings(draws: &mut Draws) -> Settings {
+fn draw_settings(draws: &mut Draws) -> Settings {
     let order = one_of(
         draws,
         &[Order::Dotted, Order::Dotted, Order::Dotted, Order::Plain, Order::LastWriteWins],
@@ -313,13 +313,13 @@ fn draw_workload(draws: &mut Draws) -> Workload {
 }
 
 /// Draws the faults and membership changes at random times, and sometimes enables chaos mode.
-fn steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Command)> {
+fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Command)> {
     let mut steps = Vec::new();
     if draws.happens(0.4) {
         steps.push((Instant::from_us(500_000), Command::Chaos(0.2 + draws.unit() * 0.8)));
     }
-    let wipes = draws.happens(0.2);
-    let churn = draws.happens(0.6);
+    let allows_wipes = draws.happens(0.2);
+    let allows_churn = draws.happens(0.6);
     for _ in 0..draws.below(14) {
         let at = Instant::from_us(500_000 + draws.below(end.as_us() - 500_000));
         let later = at + between_ms(draws, 100, 4_000);
@@ -327,7 +327,7 @@ fn steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Comma
         let other = NodeId(draws.below(u64::from(nodes)) as u16);
         match draws.below(12) {
             0..=2 => steps.extend([(at, Command::Crash(node)), (later, Command::Restart(node))]),
-            3 if wipes => {
+            3 if allows_wipes => {
                 steps.extend([(at, Command::Wipe(node)), (later, Command::Restart(node))]);
             }
             3 | 4 => steps.extend([(at, Command::Pause(node)), (later, Command::Resume(node))]),
@@ -339,18 +339,18 @@ fn steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Comma
                 (at, Command::Cut(vec![DirectedLink { from: node, to: other }])),
                 (later, Command::Heal),
             ]),
-            8 if churn => {
+            8 if allows_churn => {
                 steps.push((at, Command::Join(NodeId(nodes))));
                 nodes += 1;
             }
-            9 if churn => steps.push((at, Command::Leave(node))),
-            10 if churn && wipes => {
+            9 if allows_churn => steps.push((at, Command::Leave(node))),
+            10 if allows_churn && allows_wipes => {
                 steps.extend([
                     (at, Command::Crash(node)),
                     (later, Command::Remove { node, by: None }),
                 ]);
             }
-            _ => steps.push((at, Command::Clock(clock(draws, node)))),
+            _ => steps.push((at, Command::Clock(draw_clock(draws, node)))),
         }
     }
     // Steps of the same instant keep the order of their draws, because the sort is stable.

@@ -18,16 +18,16 @@ use ringside_random::{Draws, Seed};
 use ringside_store::Key;
 
 /// The ID of this module's random stream.
-const PURPOSE: u64 = 0x5052_4F4F;
+const STREAM_ID: u64 = 0x5052_4F4F;
 /// The number of random runs of a seed's requests.
 const RUNS: u32 = 20;
 /// The limits of a search. A search that reaches them is undecided, which is not a failure.
 const LIMITS: Limits = Limits { states: 20_000, megabytes: 50 };
 const KEY: &str = "colour";
 /// A time that is longer than any message delay and any clock lag.
-const CALM: Duration = Duration::from_secs(2);
+const SETTLE_TIME: Duration = Duration::from_secs(2);
 /// The time that both sides of a partition need to detect it.
-const NOTICED: Duration = Duration::from_secs(8);
+const DETECTION_TIME: Duration = Duration::from_secs(8);
 
 /// A request that one person makes in a run.
 #[derive(Clone, Copy, Debug)]
@@ -37,7 +37,7 @@ struct Request {
     /// The coordinator, or `None` for a random one.
     through: Option<NodeId>,
     /// Whether the request also waits for the other person's earlier requests.
-    waits: bool,
+    waits_for_all: bool,
 }
 
 /// Tests one seed. Returns the number of anomalies that a run showed and model checking also found.
@@ -46,26 +46,28 @@ struct Request {
 ///
 /// Returns a description of an anomaly that a run shows although model checking says "never" or cannot check it.
 pub fn check(seed: u64) -> Result<u64, String> {
-    let draws = &mut Seed::new(seed).child(PURPOSE).draws();
-    let mut scenario = scenario(draws);
-    let asked = pick(draws, &Question::ALL);
+    let draws = &mut Seed::new(seed).child(STREAM_ID).draws();
+    let mut scenario = draw_scenario(draws);
+    let chosen_question = pick(draws, &Question::ALL);
     // Half of the seeds query the model checker as `ringside quorum` and the app do, and the others as
     // `ringside find --orders` does.
     let is_scheduled = draws.below(2) == 0;
-    let requests = if is_scheduled { any_requests(draws, &scenario) } else { requests_of(asked) };
-    let mut shown: Vec<(Question, Lab)> = Vec::new();
+    let requests =
+        if is_scheduled { draw_requests(draws, &scenario) } else { requests_of(chosen_question) };
+    let mut observed_anomalies: Vec<(Question, Lab)> = Vec::new();
     for _ in 0..RUNS {
         scenario.seed = draws.bits();
         let lab = run(draws, &scenario, &requests, !is_scheduled);
         for question in Question::ALL {
-            let is_new = shown.iter().all(|(known, _)| *known != question);
-            if is_new && (is_scheduled || question == asked) && question.is_shown_by(&lab) {
-                shown.push((question, lab.clone()));
+            let is_new = observed_anomalies.iter().all(|(observed, _)| *observed != question);
+            if is_new && (is_scheduled || question == chosen_question) && question.is_shown_by(&lab)
+            {
+                observed_anomalies.push((question, lab.clone()));
             }
         }
     }
     let mut confirmed = 0;
-    for (question, mut lab) in shown {
+    for (question, mut lab) in observed_anomalies {
         let inquiry = if is_scheduled {
             let scheduled = Lab::open(lab.to_scenario()).map_err(|error| error.to_string())?;
             Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)?
@@ -92,22 +94,22 @@ fn pick<T: Copy>(draws: &mut Draws, choices: &[T]) -> T {
     choices[draws.below(choices.len() as u64) as usize]
 }
 
-fn any_node(draws: &mut Draws, scenario: &Scenario) -> NodeId {
+fn draw_node(draws: &mut Draws, scenario: &Scenario) -> NodeId {
     NodeId(draws.below(scenario.cluster.nodes.into()) as u16)
 }
 
-fn scenario(draws: &mut Draws) -> Scenario {
+fn draw_scenario(draws: &mut Draws) -> Scenario {
     let healthy = BuiltIn::find("healthy").expect("it is built in");
     let mut scenario = healthy.scenario().expect("it is valid");
     scenario.workload.on = false;
     scenario.events.clear();
-    scenario.store = store(draws);
+    scenario.store = draw_settings(draws);
     let cluster = &mut scenario.cluster;
     cluster.n = pick(draws, &[1, 2, 2, 3, 3, 3]);
     cluster.r = 1 + draws.below(cluster.n.into()) as u16;
     cluster.w = 1 + draws.below(cluster.n.into()) as u16;
     cluster.nodes = cluster.n + draws.below(u64::from(cluster.n) + 1) as u16;
-    cluster.request_timeout = CALM;
+    cluster.request_timeout = SETTLE_TIME;
     // Equal partitions place the key on the same nodes with every seed.
     cluster.partitions = Some(16);
     if draws.below(2) == 0 {
@@ -120,11 +122,11 @@ fn scenario(draws: &mut Draws) -> Scenario {
     network.latency =
         LatencyModel::Uniform { min: Duration::from_us(100), max: Duration::from_ms(40) };
     network.client_latency = LatencyModel::Constant(Duration::from_us(1));
-    network.client_timeout = NOTICED;
+    network.client_timeout = DETECTION_TIME;
     scenario
 }
 
-fn store(draws: &mut Draws) -> Settings {
+fn draw_settings(draws: &mut Draws) -> Settings {
     let mut store = Settings::default();
     store.versions.order = pick(draws, &[Order::Dotted, Order::Plain, Order::LastWriteWins]);
     store.read_repair =
@@ -160,18 +162,23 @@ fn requests_of(question: Question) -> Vec<Request> {
             &[(Person::FIRST, Put, false), (Person::SECOND, Put, false), (Person::FIRST, Get, true)]
         }
     };
-    let request = |&(person, operation, waits)| Request { person, operation, through: None, waits };
+    let request = |&(person, operation, waits_for_all)| Request {
+        person,
+        operation,
+        through: None,
+        waits_for_all,
+    };
     requests.iter().map(request).collect()
 }
 
-fn any_requests(draws: &mut Draws, scenario: &Scenario) -> Vec<Request> {
+fn draw_requests(draws: &mut Draws, scenario: &Scenario) -> Vec<Request> {
     use Operation::{Delete, Get, Put};
     let kinds: [&[Operation]; 3] = [&[Put], &[Put, Put, Get, Get, Delete], &[Get, Get, Get, Put]];
     let request = |kinds| Request {
         person: pick(draws, &[Person::FIRST, Person::SECOND]),
         operation: pick(draws, kinds),
-        through: Some(any_node(draws, scenario)),
-        waits: false,
+        through: Some(draw_node(draws, scenario)),
+        waits_for_all: false,
     };
     kinds.map(request).to_vec()
 }
@@ -192,10 +199,10 @@ fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_val
         };
         lab.command(command).expect("the node exists")
     };
-    wait(&mut lab, CALM);
+    wait(&mut lab, SETTLE_TIME);
     let is_split = scenario.store.quorum.sloppy && draws.below(4) > 0;
     if has_old_value {
-        let node = any_node(draws, scenario);
+        let node = draw_node(draws, scenario);
         for (person, operation) in
             [(Person::FIRST, Operation::Put), (Person::SECOND, Operation::Get)]
         {
@@ -207,32 +214,40 @@ fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_val
         (0..scenario.cluster.nodes).map(NodeId).filter(|_| draws.below(2) == 0).collect();
     // A side with no node or with all nodes is refused.
     if is_split && lab.command(Command::Partition(side)).is_ok() {
-        wait(&mut lab, NOTICED);
+        wait(&mut lab, DETECTION_TIME);
     }
     let replicas = lab.cluster().preference_list(&Key::new(KEY));
-    let mut open: Vec<RequestId> = Vec::new();
+    let mut open_requests: Vec<RequestId> = Vec::new();
     for (index, request) in requests.iter().enumerate() {
         let is_awaited =
-            |id: &RequestId| request.waits || ClientId::of(*id) == request.person.client();
-        while open.iter().any(is_awaited) {
+            |id: &RequestId| request.waits_for_all || ClientId::of(*id) == request.person.client();
+        while open_requests.iter().any(is_awaited) {
             lab.advance_with(lab.now() + Duration::from_ms(1), u64::MAX, &mut |entry| {
-                note_end(&mut open, entry);
+                remove_if_returned(&mut open_requests, entry);
             });
         }
         let pause_us = pick(draws, &[10, 3_000, 30_000]);
         let start = lab.now() + Duration::from_us(10 + draws.below(pause_us));
-        lab.advance_with(start, u64::MAX, &mut |entry| note_end(&mut open, entry));
+        lab.advance_with(start, u64::MAX, &mut |entry| {
+            remove_if_returned(&mut open_requests, entry)
+        });
         let node =
-            if draws.below(2) == 0 { pick(draws, &replicas) } else { any_node(draws, scenario) };
+            if draws.below(2) == 0 { pick(draws, &replicas) } else { draw_node(draws, scenario) };
         let node = request.through.unwrap_or(node);
-        open.extend(ask(&mut lab, request.person, request.operation, &format!("v{index}"), node));
+        open_requests.extend(ask(
+            &mut lab,
+            request.person,
+            request.operation,
+            &format!("v{index}"),
+            node,
+        ));
     }
-    wait(&mut lab, CALM);
+    wait(&mut lab, SETTLE_TIME);
     lab
 }
 
-fn note_end(open: &mut Vec<RequestId>, entry: &Entry) {
+fn remove_if_returned(open_requests: &mut Vec<RequestId>, entry: &Entry) {
     if let EntryKind::Returned { request, .. } = entry.kind {
-        open.retain(|id| *id != request);
+        open_requests.retain(|id| *id != request);
     }
 }

@@ -34,13 +34,13 @@ pub struct Rules {
     order: Order,
     quorum: Quorum,
     /// The number of replicas in each data centre.
-    replicas: Vec<u16>,
+    replicas_per_centre: Vec<u16>,
     /// Whether a hint may count as an acknowledgement.
     hints_count: bool,
     /// Whether every acknowledged write must survive.
-    keeps_all: bool,
+    must_keep_all_writes: bool,
     operations: BTreeMap<RequestId, OperationState>,
-    values: BTreeMap<Key, BTreeSet<Value>>,
+    written_values: BTreeMap<Key, BTreeSet<Value>>,
     acknowledged: Vec<(Key, Arc<Version>)>,
 }
 
@@ -50,14 +50,14 @@ impl Rules {
         Self {
             order: plan.order(),
             quorum: plan.quorum(),
-            replicas: match &plan.scenario.cluster.placement {
+            replicas_per_centre: match &plan.scenario.cluster.placement {
                 Some(placement) => placement.replicas.clone(),
                 None => vec![plan.scenario.cluster.n],
             },
             hints_count: plan.scenario.store.quorum.sloppy && plan.scenario.store.hints.count,
-            keeps_all: plan.keeps_all(),
+            must_keep_all_writes: plan.must_keep_all_writes(),
             operations: BTreeMap::new(),
-            values: BTreeMap::new(),
+            written_values: BTreeMap::new(),
             acknowledged: Vec::new(),
         }
     }
@@ -70,11 +70,11 @@ impl Rules {
     pub fn observe(&mut self, entry: &Entry) -> Result<(), String> {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
-                self.invoked(*request, *operation, key, value.as_ref());
+                self.on_invoked(*request, *operation, key, value.as_ref());
             }
-            EntryKind::Node { node, event } => return self.node_event(*node, event),
-            EntryKind::Delivered { message } => self.delivered(message),
-            EntryKind::Returned { request, outcome } => return self.returned(*request, outcome),
+            EntryKind::Node { node, event } => return self.on_node_event(*node, event),
+            EntryKind::Delivered { message } => self.on_delivered(message),
+            EntryKind::Returned { request, outcome } => return self.on_returned(*request, outcome),
             EntryKind::Intervention(
                 Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
             ) => self.quorum = *quorum,
@@ -83,14 +83,14 @@ impl Rules {
         Ok(())
     }
 
-    fn invoked(
+    fn on_invoked(
         &mut self,
         request: RequestId,
         operation: Operation,
         key: &Key,
         value: Option<&Value>,
     ) {
-        let values = self.values.entry(key.clone()).or_default();
+        let values = self.written_values.entry(key.clone()).or_default();
         values.extend(value.cloned());
         let state = OperationState {
             operation,
@@ -103,7 +103,7 @@ impl Rules {
         self.operations.insert(request, state);
     }
 
-    fn node_event(&mut self, node: NodeId, event: &Event) -> Result<(), String> {
+    fn on_node_event(&mut self, node: NodeId, event: &Event) -> Result<(), String> {
         match event {
             Event::Coordinating { request, operation, level, .. } => {
                 let needed = self.needed(*operation, *level, node);
@@ -116,8 +116,8 @@ impl Rules {
                     (state.coordinator, state.needed) = (Some(node), needed);
                 }
             }
-            Event::Stored { request, .. } => self.stored(*request, node),
-            Event::HintKept { request, .. } if self.hints_count => self.stored(*request, node),
+            Event::Stored { request, .. } => self.on_stored(*request, node),
+            Event::HintKept { request, .. } if self.hints_count => self.on_stored(*request, node),
             Event::Answered { request, from, siblings, .. } => {
                 self.check_siblings(siblings)?;
                 // A coordinator that is a replica itself answers without a message.
@@ -134,21 +134,21 @@ impl Rules {
 
     /// Returns the answers that an operation needs at `level`, or under the current quorum if it has no level.
     fn needed(&self, operation: Operation, level: Option<Level>, coordinator: NodeId) -> Needed {
-        let local = coordinator.0 % self.replicas.len() as u16;
+        let local_centre = coordinator.0 % self.replicas_per_centre.len() as u16;
         match (level, operation) {
-            (Some(level), _) => level.needed(&self.replicas, local),
+            (Some(level), _) => level.needed(&self.replicas_per_centre, local_centre),
             (None, Operation::Get) => Needed::Any(self.quorum.r()),
             (None, _) => Needed::Any(self.quorum.w()),
         }
     }
 
-    fn stored(&mut self, request: RequestId, node: NodeId) {
+    fn on_stored(&mut self, request: RequestId, node: NodeId) {
         if let Some(state) = self.operations.get_mut(&request) {
             state.stored.insert(node);
         }
     }
 
-    fn delivered(&mut self, message: &Envelope) {
+    fn on_delivered(&mut self, message: &Envelope) {
         let is_answer = matches!(
             message.kind,
             MessageKind::WriteAck | MessageKind::ReadAnswer | MessageKind::DigestAnswer
@@ -162,7 +162,7 @@ impl Rules {
         }
     }
 
-    fn returned(&mut self, request: RequestId, outcome: &Outcome) -> Result<(), String> {
+    fn on_returned(&mut self, request: RequestId, outcome: &Outcome) -> Result<(), String> {
         let Some(state) = self.operations.remove(&request) else { return Ok(()) };
         match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
@@ -200,18 +200,18 @@ impl Rules {
     /// Checks that no sibling supersedes another under dotted vectors, and that last write wins leaves no siblings.
     fn check_siblings(&self, siblings: &Siblings) -> Result<(), String> {
         if self.order != Order::Dotted {
-            let single = self.order == Order::Plain || siblings.len() <= 1;
-            return if single {
+            let is_valid = self.order == Order::Plain || siblings.len() <= 1;
+            return if is_valid {
                 Ok(())
             } else {
                 Err(format!("the last write wins, but there are {} versions", siblings.len()))
             };
         }
         for version in siblings.iter() {
-            if let Some(over) = siblings.iter().find(|other| other.supersedes(version)) {
+            if let Some(newer) = siblings.iter().find(|other| other.supersedes(version)) {
                 return Err(format!(
                     "{} is a sibling of {}, which supersedes it",
-                    version.dot, over.dot
+                    version.dot, newer.dot
                 ));
             }
         }
@@ -220,8 +220,9 @@ impl Rules {
 
     /// Checks that every value of a key was written by some client.
     fn check_values(&self, key: &Key, siblings: &Siblings) -> Result<(), String> {
-        let put = self.values.get(key);
-        match siblings.values().find(|value| put.is_none_or(|put| !put.contains(value))) {
+        let written = self.written_values.get(key);
+        match siblings.values().find(|value| written.is_none_or(|written| !written.contains(value)))
+        {
             Some(value) => Err(format!("{key} was read as {value}, which no client put there")),
             None => Ok(()),
         }
@@ -241,18 +242,18 @@ impl Rules {
                 held.entry(key).or_default().merge(siblings, self.order);
             }
         }
-        if !self.keeps_all {
+        if !self.must_keep_all_writes {
             return Ok(());
         }
         for (key, version) in &self.acknowledged {
-            let kept = held.get(key).is_some_and(|siblings| match self.order {
+            let is_kept = held.get(key).is_some_and(|siblings| match self.order {
                 Order::Dotted => siblings.context().contains(version.dot),
                 Order::Plain => siblings.clock().contains(version.dot),
                 Order::LastWriteWins => siblings
                     .iter()
                     .any(|sibling| sibling.last_write_rank() >= version.last_write_rank()),
             });
-            if !kept {
+            if !is_kept {
                 return Err(format!(
                     "the write {} of {key} was acknowledged and is lost",
                     version.dot

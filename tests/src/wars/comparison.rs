@@ -83,8 +83,8 @@ impl Predicted {
         if let Some([read, write]) = setup.levels {
             wars = wars.with_levels(read, write);
         }
-        let in_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
-        let mut prediction = Prediction::new(wars, &in_ms, 1).expect("possible times");
+        let times_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
+        let mut prediction = Prediction::new(wars, &times_ms, 1).expect("possible times");
         prediction.run(0..trials);
         Self { prediction }
     }
@@ -95,8 +95,8 @@ impl Predicted {
         let shares = self.prediction.p_consistent();
         let variance =
             shares.iter().map(|point| point.share.value * (1.0 - point.share.value)).sum::<f64>();
-        let share = rmse_points / 100.0;
-        (variance / shares.len() as f64 / (share * share)).ceil() as u32
+        let rmse = rmse_points / 100.0;
+        (variance / shares.len() as f64 / (rmse * rmse)).ceil() as u32
     }
 
     /// Compares the prediction with measurements at the same times.
@@ -136,17 +136,17 @@ impl Latency {
         let shares = (1..100).map(|percent| f64::from(percent) / 100.0).chain([0.999]);
         let percentile = |share: f64| {
             let predicted_ms = predicted(share).map_or(f64::NAN, |quantile| quantile.value_ms);
-            let part = |count: usize| count as f64 / sorted_us.len() as f64;
+            let share_of = |count: usize| count as f64 / sorted_us.len() as f64;
             let slack_ms = 0.001 + predicted_ms * PRECISION;
             let (from_us, to_us) =
                 ((predicted_ms - slack_ms) * 1e3, (predicted_ms + slack_ms) * 1e3);
-            let least = sorted_us.partition_point(|us| (*us as f64) < from_us);
+            let count_below = sorted_us.partition_point(|us| (*us as f64) < from_us);
             let count_up_to = sorted_us.partition_point(|us| (*us as f64) <= to_us);
             Percentile {
                 share,
                 measured_ms: quantile_ms(sorted_us, share),
                 predicted_ms,
-                within: (part(least), part(count_up_to)),
+                within: (share_of(count_below), share_of(count_up_to)),
             }
         };
         Self { operations: sorted_us.len(), percentiles: shares.map(percentile).collect() }

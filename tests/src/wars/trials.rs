@@ -20,9 +20,9 @@ use ringside_store::{
 pub const NODES: u16 = 9;
 const REGIONS: u16 = 3;
 /// The maximum number of trials in one cluster, because each trial leaves a key in memory.
-const BATCH: u32 = 1_000;
+const BATCH_SIZE: u32 = 1_000;
 /// A timeout that is longer than any operation takes, so that no trial fails.
-const NEVER: Duration = Duration::from_secs(1_000_000_000);
+const NO_TIMEOUT: Duration = Duration::from_secs(1_000_000_000);
 
 /// The settings of the trials.
 #[derive(Clone, Copy, Debug)]
@@ -82,12 +82,12 @@ pub fn measure_with(
     let fresh = vec![0; times_us.len()];
     let (reads_us, writes_us) = (Vec::new(), Vec::new());
     let mut measured = Measured { trials, fresh, reads_us, writes_us, handled: 0 };
-    for (batch, first) in (0..).zip((0..trials).step_by(BATCH as usize)) {
+    for (batch, first) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
         let seed = Seed::new(seed).child(u64::from(batch));
-        let mut run = TrialBatch::new(setup, times_us, seed);
-        run.write_all(BATCH.min(trials - first));
-        run.finish(&mut measured, &mut |entry| sink(batch, entry));
-        measured.handled += run.cluster.handled();
+        let mut trial_batch = TrialBatch::new(setup, times_us, seed);
+        trial_batch.write_all(BATCH_SIZE.min(trials - first));
+        trial_batch.finish(&mut measured, &mut |entry| sink(batch, entry));
+        measured.handled += trial_batch.cluster.handled();
     }
     measured.reads_us.sort_unstable();
     measured.writes_us.sort_unstable();
@@ -101,7 +101,7 @@ struct PendingOperation {
     /// The index of the key in `keys`.
     key: u32,
     /// For a read, the index of its start time in `times_us`. `None` for the write.
-    time: Option<usize>,
+    time_index: Option<usize>,
 }
 
 /// A batch of trials that share one cluster.
@@ -113,9 +113,9 @@ struct TrialBatch<'setup> {
     keys: Vec<Key>,
     pending: BTreeMap<RequestId, PendingOperation>,
     /// The scheduled reads: the start time, the index of the key, and the index in `times_us`.
-    due: BinaryHeap<Reverse<(Instant, u32, usize)>>,
+    scheduled_reads: BinaryHeap<Reverse<(Instant, u32, usize)>>,
     /// The number of journal entries that were read.
-    seen: u64,
+    entries_read: u64,
 }
 
 impl<'setup> TrialBatch<'setup> {
@@ -128,8 +128,8 @@ impl<'setup> TrialBatch<'setup> {
             draws: seed.child(1).draws(),
             keys: Vec::new(),
             pending: BTreeMap::new(),
-            due: BinaryHeap::new(),
-            seen: 0,
+            scheduled_reads: BinaryHeap::new(),
+            entries_read: 0,
         }
     }
 
@@ -148,8 +148,8 @@ impl<'setup> TrialBatch<'setup> {
         }
     }
 
-    /// Begins an operation now: the write of a key if `time` is `None`, and otherwise a read of the key.
-    fn begin(&mut self, key: u32, time: Option<usize>) {
+    /// Begins an operation now: the write of a key if `time_index` is `None`, and otherwise a read of the key.
+    fn begin(&mut self, key: u32, time_index: Option<usize>) {
         let name = &self.keys[key as usize];
         let through = match self.setup.coordinator {
             // The clients choose the coordinator.
@@ -161,26 +161,26 @@ impl<'setup> TrialBatch<'setup> {
                 Some(others[self.draws.below(others.len() as u64) as usize])
             }
         };
-        let (operation, value) = match time {
+        let (operation, value) = match time_index {
             None => (Operation::Put, Some(Value::new("v"))),
             Some(_) => (Operation::Get, None),
         };
         let request = self.cluster.request(operation, name, value, through).expect("a known node");
-        let operation = PendingOperation { began: self.cluster.now(), key, time };
+        let operation = PendingOperation { began: self.cluster.now(), key, time_index };
         self.pending.insert(request, operation);
     }
 
     /// Runs until all operations have returned.
     fn finish(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
         self.read_journal(measured, sink);
-        while !self.pending.is_empty() || !self.due.is_empty() {
-            let next = self.due.peek().map(|Reverse((at, ..))| *at);
+        while !self.pending.is_empty() || !self.scheduled_reads.is_empty() {
+            let next = self.scheduled_reads.peek().map(|Reverse((at, ..))| *at);
             if !self.cluster.step(next.unwrap_or(Instant::from_us(u64::MAX))) {
-                let Some(Reverse((at, key, time))) = self.due.pop() else {
+                let Some(Reverse((at, key, time_index))) = self.scheduled_reads.pop() else {
                     panic!("{} operations never return", self.pending.len());
                 };
                 self.cluster.advance(at, u64::MAX);
-                self.begin(key, Some(time));
+                self.begin(key, Some(time_index));
             }
             self.read_journal(measured, sink);
         }
@@ -189,17 +189,22 @@ impl<'setup> TrialBatch<'setup> {
     /// Processes the new journal entries.
     fn read_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
         let written = self.cluster.journal().written();
-        for entry in self.cluster.journal().since(self.seen) {
+        for entry in self.cluster.journal().since(self.entries_read) {
             sink(entry);
-            let Entry { at, kind: what, .. } = entry;
-            match what {
+            let Entry { at, kind, .. } = entry;
+            match kind {
                 EntryKind::Node { event: Event::QuorumMet { request, .. }, .. } => {
-                    let Some(PendingOperation { key, time: None, .. }) = self.pending.get(request)
+                    let Some(PendingOperation { key, time_index: None, .. }) =
+                        self.pending.get(request)
                     else {
                         continue;
                     };
-                    for (time, &us) in self.times_us.iter().enumerate() {
-                        self.due.push(Reverse((*at + Duration::from_us(us), *key, time)));
+                    for (time_index, &us) in self.times_us.iter().enumerate() {
+                        self.scheduled_reads.push(Reverse((
+                            *at + Duration::from_us(us),
+                            *key,
+                            time_index,
+                        )));
                     }
                 }
                 EntryKind::Returned { request, outcome } => {
@@ -209,7 +214,7 @@ impl<'setup> TrialBatch<'setup> {
                 _ => {}
             }
         }
-        self.seen = written;
+        self.entries_read = written;
         self.cluster.journal_mut().forget_before(written);
     }
 }
@@ -218,11 +223,11 @@ impl Measured {
     /// Records an operation that has returned. Clients have no latency, so the time taken is the coordinator's.
     fn count(&mut self, operation: PendingOperation, at: Instant, outcome: &Outcome) {
         let took_us = at.since(operation.began).as_us();
-        match (outcome, operation.time) {
+        match (outcome, operation.time_index) {
             (Outcome::Answered(Response::Stored { .. }), None) => self.writes_us.push(took_us),
-            (Outcome::Answered(Response::Found { siblings, .. }), Some(time)) => {
+            (Outcome::Answered(Response::Found { siblings, .. }), Some(time_index)) => {
                 self.reads_us.push(took_us);
-                self.fresh[time] += u32::from(!siblings.is_empty());
+                self.fresh[time_index] += u32::from(!siblings.is_empty());
             }
             other => panic!("an operation failed: {other:?}"),
         }
@@ -231,22 +236,30 @@ impl Measured {
 
 fn config(setup: &Setup, seed: u64) -> Config {
     let (n, r, w) = setup.sizes;
-    let fits = setup.preset.legs();
+    let fitted_legs = setup.preset.legs();
     let leg = |delay: &Delay| Some(delay.to_latency().expect("the fits are no tables"));
-    let legs = Legs { w: leg(&fits.w), a: leg(&fits.a), r: leg(&fits.r), s: leg(&fits.s) };
+    let legs = Legs {
+        w: leg(&fitted_legs.w),
+        a: leg(&fitted_legs.a),
+        r: leg(&fitted_legs.r),
+        s: leg(&fitted_legs.s),
+    };
     let ask = if setup.reads_to == ReadsTo::All { Ask::All } else { Ask::Quorum };
     let quorum = QuorumRules { ask, ..QuorumRules::default() };
     let regions = match setup.levels {
-        None => Regions { count: REGIONS, apart: Duration::from_us((fits.remote_ms * 1e3) as u64) },
+        None => Regions {
+            count: REGIONS,
+            apart: Duration::from_us((fitted_legs.remote_ms * 1e3) as u64),
+        },
         Some(_) => Regions { count: 2, apart: Duration::from_ms(APART_MS.into()) },
     };
     // The store and the predictor have separate types for levels, so match them by name.
     let levels = setup.levels.map(|levels| {
         levels.map(|level| {
-            let named = ringside_store::Level::ALL
+            let store_level = ringside_store::Level::ALL
                 .into_iter()
                 .find(|candidate| candidate.name() == level.name());
-            named.expect("both have Cassandra's levels")
+            store_level.expect("both have Cassandra's levels")
         })
     });
     let levels = levels.map_or_else(Levels::default, |[read, write]| Levels {
@@ -263,7 +276,7 @@ fn config(setup: &Setup, seed: u64) -> Config {
         quorum: Quorum::new(n, r, w).expect("a possible quorum"),
         levels,
         placement: placement.map(Arc::new),
-        request_timeout: NEVER,
+        request_timeout: NO_TIMEOUT,
         settings: Settings { quorum, read_repair: ReadRepair::Off, ..Settings::default() },
         service: Service::default(),
         clocks: [].into(),
@@ -282,7 +295,7 @@ fn config(setup: &Setup, seed: u64) -> Config {
             Coordinator::Any { .. } => CoordinatorChoice::Any,
             Coordinator::Apart | Coordinator::Replica => CoordinatorChoice::Replica,
         },
-        client_timeout: NEVER,
+        client_timeout: NO_TIMEOUT,
         load: None,
     }
 }

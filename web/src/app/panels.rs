@@ -24,7 +24,7 @@ use crate::runtime::Runtime;
 pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
-        <KeyForm nodes={frame.nodes.len()} form={model.form.clone()} key_before={model.selection.previous_key.clone()}
+        <KeyForm node_count={frame.nodes.len()} form={model.form.clone()} previous_key={model.selection.previous_key.clone()}
             reader={model.snapshot.reader.clone()} default_ttl={frame.settings.deletes.default_ttl} />
     }
 }

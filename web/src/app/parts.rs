@@ -30,74 +30,76 @@ use crate::components::example::example_panel;
 use crate::components::picture::scene_view;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
-use crate::runtime::{Code, Render};
+use crate::runtime::{PartCode, Render};
 
 /// Loads the code of a part.
-pub(crate) fn load(part: Part) -> Loading<Code> {
+pub(crate) fn load(part: Part) -> Loading<PartCode> {
     match part {
-        Part::Url => lazy!(input: Code = feature::<UrlWriter>()),
-        Part::Overlays => lazy!(input: Code = components(dialogs::overlays)),
-        Part::Readings => lazy!(input: Code = feature::<Readings>()),
-        Part::Proofs => lazy!(input: Code = both::<Proofs>(panels::proof)),
-        Part::Navigation => lazy!(navigation: Code = feature::<Navigation>()),
-        Part::SecondWindow => lazy!(navigation: Code = feature::<SecondWindow>()),
-        Part::Staleness => lazy!(staleness: Code = feature::<Staleness>()),
-        Part::Lessons => lazy!(lessons: Code = both::<Lessons>(panels::lesson)),
-        Part::Advisor => lazy!(staleness: Code = both::<Advisor>(compare::advisor)),
-        Part::Diagram => lazy!(details: Code = both::<Diagram>(diagram_picture)),
-        Part::Example => lazy!(example: Code = both::<Editor>(example_panel)),
-        Part::Files => lazy!(example: Code = feature::<Files>()),
-        Part::Dialog(Dialog::Runs) => lazy!(lessons: Code = components(dialogs::runs)),
-        Part::Dialog(Dialog::Find) => lazy!(panels: Code = both::<Find>(dialogs::find)),
-        Part::Dialog(Dialog::Help) => lazy!(input: Code = components(dialogs::help)),
+        Part::Url => lazy!(input: PartCode = feature::<UrlWriter>()),
+        Part::Overlays => lazy!(input: PartCode = components(dialogs::overlays)),
+        Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
+        Part::Proofs => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
+        Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),
+        Part::SecondWindow => lazy!(navigation: PartCode = feature::<SecondWindow>()),
+        Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
+        Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
+        Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
+        Part::Diagram => lazy!(details: PartCode = both::<Diagram>(diagram_picture)),
+        Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
+        Part::Files => lazy!(example: PartCode = feature::<Files>()),
+        Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
+        Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),
+        Part::Dialog(Dialog::Help) => lazy!(input: PartCode = components(dialogs::help)),
         Part::Panel(panel) => load_panel(panel),
         Part::View(view) => load_view(view),
     }
 }
 
 /// The small panels share a file, in which they compress better.
-fn load_panel(panel: SidePanel) -> Loading<Code> {
+fn load_panel(panel: SidePanel) -> Loading<PartCode> {
     match panel {
-        SidePanel::Request => lazy!(panels: Code = components(panels::request)),
-        SidePanel::Operation => lazy!(operation: Code = both::<Explanations>(panels::operation)),
-        SidePanel::Guarantees => lazy!(panels: Code = components(panels::guarantees)),
-        SidePanel::Slos => lazy!(panels: Code = components(panels::slos)),
-        SidePanel::Measurements => lazy!(staleness: Code = components(measurements_panel)),
-        SidePanel::Details => lazy!(details: Code = components(details_panel)),
-        SidePanel::Log => lazy!(panels: Code = components(panels::log)),
-        SidePanel::Faults => lazy!(panels: Code = components(panels::faults)),
-        SidePanel::Workload => lazy!(panels: Code = components(panels::workload)),
-        SidePanel::Network => lazy!(panels: Code = components(panels::network)),
-        SidePanel::Mechanisms => lazy!(panels: Code = components(panels::mechanisms)),
-        SidePanel::Time => lazy!(panels: Code = components(panels::time)),
-        SidePanel::Run => lazy!(run: Code = components(panels::run)),
-        SidePanel::Checklist => lazy!(panels: Code = components(panels::checklist)),
+        SidePanel::Request => lazy!(panels: PartCode = components(panels::request)),
+        SidePanel::Operation => {
+            lazy!(operation: PartCode = both::<Explanations>(panels::operation))
+        }
+        SidePanel::Guarantees => lazy!(panels: PartCode = components(panels::guarantees)),
+        SidePanel::Slos => lazy!(panels: PartCode = components(panels::slos)),
+        SidePanel::Measurements => lazy!(staleness: PartCode = components(measurements_panel)),
+        SidePanel::Details => lazy!(details: PartCode = components(details_panel)),
+        SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),
+        SidePanel::Faults => lazy!(panels: PartCode = components(panels::faults)),
+        SidePanel::Workload => lazy!(panels: PartCode = components(panels::workload)),
+        SidePanel::Network => lazy!(panels: PartCode = components(panels::network)),
+        SidePanel::Mechanisms => lazy!(panels: PartCode = components(panels::mechanisms)),
+        SidePanel::Time => lazy!(panels: PartCode = components(panels::time)),
+        SidePanel::Run => lazy!(run: PartCode = components(panels::run)),
+        SidePanel::Checklist => lazy!(panels: PartCode = components(panels::checklist)),
     }
 }
 
 /// The views that are a scene share most of their code, and so a file.
-fn load_view(view: ViewKind) -> Loading<Code> {
+fn load_view(view: ViewKind) -> Loading<PartCode> {
     match view {
         ViewKind::Ring => unreachable!("the ring is a part of the first screen"),
-        ViewKind::Messages => lazy!(views: Code = both::<Messages>(scene_view)),
-        ViewKind::Versions => lazy!(views: Code = both::<Versions>(scene_view)),
-        ViewKind::Merkle => lazy!(views: Code = both::<Merkle>(scene_view)),
-        ViewKind::Gossip => lazy!(views: Code = both::<Gossip>(scene_view)),
-        ViewKind::Twins => lazy!(views: Code = both::<Twins>(scene_view)),
-        ViewKind::HashRing => lazy!(views: Code = both::<HashRing>(scene_view)),
-        ViewKind::Staleness => lazy!(staleness: Code = components(staleness_view)),
-        ViewKind::Compare => lazy!(staleness: Code = components(compare::compare)),
+        ViewKind::Messages => lazy!(views: PartCode = both::<Messages>(scene_view)),
+        ViewKind::Versions => lazy!(views: PartCode = both::<Versions>(scene_view)),
+        ViewKind::Merkle => lazy!(views: PartCode = both::<Merkle>(scene_view)),
+        ViewKind::Gossip => lazy!(views: PartCode = both::<Gossip>(scene_view)),
+        ViewKind::Twins => lazy!(views: PartCode = both::<Twins>(scene_view)),
+        ViewKind::HashRing => lazy!(views: PartCode = both::<HashRing>(scene_view)),
+        ViewKind::Staleness => lazy!(staleness: PartCode = components(staleness_view)),
+        ViewKind::Compare => lazy!(staleness: PartCode = components(compare::compare)),
     }
 }
 
-fn feature<F: Feature + Default>() -> Code {
-    Code { feature: Some(Box::new(F::default())), render: None }
+fn feature<F: Feature + Default>() -> PartCode {
+    PartCode { feature: Some(Box::new(F::default())), render: None }
 }
 
-fn components(render: Render) -> Code {
-    Code { feature: None, render: Some(render) }
+fn components(render: Render) -> PartCode {
+    PartCode { feature: None, render: Some(render) }
 }
 
-fn both<F: Feature + Default>(render: Render) -> Code {
-    Code { render: Some(render), ..feature::<F>() }
+fn both<F: Feature + Default>(render: Render) -> PartCode {
+    PartCode { render: Some(render), ..feature::<F>() }
 }

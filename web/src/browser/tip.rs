@@ -81,7 +81,7 @@ impl Tip {
     }
 
     /// Whether the element that the tip explains is still in the document.
-    pub(crate) fn is_about_something(&self) -> bool {
+    pub(crate) fn is_anchor_connected(&self) -> bool {
         self.about.is_connected()
     }
 

@@ -43,7 +43,7 @@ pub(crate) fn names_an_element(fragment: &str) -> bool {
 }
 
 /// Writes text to the clipboard, and returns whether the browser permitted it.
-pub(crate) async fn copy(text: &str) -> bool {
+pub(crate) async fn copy_to_clipboard(text: &str) -> bool {
     let navigator: JsValue = gloo::utils::window().navigator().into();
     // On a page that is not served securely there is no clipboard, whatever the types say.
     let has_clipboard = js_sys::Reflect::get(&navigator, &"clipboard".into())

@@ -45,7 +45,7 @@ pub(crate) fn Proof(ProofProps { answer, question, is_brief, is_excepted }: &Pro
         },
         Some(possible @ ModelCheckResult::Possible { run, .. }) => {
             let on_show =
-                runtime.sends(RunMessage::OpenShortest(question, Rc::new((**run).clone())));
+                runtime.send_callback(RunMessage::OpenShortest(question, Rc::new((**run).clone())));
             html! {
                 <>
                     if !*is_brief { { text!("It can break.") }{ " " } }

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen_futures::spawn_local;
 
-use super::{Code, Runtime};
+use super::{PartCode, Runtime};
 use crate::browser::windows::{self, Channel};
 use crate::browser::{history, storage, url, workers};
 
@@ -27,7 +27,7 @@ impl Runtime {
                 self.0.timers.borrow_mut()[timer as usize] = Some(timeout);
             }
             Effect::LoadPart(part) => spawn_local(async move {
-                match (runtime.0.load)(part).await {
+                match (runtime.0.load_part)(part).await {
                     Ok(code) => runtime.install(part, code),
                     Err(_) => runtime.send(BrowserMessage::PartMissing(part)),
                 }
@@ -40,7 +40,7 @@ impl Runtime {
             Effect::Reload => _ = gloo::utils::window().location().reload(),
             Effect::Store(key, text) => storage::save(key, &text),
             Effect::CopyToClipboard { text, done, refused } => spawn_local(async move {
-                runtime.send(if url::copy(&text).await { done } else { refused });
+                runtime.send(if url::copy_to_clipboard(&text).await { done } else { refused });
             }),
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
             Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,
@@ -57,7 +57,7 @@ impl Runtime {
         }
     }
 
-    pub(super) fn install(&self, part: Part, code: Code) {
+    pub(super) fn install(&self, part: Part, code: PartCode) {
         self.0.renderers.borrow_mut().extend(code.render.map(|render| (part, render)));
         self.0.viewer.borrow_mut().install(part, code.feature);
         self.flush();

@@ -20,7 +20,7 @@ use crate::lazy::Loading;
 pub(crate) type Render = fn(&Runtime, &ViewModel) -> Html;
 
 /// The code of a lazily loaded part of the app: a feature for the viewer, a render function, or both.
-pub(crate) struct Code {
+pub(crate) struct PartCode {
     pub(crate) feature: Option<Box<dyn Feature>>,
     pub(crate) render: Option<Render>,
 }
@@ -43,7 +43,7 @@ type Published = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
 
 struct RuntimeState {
     viewer: RefCell<Viewer>,
-    load: fn(Part) -> Loading<Code>,
+    load_part: fn(Part) -> Loading<PartCode>,
     /// The render functions of the parts that are loaded.
     renderers: RefCell<Vec<(Part, Render)>>,
     /// The subscription through which Yew receives view models.
@@ -81,19 +81,19 @@ impl Runtime {
     }
 
     /// Returns a callback that ignores its event and sends a message.
-    pub(crate) fn sends<E>(&self, message: impl Into<Message>) -> Callback<E> {
-        self.sends_message(message.into())
+    pub(crate) fn send_callback<E>(&self, message: impl Into<Message>) -> Callback<E> {
+        self.message_callback(message.into())
     }
 
-    fn sends_message<E>(&self, message: Message) -> Callback<E> {
+    fn message_callback<E>(&self, message: Message) -> Callback<E> {
         let runtime = self.clone();
         Callback::from(move |_| runtime.handle(message.clone()))
     }
 
     /// Returns a callback that ignores its event and calls a function with the runtime.
-    pub(crate) fn on<E>(&self, act: impl Fn(&Self) + 'static) -> Callback<E> {
+    pub(crate) fn callback<E>(&self, action: impl Fn(&Self) + 'static) -> Callback<E> {
         let runtime = self.clone();
-        Callback::from(move |_| act(&runtime))
+        Callback::from(move |_| action(&runtime))
     }
 
     /// Returns the latest view model, which Yew may not have rendered yet.
@@ -107,7 +107,7 @@ impl Runtime {
     }
 
     /// Like [`Runtime::read`], but first completes any seek and all background work.
-    pub(crate) fn export<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
+    pub(crate) fn read_when_finished<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
         self.0.viewer.borrow_mut().finish_work();
         self.flush();
         self.read(read)
@@ -142,13 +142,13 @@ impl Runtime {
 
     /// Calls all painters that are still alive.
     pub(crate) fn paint(&self) {
-        let began_ms = clock_ms();
+        let start_ms = clock_ms();
         self.0.painters.borrow_mut().retain(|painter| painter.strong_count() > 0);
         let viewer = self.0.viewer.borrow();
         for painter in self.0.painters.borrow().iter().filter_map(Weak::upgrade) {
             painter.paint(&viewer);
         }
-        self.0.paint_ms.set(self.0.paint_ms.get() + clock_ms() - began_ms);
+        self.0.paint_ms.set(self.0.paint_ms.get() + clock_ms() - start_ms);
     }
 
     /// Carries out the viewer's effects, and publishes the view model if it has changed.

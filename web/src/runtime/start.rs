@@ -14,7 +14,7 @@ use ringside_viewer::{BrowserMessage, Environment, Part, Viewer};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
-use super::{Code, Runtime, RuntimeState, clock_ms};
+use super::{PartCode, Runtime, RuntimeState, clock_ms};
 use crate::browser::{history, storage, url};
 use crate::lazy::{Loading, Missing};
 use crate::translations::LanguageFile;
@@ -26,23 +26,23 @@ const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 const INPUTS: [&str; 5] = ["pointermove", "pointerdown", "keydown", "focusin", "dragenter"];
 
 impl Runtime {
-    /// Loads the language and what the address needs, and starts the viewer. `load` loads the code of a part.
+    /// Loads the language and what the address needs, and starts the viewer. `load_part` loads the code of a part.
     ///
     /// # Errors
     ///
     /// The address holds a run, and the code that opens it did not arrive.
-    pub(crate) async fn start(load: fn(Part) -> Loading<Code>) -> Result<Self, Missing> {
+    pub(crate) async fn start(load_part: fn(Part) -> Loading<PartCode>) -> Result<Self, Missing> {
         let mut environment = environment();
         let has_run = environment.first_fragment().is_some();
         if has_run {
             // This only fetches the file while the language is loading. No text is read before that.
-            spawn_local(async move { _ = load(Part::Navigation).await });
+            spawn_local(async move { _ = load_part(Part::Navigation).await });
         }
         load_language(&mut environment).await;
-        let navigation = if has_run { Some(load(Part::Navigation).await?) } else { None };
+        let navigation = if has_run { Some(load_part(Part::Navigation).await?) } else { None };
         let runtime = Self(Rc::new(RuntimeState {
             viewer: RefCell::new(Viewer::new(environment, Rc::new(clock_ms))),
-            load,
+            load_part,
             renderers: RefCell::default(),
             published: RefCell::default(),
             painters: RefCell::default(),

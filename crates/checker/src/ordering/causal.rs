@@ -64,7 +64,7 @@ fn explain_each(
     sources: &[Option<Source>],
     budget: &mut SearchBudget,
 ) -> SearchResult<Vec<Explanation>> {
-    let readers = SortedSet::of_many(
+    let readers = SortedSet::from_unsorted(
         problem.steps.iter().filter(|step| step.reads.is_some()).map(|step| step.process),
     );
     let mut explanations = Vec::new();

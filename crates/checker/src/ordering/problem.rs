@@ -49,7 +49,8 @@ pub(super) struct Problem {
 
 impl Problem {
     pub(super) fn from_history<K: Ord, V: Ord>(history: &History<K, V>, initial: &V) -> Self {
-        let keys = SortedSet::of_many(history.operations().iter().map(|operation| &operation.key));
+        let keys =
+            SortedSet::from_unsorted(history.operations().iter().map(|operation| &operation.key));
         let keys: Vec<&K> = keys.into_iter().collect();
         let mut values = BTreeMap::new();
         values.extend((0..keys.len()).map(|key| ((key, initial), key)));
@@ -74,7 +75,7 @@ impl Problem {
             }
         }
         // A write that may not have happened matters only if somebody finds its value.
-        let found = SortedSet::of_many(steps.iter().filter_map(|step| step.reads));
+        let found = SortedSet::from_unsorted(steps.iter().filter_map(|step| step.reads));
         steps.retain(|step| {
             step.is_certain() || step.writes.is_some_and(|value| found.contains(&value))
         });
@@ -145,11 +146,11 @@ impl Problem {
 pub(super) fn remove_with_readers(steps: &[Step], range: Range<usize>) -> Vec<Step> {
     let mut remaining = steps.to_vec();
     let mut removed_values =
-        SortedSet::of_many(remaining.drain(range).filter_map(|step| step.writes));
+        SortedSet::from_unsorted(remaining.drain(range).filter_map(|step| step.writes));
     while !removed_values.is_empty() {
         let readers = remaining
             .extract_if(.., |step| step.reads.is_some_and(|value| removed_values.contains(&value)));
-        removed_values = SortedSet::of_many(readers.filter_map(|step| step.writes));
+        removed_values = SortedSet::from_unsorted(readers.filter_map(|step| step.writes));
     }
     remaining
 }

@@ -138,7 +138,8 @@ impl UpdateIndex {
             let is_in_subset =
                 |op: &RegisterOp| subset.binary_search_by_key(&op.id, |member| member.id).is_ok();
             // Only the values that the subset observes matter, so a small subset takes little time.
-            let observed = SortedSet::of_many(subset.iter().filter_map(|op| op.effect.observed()));
+            let observed =
+                SortedSet::from_unsorted(subset.iter().filter_map(|op| op.effect.observed()));
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();
             let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_subset(op)), &subset);
             let is_unsupported = |op: &RegisterOp| {

@@ -65,7 +65,7 @@ pub(super) fn search_furthest(ops: &[RegisterOp], budget: &mut SearchBudget) -> 
 }
 
 fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget) -> SearchOutcome {
-    let observed = SortedSet::of_many(ops.iter().filter_map(|op| op.effect.observed()));
+    let observed = SortedSet::from_unsorted(ops.iter().filter_map(|op| op.effect.observed()));
     budget.release_memory();
     let is_observed =
         |op: &RegisterOp| op.effect.written().is_none_or(|value| observed.contains(&value));

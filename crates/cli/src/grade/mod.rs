@@ -19,7 +19,7 @@ use crate::problem::Problem;
 use crate::terminal::{coloured, print, print_wrapped};
 
 /// The exit status if a link does not meet all criteria.
-const FAILED: u8 = 1;
+const EXIT_FAILED: u8 = 1;
 
 #[derive(Args, Debug)]
 pub(crate) struct Grade {
@@ -44,14 +44,14 @@ pub(crate) struct Grade {
 }
 
 /// A student's submission.
-struct Work {
+struct Submission {
     /// The student's name. If it is unknown, the file name or a running number is used.
     name: String,
     link: Option<String>,
 }
 
 /// The grading of a link, or the reason why the link could not be graded.
-type Graded = Result<Grading, String>;
+type GradeResult = Result<Grading, String>;
 
 /// Replays the run of each link, and grades it by the criteria of the lesson's challenge.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
@@ -59,119 +59,131 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
     if lesson.challenge.is_none() {
         return Err(format!("{}: {}", arguments.lesson, lesson::GradeError::NoChallenge));
     }
-    let mut works = Vec::new();
+    let mut submissions = Vec::new();
     for link in &arguments.links {
-        collect(link, &mut works)?;
+        collect_submissions(link, &mut submissions)?;
     }
-    if works.is_empty() {
+    if submissions.is_empty() {
         return Err("there are no links to grade: give them as arguments or in a file".to_owned());
     }
-    let graded: Vec<(Work, Graded)> = works
+    let results: Vec<(Submission, GradeResult)> = submissions
         .into_iter()
-        .map(|work| {
-            let graded = match &work.link {
-                Some(link) => lesson::grade(&lesson, link).map_err(|refused| refused.to_string()),
+        .map(|submission| {
+            let result = match &submission.link {
+                Some(link) => lesson::grade(&lesson, link).map_err(|refusal| refusal.to_string()),
                 None => Err("there is no link".to_owned()),
             };
-            (work, graded)
+            (submission, result)
         })
         .collect();
-    let passed = |graded: &Graded| graded.as_ref().is_ok_and(Grading::passed);
+    let passed = |result: &GradeResult| result.as_ref().is_ok_and(Grading::passed);
     if arguments.csv {
-        print(table(&graded)?.trim_end())?;
+        print(csv_table(&results)?.trim_end())?;
     } else if arguments.json {
-        print_json(&graded.iter().map(row).collect::<Vec<_>>())?;
+        print_json(&results.iter().map(json_row).collect::<Vec<_>>())?;
     } else if arguments.gradescope {
-        let [(_, graded)] = &graded[..] else {
+        let [(_, result)] = &results[..] else {
             return Err("--gradescope grades one submission, so it takes one link".to_owned());
         };
-        print(&gradescope(&lesson, graded)?)?;
+        print(&gradescope_json(&lesson, result)?)?;
     } else {
-        print_wrapped(&graded.iter().map(text).collect::<Vec<_>>().join("\n"))?;
+        print_wrapped(&results.iter().map(format_result).collect::<Vec<_>>().join("\n"))?;
     }
-    let all = graded.iter().all(|(_, result)| passed(result));
-    Ok(if all { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+    let all_passed = results.iter().all(|(_, result)| passed(result));
+    Ok(if all_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) })
 }
 
 /// Adds the submissions of one command-line argument, which is either a link or a file of links.
-fn collect(argument: &str, works: &mut Vec<Work>) -> Result<(), Problem> {
+fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Result<(), Problem> {
     let path = Path::new(argument);
-    let number = |works: &[Work]| (works.len() + 1).to_string();
+    let next_number = |submissions: &[Submission]| (submissions.len() + 1).to_string();
     let may_be_file = path.extension().is_some()
         && !argument.contains('#')
-        && class_list::likeness(argument) == 0;
+        && class_list::link_score(argument) == 0;
     if !input::is_standard(path) && !path.exists() && !may_be_file {
-        works.push(Work { name: number(works), link: Some(argument.to_owned()) });
+        submissions
+            .push(Submission { name: next_number(submissions), link: Some(argument.to_owned()) });
         return Ok(());
     }
     let entries = class_list::read(&input::read_whole(path)?);
-    let is_of_one = entries.len() == 1 && !input::is_standard(path);
-    let file =
-        path.file_stem().filter(|_| is_of_one).map(|stem| stem.to_string_lossy().into_owned());
+    let is_single_entry_file = entries.len() == 1 && !input::is_standard(path);
+    let file_stem = path
+        .file_stem()
+        .filter(|_| is_single_entry_file)
+        .map(|stem| stem.to_string_lossy().into_owned());
     for class_list::StudentEntry { name, link } in entries {
-        let name = Some(name).filter(|name| !name.is_empty()).or_else(|| file.clone());
-        works.push(Work { name: name.unwrap_or_else(|| number(works)), link });
+        let name = Some(name).filter(|name| !name.is_empty()).or_else(|| file_stem.clone());
+        submissions
+            .push(Submission { name: name.unwrap_or_else(|| next_number(submissions)), link });
     }
     Ok(())
 }
 
 /// Returns the reason why a link does not pass, or `None` if the link passes.
-fn reason(graded: &Graded) -> Option<String> {
-    match graded {
+fn failure_reason(result: &GradeResult) -> Option<String> {
+    match result {
         Ok(grading) => grading.first_failure().map(|criterion| {
             format!("{}: not met at {}", criterion.description, moment(criterion.at))
         }),
-        Err(refused) => Some(refused.clone()),
+        Err(refusal) => Some(refusal.clone()),
     }
 }
 
-fn verdict(graded: &Graded) -> &'static str {
-    match graded {
+fn verdict(result: &GradeResult) -> &'static str {
+    match result {
         Ok(grading) if grading.passed() => "pass",
         Ok(_) => "fail",
         Err(_) => "refused",
     }
 }
 
-fn text((work, graded): &(Work, Graded)) -> String {
-    let mut lines =
-        vec![format!("{}: {}", work.name, coloured(verdict(graded), reason(graded).is_none()))];
-    match graded {
+fn format_result((submission, result): &(Submission, GradeResult)) -> String {
+    let mut lines = vec![format!(
+        "{}: {}",
+        submission.name,
+        coloured(verdict(result), failure_reason(result).is_none())
+    )];
+    match result {
         Ok(grading) => {
             lines.extend(grading.verdicts.iter().map(|criterion| {
-                let sign = if criterion.met { "met    " } else { "NOT MET" };
-                format!("  {sign}  {} ({})", criterion.description, moment(criterion.at))
+                let status = if criterion.met { "met    " } else { "NOT MET" };
+                format!("  {status}  {} ({})", criterion.description, moment(criterion.at))
             }));
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
         }
-        Err(refused) => lines.push(format!("  {refused}")),
+        Err(refusal) => lines.push(format!("  {refusal}")),
     }
     lines.join("\n")
 }
 
-fn row((work, graded): &(Work, Graded)) -> serde_json::Value {
-    let score = graded.as_ref().ok().and_then(|grading| grading.score.as_ref());
-    json!({ "name": work.name, "result": verdict(graded), "reason": reason(graded), "score": score })
+fn json_row((submission, result): &(Submission, GradeResult)) -> serde_json::Value {
+    let score = result.as_ref().ok().and_then(|grading| grading.score.as_ref());
+    json!({ "name": submission.name, "result": verdict(result), "reason": failure_reason(result), "score": score })
 }
 
-fn table(graded: &[(Work, Graded)]) -> Result<String, Problem> {
+fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String, Problem> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     let mut write = |row: [&str; 4]| {
         writer.write_record(row.map(spreadsheet_text)).map_err(|error| error.to_string())
     };
     write(["name", "result", "reason", "score"])?;
-    for (work, graded) in graded {
+    for (submission, result) in results {
         let score =
-            graded.as_ref().ok().and_then(|grading| grading.score.clone()).unwrap_or_default();
-        write([&work.name, verdict(graded), &reason(graded).unwrap_or_default(), &score])?;
+            result.as_ref().ok().and_then(|grading| grading.score.clone()).unwrap_or_default();
+        write([
+            &submission.name,
+            verdict(result),
+            &failure_reason(result).unwrap_or_default(),
+            &score,
+        ])?;
     }
     let bytes = writer.into_inner().map_err(|error| error.to_string())?;
     String::from_utf8(bytes).map_err(|error| error.to_string())
 }
 
 /// Returns the content of Gradescope's results.json: one test for each criterion.
-fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
-    let tests = match graded {
+fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String, Problem> {
+    let tests = match result {
         Ok(grading) => {
             let test = |criterion: &lesson::CriterionVerdict| {
                 json!({
@@ -184,11 +196,11 @@ fn gradescope(lesson: &Lesson, graded: &Graded) -> Result<String, Problem> {
             };
             grading.verdicts.iter().map(test).collect()
         }
-        Err(refused) => vec![json!({
-            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refused,
+        Err(refusal) => vec![json!({
+            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refusal,
         })],
     };
-    let score = graded.as_ref().ok().and_then(|grading| grading.score.as_deref());
+    let score = result.as_ref().ok().and_then(|grading| grading.score.as_deref());
     let output = [Some(lesson.text.get("title")), score]
         .into_iter()
         .flatten()

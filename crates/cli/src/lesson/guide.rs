@@ -11,17 +11,17 @@ use super::roles::roles;
 use crate::problem::Problem;
 
 /// A question with the index of its correct choice, and the time at which the run shows that answer.
-pub(super) struct Answered<'a> {
+pub(super) struct AnsweredQuestion<'a> {
     pub(super) question: &'a Question,
-    pub(super) right: usize,
+    pub(super) correct_index: usize,
     pub(super) at: Instant,
 }
 
 /// Returns the Markdown page that lists how Ringside differs from a production store.
-pub(super) fn simplified() -> Result<String, Problem> {
+pub(super) fn simplifications_page() -> Result<String, Problem> {
     let rows = lesson::simplified().map_err(|error| error.to_string())?;
     let rows = rows.iter().map(|row| format!("| {} | {} | {} |", row.about, row.here, row.there));
-    let head = [
+    let header_lines = [
         "# What is simplified here",
         "",
         "Ringside runs a complete store, and simulates the world around it. This table shows how it \
@@ -30,7 +30,8 @@ pub(super) fn simplified() -> Result<String, Problem> {
         "| | in Ringside | in production |",
         "|---|---|---|",
     ];
-    Ok(head.map(str::to_owned).into_iter().chain(rows).collect::<Vec<_>>().join("\n") + "\n")
+    Ok(header_lines.map(str::to_owned).into_iter().chain(rows).collect::<Vec<_>>().join("\n")
+        + "\n")
 }
 
 /// Returns the teacher's guide to a lesson, as Markdown.
@@ -45,18 +46,19 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
             "{}, {}. {}",
             count(lesson.minutes, "minute"),
             count(lesson.questions() as u64, "question"),
-            way_in(&lesson.name)
+            opening_instructions(&lesson.name)
         ),
     ];
     if !lesson.after.is_empty() {
-        let before = lesson.after.iter().map(|name| {
-            let title = open(name).map(|before| markdown_text(before.text.get("title")));
+        let prerequisites = lesson.after.iter().map(|name| {
+            let title =
+                open(name).map(|prerequisite| markdown_text(prerequisite.text.get("title")));
             title.map(|title| format!("[{title}]({name}.md)"))
         });
-        let before: Vec<String> = before.collect::<Result<_, _>>()?;
-        lines.extend([String::new(), format!("It builds on {}.", before.join(" and "))]);
+        let prerequisites: Vec<String> = prerequisites.collect::<Result<_, _>>()?;
+        lines.extend([String::new(), format!("It builds on {}.", prerequisites.join(" and "))]);
     }
-    section(
+    push_section(
         &mut lines,
         "Notes",
         text.list("note").map(|note| format!("- {}", markdown_text(note))),
@@ -64,20 +66,20 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
     let mut questions = Vec::new();
     for run in &lesson.runs {
         for answered in answers(lesson, run)? {
-            questions.extend(question(lesson, &answered));
+            questions.extend(question_lines(lesson, &answered));
         }
     }
-    section(&mut lines, "Questions", questions.into_iter());
-    section(
+    push_section(&mut lines, "Questions", questions.into_iter());
+    push_section(
         &mut lines,
         "To remember",
         text.list("rule").map(|rule| format!("- {}", markdown_text(rule))),
     );
-    lines.extend(acted(lesson)?);
-    lines.extend(challenge(lesson)?);
-    let simplified =
+    lines.extend(role_play_section(lesson)?);
+    lines.extend(challenge_section(lesson)?);
+    let simplifications_link =
         "[What is simplified](simplified.md) lists how this store differs from a production store.";
-    lines.extend([String::new(), simplified.to_owned()]);
+    lines.extend([String::new(), simplifications_link.to_owned()]);
     Ok(lines.join("\n") + "\n")
 }
 
@@ -87,7 +89,7 @@ fn markdown_text(text: &str) -> String {
 }
 
 /// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
-fn way_in(name: &str) -> String {
+fn opening_instructions(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
         format!("In the app, open it from Runs, or append `#?lesson={name}` to the app's address.")
     } else {
@@ -95,7 +97,7 @@ fn way_in(name: &str) -> String {
     }
 }
 
-fn section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Item = String>) {
+fn push_section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Item = String>) {
     lines.extend([String::new(), format!("## {title}"), String::new()]);
     lines.extend(content);
 }
@@ -104,53 +106,53 @@ fn section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Item = S
 pub(super) fn answers<'a>(
     lesson: &Lesson,
     run: &'a LessonRun,
-) -> Result<Vec<Answered<'a>>, Problem> {
+) -> Result<Vec<AnsweredQuestion<'a>>, Problem> {
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
     let scenario = run.scenario(&lesson.text).map_err(problem)?;
     let timed_story = scenario.time_story().map_err(problem)?.ok_or("the run has no story")?;
-    let answer = |question: &'a Question| {
+    let answer_question = |question: &'a Question| {
         let answer = question.ask(scenario.clone(), &timed_story).map_err(problem)?.answer();
-        let none = || {
+        let no_single_answer = || {
             format!(
                 "{}: the run does not make exactly one choice of {} correct",
                 lesson.name, question.id
             )
         };
-        let right = answer.correct_index().ok_or_else(none)?;
-        Ok(Answered { question, right, at: answer.findings[right].at })
+        let correct_index = answer.correct_index().ok_or_else(no_single_answer)?;
+        Ok(AnsweredQuestion { question, correct_index, at: answer.findings[correct_index].at })
     };
-    run.questions.iter().map(answer).collect()
+    run.questions.iter().map(answer_question).collect()
 }
 
-fn question(lesson: &Lesson, answered: &Answered) -> Vec<String> {
+fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
     let (text, question) = (&lesson.text, answered.question);
     let mut lines = vec![format!("**{}**", markdown_text(text.get(&question.id))), String::new()];
     for (index, choice) in question.choices.iter().enumerate() {
-        let why = markdown_text(text.get(&format!("{}.why", choice.id)));
-        let said = markdown_text(text.get(&choice.id));
-        let other = choice.refuted_by.as_deref().and_then(title_of);
-        let other = other
+        let explanation = markdown_text(text.get(&format!("{}.why", choice.id)));
+        let choice_text = markdown_text(text.get(&choice.id));
+        let refuting_title = choice.refuted_by.as_deref().and_then(built_in_title);
+        let refutation = refuting_title
             .map(|title| format!(" The run \u{201c}{title}\u{201d} disproves it."))
             .unwrap_or_default();
-        lines.push(if index == answered.right {
+        lines.push(if index == answered.correct_index {
             format!(
-                "- \u{201c}{said}\u{201d} is correct: the run shows it at {}. {why}",
+                "- \u{201c}{choice_text}\u{201d} is correct: the run shows it at {}. {explanation}",
                 moment(answered.at)
             )
         } else {
-            format!("- \u{201c}{said}\u{201d} is wrong. {why}{other}")
+            format!("- \u{201c}{choice_text}\u{201d} is wrong. {explanation}{refutation}")
         });
     }
     lines.push(String::new());
     lines
 }
 
-fn title_of(name: &str) -> Option<String> {
+fn built_in_title(name: &str) -> Option<String> {
     Some(BuiltIn::find(name)?.scenario().ok()?.title)
 }
 
 /// Returns the section "Acting it out", with role cards for the lesson's first run. It is empty if there are no cards.
-fn acted(lesson: &Lesson) -> Result<Vec<String>, Problem> {
+fn role_play_section(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     let Some(run) = lesson.runs.first() else { return Ok(Vec::new()) };
     let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
     let scenario = run.scenario(&lesson.text).map_err(problem)?;
@@ -165,7 +167,7 @@ fn acted(lesson: &Lesson) -> Result<Vec<String>, Problem> {
         format!(
             "Give each card to one student. A message is a slip of paper that someone carries \
              across the room. Afterwards, show the same run on the projector: {}.",
-            described(&scenario)
+            describe_scenario(&scenario)
         ),
     ];
     for card in cards {
@@ -179,7 +181,7 @@ fn acted(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     Ok(lines)
 }
 
-fn challenge(lesson: &Lesson) -> Result<Vec<String>, Problem> {
+fn challenge_section(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     let text = &lesson.text;
     let Some(challenge) = &lesson.challenge else { return Ok(Vec::new()) };
     let scenario = challenge.scenario().map_err(|error| format!("{}: {error}", lesson.name))?;
@@ -195,12 +197,16 @@ fn challenge(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     );
     lines.extend([
         String::new(),
-        format!("It uses the run {}. One solution:", described(&scenario)),
+        format!("It uses the run {}. One solution:", describe_scenario(&scenario)),
         String::new(),
     ]);
     let solution = challenge.solution.iter();
     lines.extend(solution.map(|event| {
-        format!("- at {}: {}", event.at, markdown_text(&order(&event.command, &scenario)))
+        format!(
+            "- at {}: {}",
+            event.at,
+            markdown_text(&describe_command(&event.command, &scenario))
+        )
     }));
     lines.extend([
         String::new(),
@@ -211,7 +217,7 @@ fn challenge(lesson: &Lesson) -> Result<Vec<String>, Problem> {
 
 /// Describes a command of the challenge's solution. For a change of settings, it names only the settings that differ
 /// from the scenario.
-fn order(command: &Command, scenario: &Scenario) -> String {
+fn describe_command(command: &Command, scenario: &Scenario) -> String {
     let settings = match command {
         Command::Settings(settings) => settings,
         Command::Clock(clock) if clock.skew.0 == 0 && clock.drift_ppm == 0 => {
@@ -219,7 +225,7 @@ fn order(command: &Command, scenario: &Scenario) -> String {
         }
         _ => return command.describe(),
     };
-    let change = |(path, value): (String, String)| {
+    let describe_change = |(path, value): (String, String)| {
         let path = path.replace('_', " ");
         let (group, name) = path.rsplit_once('.').unwrap_or(("", &path));
         match (name, value.as_str()) {
@@ -230,10 +236,10 @@ fn order(command: &Command, scenario: &Scenario) -> String {
             _ => format!("{}: {value}", path.replace('.', ", ")),
         }
     };
-    let changes = setting_changes(&scenario.store, settings).into_iter().map(change);
+    let changes = setting_changes(&scenario.store, settings).into_iter().map(describe_change);
     format!("under \u{201c}Mechanisms\u{201d}, set {}", changes.collect::<Vec<_>>().join("; "))
 }
 
-fn described(scenario: &Scenario) -> String {
+fn describe_scenario(scenario: &Scenario) -> String {
     format!("\u{201c}{}\u{201d} with seed {}", markdown_text(&scenario.title), scenario.seed)
 }

@@ -31,7 +31,7 @@ pub(super) fn handout(lesson: &Lesson) -> Result<String, Problem> {
                 text(&question.id),
                 choices.collect::<String>()
             );
-            let right = &question.choices[answered.right].id;
+            let right = &question.choices[answered.correct_index].id;
             let _ = writeln!(
                 key,
                 "<li><strong>{}</strong> {} (The run shows it at {}.)</li>",

@@ -20,7 +20,7 @@ use crate::problem::Problem;
 use crate::terminal::{print, warn};
 
 /// The exit status if a checked lesson has flaws.
-const FLAWED: u8 = 1;
+const EXIT_FLAWED: u8 = 1;
 
 #[derive(Args, Debug)]
 pub(crate) struct Lessons {
@@ -30,9 +30,9 @@ pub(crate) struct Lessons {
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct LessonTask {
+pub(crate) struct LessonArguments {
     #[command(subcommand)]
-    task: LessonCommand,
+    command: LessonCommand,
 }
 
 #[derive(Debug, Subcommand)]
@@ -42,15 +42,15 @@ enum LessonCommand {
     /// Run a lesson, and list where its texts and its runs disagree
     Check(LessonCheck),
     /// Print the teacher's guide as Markdown
-    Guide(Named),
+    Guide(LessonName),
     /// Print how this store differs from a production store, as Markdown
     Simplified,
     /// Print a handout with an answer key, as a printable web page
-    Handout(Named),
+    Handout(LessonName),
 }
 
 #[derive(Args, Debug)]
-struct Named {
+struct LessonName {
     /// A built-in lesson or a lesson file; - for stdin
     lesson: String,
 }
@@ -58,7 +58,7 @@ struct Named {
 #[derive(Args, Debug)]
 struct LessonCheck {
     #[command(flatten)]
-    named: Named,
+    name: LessonName,
 
     /// Print one JSON object instead of text
     #[arg(long)]
@@ -67,15 +67,15 @@ struct LessonCheck {
 
 /// The result of `ringside lesson check`, as JSON.
 #[derive(Serialize)]
-struct Findings<'a> {
+struct CheckReport<'a> {
     name: &'a str,
-    questions: Vec<Found<'a>>,
+    questions: Vec<QuestionJson<'a>>,
     flaws: Vec<String>,
 }
 
 /// A question with its answer, as JSON.
 #[derive(Serialize)]
-struct Found<'a> {
+struct QuestionJson<'a> {
     question: &'a str,
     choices: Vec<&'a str>,
     /// The index of the choice that the run shows to be correct.
@@ -122,15 +122,13 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
 }
 
 /// Runs a subcommand of `ringside lesson`.
-pub(crate) fn lesson(arguments: &LessonTask) -> Result<ExitCode, Problem> {
-    match &arguments.task {
-        LessonCommand::Check(arguments) => return check(&arguments.named.lesson, arguments.json),
-        LessonCommand::Guide(named) => print(guide::guide(&open(&named.lesson)?)?.trim_end())?,
+pub(crate) fn lesson(arguments: &LessonArguments) -> Result<ExitCode, Problem> {
+    match &arguments.command {
+        LessonCommand::Check(arguments) => return check(&arguments.name.lesson, arguments.json),
+        LessonCommand::Guide(name) => print(guide::guide(&open(&name.lesson)?)?.trim_end())?,
         LessonCommand::List(lessons) => list(lessons)?,
-        LessonCommand::Simplified => print(guide::simplified()?.trim_end())?,
-        LessonCommand::Handout(named) => {
-            print(handout::handout(&open(&named.lesson)?)?.trim_end())?
-        }
+        LessonCommand::Simplified => print(guide::simplifications_page()?.trim_end())?,
+        LessonCommand::Handout(name) => print(handout::handout(&open(&name.lesson)?)?.trim_end())?,
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -149,7 +147,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
     }
     let text = input::read(path)?;
     let name = input::name(path);
-    let lesson = Lesson::parse(&text).map_err(|error| problem(&name, &text, &error))?;
+    let lesson = Lesson::parse(&text).map_err(|error| error_with_line(&name, &text, &error))?;
     for warning in duplicate_field_warnings(&text) {
         warn(&format!("{name}: {warning}"));
     }
@@ -157,19 +155,21 @@ pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
 }
 
 /// Formats an error in a lesson file with the file's name and the line number.
-fn problem(name: &str, text: &str, error: &ScenarioError) -> Problem {
+fn error_with_line(name: &str, text: &str, error: &ScenarioError) -> Problem {
     format!("{name}: {}", error.with_line(text))
 }
 
 fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
     let lesson = open(name)?;
     let report = lesson.examine().map_err(|error| format!("{name}: {error}"))?;
-    let code = if report.flaws.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(FLAWED) };
+    let exit_code =
+        if report.flaws.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FLAWED) };
     if json {
         let flaws = report.flaws.iter().map(ToString::to_string).collect();
-        let findings = Findings { name: &lesson.name, questions: found(&lesson)?, flaws };
-        print_json(&findings)?;
-        return Ok(code);
+        let check_report =
+            CheckReport { name: &lesson.name, questions: answered_questions(&lesson)?, flaws };
+        print_json(&check_report)?;
+        return Ok(exit_code);
     }
     let stories_length = measured_duration(Duration::from_us((report.stories_ms * 1e3) as u64));
     let mut lines = vec![format!(
@@ -184,15 +184,15 @@ fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
         lines.push("  The runs agree with the lesson's answers.".to_owned());
     }
     print(&lines.join("\n"))?;
-    Ok(code)
+    Ok(exit_code)
 }
 
 /// Lists the questions with their answers.
-fn found(lesson: &Lesson) -> Result<Vec<Found<'_>>, Problem> {
+fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>, Problem> {
     let mut questions = Vec::new();
     for run in &lesson.runs {
         questions.extend(
-            guide::answers(lesson, run)?.into_iter().map(|answered| Found {
+            guide::answers(lesson, run)?.into_iter().map(|answered| QuestionJson {
                 question: lesson.text.get(&answered.question.id),
                 choices: answered
                     .question
@@ -200,7 +200,7 @@ fn found(lesson: &Lesson) -> Result<Vec<Found<'_>>, Problem> {
                     .iter()
                     .map(|choice| lesson.text.get(&choice.id))
                     .collect(),
-                right: answered.right,
+                right: answered.correct_index,
             }),
         );
     }

@@ -23,11 +23,11 @@ use crate::terminal::print_wrapped;
 use crate::trials::Trials;
 
 /// The minimum number of trials that a thread takes at a time.
-const PART_MIN: u32 = 20_000;
+const MIN_BATCH_SIZE: u32 = 20_000;
 /// The approximate maximum number of batches that the trials are split into.
-const PARTS: u32 = 1_000;
+const MAX_BATCHES: u32 = 1_000;
 /// A progress bar is shown for this many trials or more.
-const LONG: u32 = 2_000_000;
+const MIN_TRIALS_FOR_PROGRESS_BAR: u32 = 2_000_000;
 
 /// The JSON object of a prediction.
 #[derive(Serialize)]
@@ -54,27 +54,27 @@ struct PredictionSummary<'a> {
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Results {
-    One(Box<Predicted>),
-    Several { splittings: Vec<Predicted> },
+    One(Box<AssumptionResults>),
+    Several { splittings: Vec<AssumptionResults> },
 }
 
 /// The results under one assumption.
 #[derive(Serialize)]
-struct Predicted {
+struct AssumptionResults {
     /// The assumption about how round trips split into one-way legs, or an empty string if none was needed.
     #[serde(skip_serializing_if = "String::is_empty")]
     splitting: String,
     /// The mean delay of each leg, as text.
     #[serde(skip)]
-    means: String,
+    mean_delays: String,
     #[serde(flatten)]
     results: latencies::ModelPrediction,
 }
 
 impl Results {
-    fn all(&self) -> &[Predicted] {
+    fn all(&self) -> &[AssumptionResults] {
         match self {
-            Self::One(one) => std::slice::from_ref(one),
+            Self::One(results) => std::slice::from_ref(results),
             Self::Several { splittings } => splittings,
         }
     }
@@ -86,37 +86,40 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
         Coordinator::Apart => pbs::Coordinator::Apart,
         Coordinator::Replica => pbs::Coordinator::Replica,
     };
-    let chosen = latency::read(&arguments.latency)?;
-    chosen.print_notes();
-    let (latency, reads_to) = (chosen.name.as_str(), chosen.models.reads_to);
+    let chosen_latencies = latency::read(&arguments.latency)?;
+    chosen_latencies.print_notes();
+    let (latency, reads_to) = (chosen_latencies.name.as_str(), chosen_latencies.models.reads_to);
     let (r, w, seed, centres) = (arguments.r, arguments.w, arguments.seed, &arguments.centres);
     let n = centres.n(arguments.n);
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
-    let predicted = |legs: Legs, times_ms: &[f64]| {
+    let run_prediction = |legs: Legs, times_ms: &[f64]| {
         let wars =
-            Wars::new(n, r, w, reads_to, centres.place(legs)).map_err(|error| match error {
-                WarsError::Size { field: 'n', .. } if n != arguments.n => {
-                    format!("--centres: {}", error.reason())
-                }
-                WarsError::Size { .. } => format!("--{}", error.reason()),
-                WarsError::Leg { .. } | WarsError::Layout { .. } => {
-                    format!("--latency {latency}: {}", error.reason())
-                }
-            })?;
+            Wars::new(n, r, w, reads_to, centres.place_replicas(legs)).map_err(
+                |error| match error {
+                    WarsError::Size { field: 'n', .. } if n != arguments.n => {
+                        format!("--centres: {}", error.reason())
+                    }
+                    WarsError::Size { .. } => format!("--{}", error.reason()),
+                    WarsError::Leg { .. } | WarsError::Layout { .. } => {
+                        format!("--latency {latency}: {}", error.reason())
+                    }
+                },
+            )?;
         let wars = centres.apply(wars).with_coordinator(coordinator);
         let wars = arguments.cluster.apply(wars)?;
         let prediction = Prediction::new(wars, times_ms, seed)
             .map_err(|error| format!("--t: {}", error.reason()))?;
-        run(prediction, arguments.trials, threads)
+        run_trials(prediction, arguments.trials, threads)
     };
-    let models = &chosen.models.all;
-    let named = |(model, results): (&Model, _)| Predicted {
+    let models = &chosen_latencies.models.all;
+    let with_assumption = |(model, results): (&Model, _)| AssumptionResults {
         splitting: model.assumption.clone(),
-        means: means(&model.legs),
+        mean_delays: describe_mean_delays(&model.legs),
         results,
     };
-    let results = latencies::predict(models, &arguments.t, predicted)?;
-    let mut splittings: Vec<Predicted> = models.iter().zip(results).map(named).collect();
+    let results = latencies::predict(models, &arguments.t, run_prediction)?;
+    let mut splittings: Vec<AssumptionResults> =
+        models.iter().zip(results).map(with_assumption).collect();
     let results = match splittings.len() {
         1 => Results::One(Box::new(splittings.remove(0))),
         _ => Results::Several { splittings },
@@ -146,56 +149,60 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
 }
 
 /// Returns the mean delay of each leg, as text.
-fn means(legs: &Legs) -> String {
+fn describe_mean_delays(legs: &Legs) -> String {
     let legs = [("w", &legs.w), ("a", &legs.a), ("r", &legs.r), ("s", &legs.s)];
-    let mean = |(name, leg): (&str, &Delay)| match leg.mean_ms() {
+    let describe_mean = |(name, leg): (&str, &Delay)| match leg.mean_ms() {
         mean if mean.is_finite() => format!("{name} {mean:.2}"),
         _ => format!("{name} without a mean"),
     };
-    legs.map(mean).join(", ")
+    legs.map(describe_mean).join(", ")
 }
 
 /// Runs the trials in batches on several threads. Each thread accumulates its own results, which are merged at the end.
 /// The total does not depend on which thread ran which batch.
-pub(crate) fn run<T: Trials>(empty: T, trials: u32, threads: NonZero<usize>) -> Result<T, Problem> {
-    let part = PART_MIN.max(trials / PARTS);
-    let parts = trials.div_ceil(part);
-    let next = AtomicU32::new(0);
-    let work = |mut prediction: T, done: &mpsc::Sender<u32>| {
+pub(crate) fn run_trials<T: Trials>(
+    empty_prediction: T,
+    trials: u32,
+    threads: NonZero<usize>,
+) -> Result<T, Problem> {
+    let batch_size = MIN_BATCH_SIZE.max(trials / MAX_BATCHES);
+    let batch_count = trials.div_ceil(batch_size);
+    let next_batch = AtomicU32::new(0);
+    let run_worker = |mut prediction: T, progress: &mpsc::Sender<u32>| {
         loop {
-            let number = next.fetch_add(1, Ordering::Relaxed);
-            if number >= parts {
+            let batch = next_batch.fetch_add(1, Ordering::Relaxed);
+            if batch >= batch_count {
                 return prediction;
             }
-            let start = number * part;
-            let end = start.saturating_add(part).min(trials);
+            let start = batch * batch_size;
+            let end = start.saturating_add(batch_size).min(trials);
             prediction.run(start..end);
             // The receiver is gone only if the program is ending.
-            done.send(end - start).ok();
+            progress.send(end - start).ok();
         }
     };
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
-        let workers: Vec<_> = (0..threads.get().min(parts as usize))
+        let workers: Vec<_> = (0..threads.get().min(batch_count as usize))
             .map(|_| {
-                let (prediction, sender) = (empty.clone(), sender.clone());
-                scope.spawn(move || work(prediction, &sender))
+                let (prediction, sender) = (empty_prediction.clone(), sender.clone());
+                scope.spawn(move || run_worker(prediction, &sender))
             })
             .collect();
         drop(sender);
-        let bar = (trials >= LONG).then(|| new_bar(trials));
+        let bar = (trials >= MIN_TRIALS_FOR_PROGRESS_BAR).then(|| progress_bar(trials));
         receiver.iter().for_each(|count| bar.iter().for_each(|bar| bar.inc(u64::from(count))));
         bar.iter().for_each(ProgressBar::finish_and_clear);
-        let mut whole = empty;
+        let mut total = empty_prediction;
         for worker in workers {
             let prediction = worker.join().map_err(|_| "a prediction thread panicked")?;
-            whole.merge(&prediction).map_err(|error| error.reason())?;
+            total.merge(&prediction).map_err(|error| error.reason())?;
         }
-        Ok(whole)
+        Ok(total)
     })
 }
 
-fn new_bar(trials: u32) -> ProgressBar {
+fn progress_bar(trials: u32) -> ProgressBar {
     let bar = ProgressBar::new(u64::from(trials));
     match ProgressStyle::with_template("{bar:40} {percent:>3}%  {human_pos} trials  {eta} left") {
         Ok(style) => bar.with_style(style),
@@ -215,7 +222,7 @@ mod tests {
             let wars = Wars::new(3, 1, 2, pbs::ReadsTo::All, Preset::Ymmr.legs());
             let prediction = Prediction::new(wars.expect("possible"), &[0.0, 2.5], 3);
             let threads = NonZero::new(threads).expect("not zero");
-            run(prediction.expect("possible"), 70_001, threads).expect("it runs").report()
+            run_trials(prediction.expect("possible"), 70_001, threads).expect("it runs").report()
         };
         let alone = report(1);
         assert_eq!(alone.trials, 70_001);

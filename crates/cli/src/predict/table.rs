@@ -3,7 +3,7 @@
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
 use ringside_planning::latencies;
 
-use super::{Predicted, PredictionSummary};
+use super::{AssumptionResults, PredictionSummary};
 
 /// Returns a prediction as a table for people.
 pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
@@ -75,16 +75,18 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
 }
 
 /// Returns lines with the mean delays of the legs, under each assumption.
-fn delays(results: &[Predicted]) -> Vec<String> {
+fn delays(results: &[AssumptionResults]) -> Vec<String> {
     let title = "mean one-way delays in milliseconds";
     match results {
-        [Predicted { splitting, means, .. }] if splitting.is_empty() => {
+        [AssumptionResults { splitting, mean_delays: means, .. }] if splitting.is_empty() => {
             vec![format!("{title}: {means}")]
         }
-        [Predicted { splitting, means, .. }] => vec![format!("{title}, if {splitting}: {means}")],
+        [AssumptionResults { splitting, mean_delays: means, .. }] => {
+            vec![format!("{title}, if {splitting}: {means}")]
+        }
         several => {
-            let line = |(name, prediction): (u8, &Predicted)| {
-                format!("  {} {}: {}", letter(name), prediction.splitting, prediction.means)
+            let line = |(name, prediction): (u8, &AssumptionResults)| {
+                format!("  {} {}: {}", letter(name), prediction.splitting, prediction.mean_delays)
             };
             let lines = (b'a'..).zip(several).map(line);
             [format!("{title}, if")].into_iter().chain(lines).collect()
@@ -125,7 +127,7 @@ fn point(points: &[&Point]) -> String {
 /// Returns a row for each quantile of one time, given those that are known and those that were not measured.
 fn quantiles(
     name: &str,
-    results: &[Predicted],
+    results: &[AssumptionResults],
     of: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
 ) -> Vec<String> {
     let Some((known, unmeasured)) = results.first().map(|prediction| of(&prediction.results))
@@ -136,7 +138,7 @@ fn quantiles(
         known.iter().map(|quantile| quantile.quantile).chain(unmeasured.iter().copied()).collect();
     shares.sort_by(f64::total_cmp);
     let line = |share: f64| {
-        let find = |prediction: &Predicted| {
+        let find = |prediction: &AssumptionResults| {
             of(&prediction.results)
                 .0
                 .iter()

@@ -97,20 +97,20 @@ pub(crate) enum Out {
     /// The table, as CSV.
     Table(PathBuf),
     /// The finished runs, as a shard file.
-    Part(PathBuf),
+    ShardFile(PathBuf),
 }
 
 impl Out {
     pub(crate) fn path(&self) -> &Path {
         match self {
-            Self::Table(path) | Self::Part(path) => path,
+            Self::Table(path) | Self::ShardFile(path) => path,
         }
     }
 
     /// Returns the path of the shard file that keeps the finished runs until the sweep is complete.
-    pub(crate) fn part(&self) -> PathBuf {
+    pub(crate) fn shard_path(&self) -> PathBuf {
         match self {
-            Self::Part(path) => path.clone(),
+            Self::ShardFile(path) => path.clone(),
             Self::Table(path) => {
                 let mut name = path.clone().into_os_string();
                 name.push(".runs.jsonl");
@@ -130,7 +130,7 @@ impl FromStr for Out {
         }
         match path.extension().and_then(|ending| ending.to_str()) {
             Some("csv") => Ok(Self::Table(path)),
-            Some("jsonl") => Ok(Self::Part(path)),
+            Some("jsonl") => Ok(Self::ShardFile(path)),
             _ => Err("the name must end in .csv for a table, or in .jsonl for a shard".into()),
         }
     }

@@ -7,7 +7,7 @@ use ringside_planning::sweep::{FinishedCells, RowMode, Sweep};
 
 use super::arguments::{Merge, Out};
 use super::output::{self, SweepSummary};
-use super::part_file::replace;
+use super::shard_file::replace;
 use crate::input;
 use crate::problem::Problem;
 use crate::terminal::{print, warn};
@@ -19,7 +19,7 @@ const NAMED: usize = 6;
 pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     let mut parts: Vec<&Path> = arguments.parts.iter().map(AsRef::as_ref).collect();
     // The finished runs of an existing output file are kept.
-    if let Some(Out::Part(path)) = arguments.out.as_ref().filter(|out| out.path().exists()) {
+    if let Some(Out::ShardFile(path)) = arguments.out.as_ref().filter(|out| out.path().exists()) {
         parts.push(path);
     }
     let mut whole: Option<(Sweep, FinishedCells)> = None;
@@ -46,7 +46,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     let missing = describe_missing(&sweep, &cells);
     let mut summary = SweepSummary::new(&sweep, &cells, 0);
     summary.out = arguments.out.as_ref().map(Out::to_string);
-    if let Some(out @ Out::Part(path)) = &arguments.out {
+    if let Some(out @ Out::ShardFile(path)) = &arguments.out {
         replace(path, cells.text(&sweep).as_bytes())?;
         missing.iter().for_each(|missing| warn(missing));
         let text = format!("{} of {} runs are in {out}", cells.count(), sweep.cells());

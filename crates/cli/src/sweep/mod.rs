@@ -3,7 +3,7 @@
 mod arguments;
 mod merge;
 mod output;
-mod part_file;
+mod shard_file;
 mod workers;
 
 use std::num::NonZero;
@@ -25,7 +25,7 @@ use arguments::Out;
 pub(crate) use arguments::{Merge, Sweep};
 pub(crate) use merge::merge;
 use output::SweepSummary;
-use part_file::{PartFile, replace};
+use shard_file::{ShardFile, replace};
 
 /// Runs a sweep, or one part of it, and prints the results.
 pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
@@ -42,7 +42,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
     let mut cells = FinishedCells::default();
     let mut part = match &arguments.out {
         None => None,
-        Some(out) => Some(PartFile::open(&out.part(), &sweep, &mut cells, arguments.shard)?),
+        Some(out) => Some(ShardFile::open(&out.shard_path(), &sweep, &mut cells, arguments.shard)?),
     };
     let before = cells.count();
     if before > 0 {
@@ -84,11 +84,11 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
         return Err("a sweep needs a scenario, but a link is a single run".to_owned());
     }
     if let Some(out) = &arguments.out {
-        let (out, part) = (out.path(), out.part());
+        let (out, part) = (out.path(), out.shard_path());
         let part = (part != out).then_some(&*part);
         check_apart(&[("--out", Some(out)), ("--out", part)], &[Path::new(name)])?;
     }
-    let scenario = source.scenario()?;
+    let scenario = source.scenario_json()?;
     // A scenario that is impossible without the varied fields is refused with them below.
     if let Ok(base) = Scenario::from_value(scenario.clone()) {
         let end =
@@ -108,7 +108,7 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
     Planned::new(plan).map_err(|error| match error {
         PlanError::Grid(_) | PlanError::Impossible { .. } => format!("--vary: {error}"),
         PlanError::Seeds | PlanError::TooMany => format!("--seeds {}: {error}", arguments.seeds),
-        PlanError::Scenario(error) => source.problem(&error),
+        PlanError::Scenario(error) => source.locate_error(&error),
     })
 }
 
@@ -118,14 +118,14 @@ fn finish(
     arguments: &Sweep,
     sweep: &Planned,
     cells: &FinishedCells,
-    part: Option<PartFile>,
+    part: Option<ShardFile>,
     before: u64,
     is_finished: bool,
 ) -> Result<(), Problem> {
     let mut summary = SweepSummary::new(sweep, cells, cells.count() - before);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     let counts = format!("{} of {} runs", cells.count(), sweep.cells());
-    if let Some(out @ Out::Part(_)) = &arguments.out {
+    if let Some(out @ Out::ShardFile(_)) = &arguments.out {
         part.map_or(Ok(()), |part| part.put_in_order(sweep, cells))?;
         if !is_finished {
             note(&format!("interrupted: run the same command to continue from {out}"));
@@ -150,7 +150,7 @@ fn finish(
             note(&format!(
                 "interrupted: {counts} are finished and saved in {}; run the same command to \
                  continue. {out} has {} finished rows",
-                out.part().display(),
+                out.shard_path().display(),
                 table.rows.len()
             ));
         }

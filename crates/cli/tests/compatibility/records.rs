@@ -16,7 +16,8 @@ use crate::teaching::all_open;
 const JOURNAL: &str = "histories/journal.jsonl";
 
 /// The shard files of a sweep that three machines have run.
-const PARTS: [&str; 3] = ["sweeps/part-1.jsonl", "sweeps/part-2.jsonl", "sweeps/part-3.jsonl"];
+const SHARD_FILES: [&str; 3] =
+    ["sweeps/part-1.jsonl", "sweeps/part-2.jsonl", "sweeps/part-3.jsonl"];
 
 /// The columns of a sweep that are counts.
 const COUNTS: [&str; 8] = [
@@ -70,8 +71,8 @@ enum Sweep {
 fn stored_sweeps_are_merged_and_continued() {
     let scratch = Scratch::new("sweep");
     let sweeps = [
-        ("sweep in three parts", Sweep::Merge(&PARTS)),
-        ("sweep, a part of it", Sweep::Merge(&PARTS[1..2])),
+        ("sweep in three parts", Sweep::Merge(&SHARD_FILES)),
+        ("sweep, a part of it", Sweep::Merge(&SHARD_FILES[1..2])),
         ("sweep that was stopped, merged", Sweep::Merge(&["sweeps/stopped-own.csv.runs.jsonl"])),
         (
             "sweep that was stopped, continued",

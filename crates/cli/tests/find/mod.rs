@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::{json, refused, ringside};
 
 /// Searches one seed after the other, as the app does in its worker.
-fn as_on_the_page(name: &str, condition: &str, seeds: u32) -> Option<Found> {
+fn search_like_the_app(name: &str, condition: &str, seeds: u32) -> Option<Found> {
     let scenario = BuiltIn::find(name).expect("built in").scenario().expect("a scenario");
     let condition = parse(&[condition]).expect("a condition");
     let seed = scenario.seed;
@@ -25,10 +25,10 @@ fn as_on_the_page(name: &str, condition: &str, seeds: u32) -> Option<Found> {
 }
 
 #[test]
-fn any_number_of_threads_finds_the_run_that_the_page_finds() {
+fn any_number_of_threads_finds_the_run_that_the_app_finds() {
     // The first seeds have none, so that higher ones are searched at the same time.
     let (name, condition) = ("healthy", "conflict");
-    let found = as_on_the_page(name, condition, 200).expect("some seed has siblings");
+    let found = search_like_the_app(name, condition, 200).expect("some seed has siblings");
     let find = |threads: &str| {
         json(&["find", name, condition, "--seeds", "200", "--threads", threads, "--json"])
     };

@@ -1,7 +1,7 @@
 //! A journal as a log with vector clocks, in the format that ShiViz reads.
 //!
 //! Each event is two lines: the host with its vector clock, and the description of the event. ShiViz's
-//! default parser reads them with the regular expression `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`. The
+//! default parser reads them with the regular expression `(?<host>\SECOND*) (?<clock>{.*})\n(?<event>.*)`. The
 //! clocks are computed here from the messages alone. They are not the clocks of the store.
 
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Replays an interleaving as an ordinary run, in which commands hold each message until its turn.
 
 use ringside_language::text;
-use ringside_model_checker::{Answer, Move, Run, Sent};
+use ringside_model_checker::{Answer, MessageRef, Run, RunStep};
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, InFlight, MessageId, MessageKind, Outcome,
 };
@@ -55,7 +55,7 @@ impl Replay {
             operations: vec![None; script.operations.len()],
             messages: Vec::new(),
         };
-        let applied = run.moves.iter().try_for_each(|step| replay.apply_move(script, *step));
+        let applied = run.steps.iter().try_for_each(|step| replay.apply_move(script, *step));
         let expected = run.answers.iter().map(|answer| answer.as_ref().map(dots));
         let actual = replay
             .operations
@@ -78,18 +78,18 @@ impl Replay {
         }
     }
 
-    fn apply_move(&mut self, script: &Script, step: Move) -> Option<()> {
+    fn apply_move(&mut self, script: &Script, step: RunStep) -> Option<()> {
         let has_held_write = |node: NodeId| {
             self.held_messages().any(|message| {
                 message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
             })
         };
         self.moves.push((self.lab.now(), text::of_move(script, step, has_held_write)));
-        self.has_faults |= !matches!(step, Move::Begin { .. } | Move::Deliver(_));
+        self.has_faults |= !matches!(step, RunStep::Begin { .. } | RunStep::Deliver(_));
         // Messages are held halfway, so a released message needs half a delay to arrive. A new request or a duplicate
         // needs a whole delay.
         let half_delays = match step {
-            Move::Begin { operation, through } => {
+            RunStep::Begin { operation, through } => {
                 let scripted = &script.operations[operation];
                 let command = script.command(
                     scripted.client,
@@ -100,21 +100,21 @@ impl Replay {
                 self.operations[operation] = Some((self.lab.command(command).ok()??, None));
                 2
             }
-            Move::Deliver(sent) => {
+            RunStep::Deliver(sent) => {
                 self.execute(Command::Release(self.find_message(sent)?)).map(|()| 1)?
             }
-            Move::Duplicate(sent) => {
+            RunStep::Duplicate(sent) => {
                 self.execute(Command::Duplicate(self.find_message(sent)?)).map(|()| 2)?
             }
-            Move::Lose(sent) => {
+            RunStep::Lose(sent) => {
                 self.execute(Command::Drop(self.find_message(sent)?)).map(|()| 0)?
             }
-            Move::Crash { node, is_wiped } => {
+            RunStep::Crash { node, is_wiped } => {
                 self.execute(if is_wiped { Command::Wipe(node) } else { Command::Crash(node) })?;
                 self.wait_half_delays(1);
                 self.execute(Command::Restart(node)).map(|()| 0)?
             }
-            Move::Timeout => return self.time_out(),
+            RunStep::Timeout => return self.time_out(),
         };
         self.wait_half_delays(half_delays);
         self.hold_new_messages()?;
@@ -195,7 +195,7 @@ impl Replay {
         self.lab.in_flight().filter(|message| message.held.is_some())
     }
 
-    fn find_message(&self, sent: Sent) -> Option<MessageId> {
+    fn find_message(&self, sent: MessageRef) -> Option<MessageId> {
         let request = self.operations[sent.operation].as_ref()?.0;
         let identity = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
         let mut matching = self.messages.iter().filter(|message| {

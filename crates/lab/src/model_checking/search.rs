@@ -1,6 +1,6 @@
 //! Finds all outcomes of a script, and replays each outcome as an ordinary run.
 
-use ringside_model_checker::{Explorer, Limits, Plan, Planned, Progress};
+use ringside_model_checker::{Explorer, Limits, Plan, PlannedOperation, Progress};
 use ringside_sim::ClientId;
 use ringside_store::{Key, Value};
 
@@ -86,7 +86,7 @@ impl OutcomeSearch {
 
     /// Returns the number of steps that were tried so far.
     pub fn moves(&self) -> u64 {
-        self.finished_moves + self.explorers().map(Explorer::moves).sum::<u64>()
+        self.finished_moves + self.explorers().map(Explorer::steps_tried).sum::<u64>()
     }
 
     /// Whether a run of `moves` steps is known to be shortest, which means that no abandoned search could have a
@@ -148,7 +148,7 @@ impl OutcomeSearch {
     fn end_search(&mut self, index: usize) {
         let StartSearch { explorer, .. } = self.searches.remove(index);
         self.finished_states += explorer.states();
-        self.finished_moves += explorer.moves();
+        self.finished_moves += explorer.steps_tried();
     }
 
     fn explorers(&self) -> impl Iterator<Item = &Explorer> {
@@ -162,7 +162,7 @@ impl OutcomeSearch {
         let client_index = |client: ClientId| {
             operations.iter().position(|planned| planned.client == client).unwrap_or(0)
         };
-        let planned_operations = operations.iter().map(|scripted| Planned {
+        let planned_operations = operations.iter().map(|scripted| PlannedOperation {
             client: client_index(scripted.client),
             operation: scripted.operation,
             value: scripted.value.as_deref().map(Value::new),
@@ -180,7 +180,7 @@ impl OutcomeSearch {
             key,
             operations: planned_operations.collect(),
             faults: self.setup.faults,
-            patience: MAX_CLIENT_WAIT,
+            timeout: MAX_CLIENT_WAIT,
             classes: start.symmetry_classes(),
             watches_disks: self.script.watches_disks,
         }

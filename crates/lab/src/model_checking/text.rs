@@ -1,7 +1,7 @@
 //! Describes the steps of an interleaving in sentences.
 
 use ringside_language::text;
-use ringside_model_checker::{Move, Sent};
+use ringside_model_checker::{MessageRef, RunStep};
 use ringside_sim::MessageKind;
 use ringside_store::{NodeId, Operation};
 
@@ -9,9 +9,13 @@ use super::Script;
 use crate::format::{Person, client_text, kind_name};
 
 /// Describes a move in a sentence. `is_behind` tells whether a write is on its way to a node.
-pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) -> bool) -> String {
+pub(super) fn of_move(
+    script: &Script,
+    chosen: RunStep,
+    is_behind: impl Fn(NodeId) -> bool,
+) -> String {
     match chosen {
-        Move::Begin { operation, through: node } => {
+        RunStep::Begin { operation, through: node } => {
             let line = &script.operations[operation];
             let value = client_text(line.value.as_deref().unwrap_or_default());
             let who =
@@ -25,7 +29,7 @@ pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) 
                 _ => text!("{who} writes {value} through {node}."),
             }
         }
-        Move::Deliver(Sent { from, to, kind, .. }) => match kind {
+        RunStep::Deliver(MessageRef { from, to, kind, .. }) => match kind {
             MessageKind::Write => text!("The write reaches {to}."),
             MessageKind::WriteAck => text!("{from} confirms the write to {to}."),
             MessageKind::Read | MessageKind::Digest if is_behind(to) => {
@@ -38,17 +42,17 @@ pub(super) fn of_move(script: &Script, chosen: Move, is_behind: impl Fn(NodeId) 
             MessageKind::Hint => text!("{to} keeps the write in place of a replica."),
             _ => text!("A message from {from} reaches {to}: {kind}.", kind = kind_name(kind)),
         },
-        Move::Duplicate(Sent { from, to, kind, .. }) => {
+        RunStep::Duplicate(MessageRef { from, to, kind, .. }) => {
             text!(
                 "A duplicate of a message from {from} reaches {to}: {kind}.",
                 kind = kind_name(kind)
             )
         }
-        Move::Lose(Sent { from, to, kind, .. }) => {
+        RunStep::Lose(MessageRef { from, to, kind, .. }) => {
             text!("A message from {from} to {to} is lost: {kind}.", kind = kind_name(kind))
         }
-        Move::Crash { node, is_wiped: false } => text!("{node} crashes and restarts."),
-        Move::Crash { node, is_wiped: true } => text!("{node} loses its disk and restarts."),
-        Move::Timeout => text!("No message arrives until all requests time out.").to_owned(),
+        RunStep::Crash { node, is_wiped: false } => text!("{node} crashes and restarts."),
+        RunStep::Crash { node, is_wiped: true } => text!("{node} loses its disk and restarts."),
+        RunStep::Timeout => text!("No message arrives until all requests time out.").to_owned(),
     }
 }

@@ -286,7 +286,7 @@ fn node_differences(from: &NodeFrame, to: &NodeFrame, is_backward: bool) -> Vec<
 
 /// Returns the pairs of nodes that do not reach each other in at least one direction.
 fn undirected_pairs(cuts: &[(NodeId, NodeId)]) -> SortedSet<(NodeId, NodeId)> {
-    SortedSet::of_many(cuts.iter().map(|&(a, b)| (a.min(b), a.max(b))))
+    SortedSet::from_unsorted(cuts.iter().map(|&(a, b)| (a.min(b), a.max(b))))
 }
 
 /// Lists a few links by name, or gives only their number if there are many.

@@ -104,7 +104,7 @@ fn time_columns<'a>(
     } else if let [only] = candidates[..] {
         check_rows(names, rows, only, &numeric)?;
     }
-    let kinds = SortedSet::of_many(
+    let kinds = SortedSet::from_unsorted(
         candidates.iter().map(|column| SeriesKind::from_name(&columns::name(names, *column))),
     );
     if kinds.len() < candidates.len() {

@@ -133,13 +133,13 @@ pub(super) fn read(
         None => wide_cells(&names, &rows),
     };
     let numeric_columns =
-        SortedSet::of_many(cells.iter().map(|cell| cell.column).chain(percentile_column));
+        SortedSet::from_unsorted(cells.iter().map(|cell| cell.column).chain(percentile_column));
     if let Some(column_option) = &options.column {
         let width = numeric_columns.last().map_or(0, |last| last + 1).max(names.len());
         let chosen = columns::chosen(&names, width, column_option)?;
         cells.retain(|cell| chosen.contains(&cell.column));
     }
-    let latency_columns = SortedSet::of_many(cells.iter().map(|cell| cell.column));
+    let latency_columns = SortedSet::from_unsorted(cells.iter().map(|cell| cell.column));
     let name_columns = NameColumns::new(&names, &rows, &numeric_columns, &cells);
     if name_columns.operation.is_some()
         && percentile_column.is_some()
@@ -322,7 +322,7 @@ fn long_cells<'a>(
         }
     }
     let numeric_cells = cells.iter().filter(|cell| sheet::is_number(cell.row.cell(cell.column)));
-    let latency_columns = SortedSet::of_many(numeric_cells.map(|cell| cell.column));
+    let latency_columns = SortedSet::from_unsorted(numeric_cells.map(|cell| cell.column));
     cells
         .retain(|cell| latency_columns.contains(&cell.column) && is_latency_heading(&cell.heading));
     Ok(cells)

@@ -33,10 +33,10 @@ impl<'text> Selection<'text> {
         let all_names: Vec<&str> = names.filter(|name| seen.insert(*name)).collect();
         let exact_matches =
             all_names.iter().copied().filter(|name| *name == tag || metric(name) == tag);
-        let mut names = SortedSet::of_many(exact_matches);
+        let mut names = SortedSet::from_unsorted(exact_matches);
         if names.is_empty() {
             let labelled = all_names.iter().filter(|name| name.contains('{'));
-            let metrics = SortedSet::of_many(labelled.map(|name| metric(name)));
+            let metrics = SortedSet::from_unsorted(labelled.map(|name| metric(name)));
             let matches_all_parts = |name: &&str| {
                 let mut parts = tag.split(',').map(str::trim);
                 parts.all(|part| {

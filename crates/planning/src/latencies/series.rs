@@ -160,7 +160,7 @@ pub(super) fn is_plain_name(name: &str) -> bool {
 /// preferred to `Intended-READ` or `read_input`.
 pub(super) fn prefer_plain_names(series: &mut [Series]) {
     let plain = series.iter().filter(|series| is_plain_name(&series.name));
-    let kinds = SortedSet::of_many(plain.map(|series| series.kind));
+    let kinds = SortedSet::from_unsorted(plain.map(|series| series.kind));
     for series in series
         .iter_mut()
         .filter(|series| kinds.contains(&series.kind) && !is_plain_name(&series.name))
@@ -173,7 +173,7 @@ pub(super) fn prefer_plain_names(series: &mut [Series]) {
 /// plain, and another series could also hold operations.
 pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyFileError> {
     let named = || series.iter().filter(|series| series.kind != SeriesKind::Unknown);
-    let kinds = SortedSet::of_many(named().map(|series| series.kind));
+    let kinds = SortedSet::from_unsorted(named().map(|series| series.kind));
     let is_ambiguous = |series: &Series| {
         series.kind == SeriesKind::Unknown && !has_word(&series.name, &OTHER_OPERATION_WORDS)
     };
@@ -188,7 +188,7 @@ pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyFileError> {
 
 /// Lists the names of the series that are not used for predictions.
 pub(super) fn unused(series: &[Series]) -> Vec<String> {
-    let used = SortedSet::of_many(used(series).map(|series| &*series.name));
+    let used = SortedSet::from_unsorted(used(series).map(|series| &*series.name));
     selection::distinct(
         series.iter().map(|series| &*series.name).filter(|name| !used.contains(name)),
     )

@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn the_page_of_the_project_is_known() {
+    fn the_index_html_of_the_project_is_accepted() {
         let project = Project::find().unwrap();
         let document = Document::read(&project, "program-1").unwrap();
         assert!(

@@ -102,7 +102,7 @@ fn compiled(context: &Context, profile: Profile) -> Result<PathBuf> {
 fn compile(context: &Context, profile: Profile) -> Result<()> {
     let advice = "It did not compile, and cargo's message above says why. If cargo could not download, check \
                   the network and run the command again.";
-    let name = &context.packages()?.page()?.name;
+    let name = &context.packages()?.app()?.name;
     let page = Invocation::cargo(&context.project)
         .args(["rustc", "--target", WASM, "-p", name, "--bin", name])
         .args(["--profile", profile.name]);

@@ -25,7 +25,7 @@ struct Layered {
     exceptions: &'static [[&'static str; 2]],
 }
 
-const PAGE: Layered = Layered {
+const APP: Layered = Layered {
     folder: "web/src/",
     root: "main",
     layers: &[
@@ -66,7 +66,7 @@ const WIDGETS: [&str; 2] = ["components", "widgets"];
 
 /// Finds the paths of the app's modules that lead up.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
-    let layered = [&PAGE, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
+    let layered = [&APP, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
     let Some((layered, module)) =
         layered.and_then(|layered| Some((layered, layered.module(file)?)))
     else {

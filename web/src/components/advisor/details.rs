@@ -30,8 +30,8 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
     let DetailsProps { state: SharedAdvisorState(state), advice, row } = props;
     let nodes = state.nodes().ok().flatten();
     let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
-    let on_run = runtime.sends(AdvisorMessage::RunSelected);
-    let on_compare = runtime.sends(AdvisorMessage::CompareSelected);
+    let on_run = runtime.send_callback(AdvisorMessage::RunSelected);
+    let on_compare = runtime.send_callback(AdvisorMessage::CompareSelected);
     let monotonic = if row.has_monotonic_reads() {
         text!(
             "A client that always asks the same replica never reads an older version than before."

@@ -22,8 +22,8 @@ use crate::components::widgets::{Choice, Select};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The option values for the two sources that are not presets.
-const NETWORK: &str = "network";
-const FILE: &str = "file";
+const NETWORK_CHOICE: &str = "network";
+const FILE_CHOICE: &str = "file";
 
 /// The props of `LatencyChoice`.
 #[derive(PartialEq, Properties)]
@@ -40,17 +40,17 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let state = &props.state.0;
     let mut choices = vec![Choice::new("", text!("Choose\u{2026}"))];
     choices.extend(Preset::ALL.into_iter().map(|preset| Choice::new(preset.name(), preset.name())));
-    choices.push(Choice::new(NETWORK, text!("This run\u{2019}s network")));
-    choices.extend(state.file.iter().map(|file| Choice::new(FILE, file.job.name.clone())));
+    choices.push(Choice::new(NETWORK_CHOICE, text!("This run\u{2019}s network")));
+    choices.extend(state.file.iter().map(|file| Choice::new(FILE_CHOICE, file.job.name.clone())));
     let value = match &state.latencies {
         None => "",
         Some((LatencySource::Preset(preset), _)) => preset.name(),
-        Some((LatencySource::Network, _)) => NETWORK,
-        Some((LatencySource::File, _)) => FILE,
+        Some((LatencySource::Network, _)) => NETWORK_CHOICE,
+        Some((LatencySource::File, _)) => FILE_CHOICE,
     };
     let on_choose = {
         let runtime = runtime.clone();
-        Callback::from(move |value: String| choose(&runtime, &value))
+        Callback::from(move |value: String| select_source(&runtime, &value))
     };
     let on_open = {
         let input = input.clone();
@@ -68,7 +68,7 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             if let Some(input) = input {
                 let file = input.files().and_then(|files| files.get(0));
-                file.into_iter().for_each(|file| open(runtime.clone(), file));
+                file.into_iter().for_each(|file| read_latency_file(runtime.clone(), file));
                 // Clear the input, so that the same file can be chosen again after it has changed.
                 input.set_value("");
             }
@@ -88,15 +88,15 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
                     </p>
                 }
             </div>
-            if let Some(file) = shown_file(state) {
-                { describe(&runtime, state, file) }
+            if let Some(file) = file_to_describe(state) {
+                { file_summary(&runtime, state, file) }
             }
         </section>
     }
 }
 
 /// Reads a file and sends it to the advisor. If the file is a scenario, the advisor uses its network delays.
-fn open(runtime: Runtime, file: File) {
+fn read_latency_file(runtime: Runtime, file: File) {
     spawn_local(async move {
         match files::read(&file).await {
             Ok(bytes) => runtime.send(AdvisorMessage::ReadFile(file.name(), Rc::new(bytes))),
@@ -106,15 +106,15 @@ fn open(runtime: Runtime, file: File) {
 }
 
 /// Returns the file if it is in use, or if it cannot be used until the user supplies more information.
-fn shown_file(state: &AdvisorState) -> Option<&LatencyFile> {
+fn file_to_describe(state: &AdvisorState) -> Option<&LatencyFile> {
     let is_used = matches!(state.latencies, Some((LatencySource::File, _)));
     state.file.as_ref().filter(|file| is_used || file.content.models.is_err())
 }
 
-fn choose(runtime: &Runtime, value: &str) {
+fn select_source(runtime: &Runtime, value: &str) {
     let source = match value {
-        FILE => Some(LatencySource::File),
-        NETWORK => Some(LatencySource::Network),
+        FILE_CHOICE => Some(LatencySource::File),
+        NETWORK_CHOICE => Some(LatencySource::Network),
         _ => value.parse().ok().map(LatencySource::Preset),
     };
     if let Some(source) = source {
@@ -123,34 +123,35 @@ fn choose(runtime: &Runtime, value: &str) {
 }
 
 /// Renders a summary of the file: its content, its problems, fields for missing information, and the assumptions made.
-fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
+fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, .. } = file;
     let models = content.models.as_ref().ok();
     let splittings = models.map_or(&[][..], |models| &models.all[..]);
-    let assumed = splittings
+    let assumptions = splittings
         .iter()
         .map(|model| &model.assumption)
         .filter(|assumption| !assumption.is_empty());
     let notes = || content.notes.iter().chain(models.iter().flat_map(|models| &models.notes));
-    let question = content.models.as_ref().err().map(|error| &error.reason);
-    let problems = notes().filter(|note| note.is_warning).map(|note| &note.message).chain(question);
-    let problem = |message: &String| {
-        let end = if message.ends_with('?') { "" } else { "." };
-        html! { <p class="advisor-problem" role="alert">{ shortened_message(&format!("{}: {message}{end}", job.name)) }</p> }
+    let error_reason = content.models.as_ref().err().map(|error| &error.reason);
+    let problems =
+        notes().filter(|note| note.is_warning).map(|note| &note.message).chain(error_reason);
+    let problem_line = |message: &String| {
+        let full_stop = if message.ends_with('?') { "" } else { "." };
+        html! { <p class="advisor-problem" role="alert">{ shortened_message(&format!("{}: {message}{full_stop}", job.name)) }</p> }
     };
-    let item = |note: &Note| html! { <li>{ shortened_message(&note.message) }</li> };
+    let note_item = |note: &Note| html! { <li>{ shortened_message(&note.message) }</li> };
     html! {
         <div class="advisor-file">
             if !content.found.is_empty() {
                 <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.found) }</p>
             }
-            { for problems.map(problem) }
-            { settings(runtime, state, file) }
+            { for problems.map(problem_line) }
+            { file_settings(runtime, state, file) }
             <details>
                 <summary>{ text!("Assumptions") }</summary>
                 <ul class="advisor-notes">
-                    { for notes().filter(|note| !note.is_warning).map(item) }
-                    { for assumed.map(|assumption| html! { <li>{ assumption }</li> }) }
+                    { for notes().filter(|note| !note.is_warning).map(note_item) }
+                    { for assumptions.map(|assumption| html! { <li>{ assumption }</li> }) }
                 </ul>
                 if splittings.len() > 1 {
                     <p>{ text!("The one-way delays were not measured. The last {ways} assumptions are ways to estimate them, and each figure is the range of their results.",
@@ -162,12 +163,19 @@ fn describe(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
 }
 
 /// Renders a field for each piece of information that the file does not supply.
-fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
+fn file_settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, tags, columns } = file;
-    let select = |field: Field, label: &'static str, none: &'static str, choices: Vec<Choice>| {
-        select_field(runtime, state, field, label, [vec![Choice::new("", none)], choices].concat())
-    };
-    let by_file = text!("as the file says");
+    let select =
+        |field: Field, label: &'static str, placeholder: &'static str, choices: Vec<Choice>| {
+            select_field(
+                runtime,
+                state,
+                field,
+                label,
+                [vec![Choice::new("", placeholder)], choices].concat(),
+            )
+        };
+    let default_label = text!("as the file says");
     let measuring_points = [
         ("client", text!("a client")),
         ("coordinator", text!("a coordinator")),
@@ -188,7 +196,7 @@ fn settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html
                 { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|tag| Choice::new(tag.clone(), tag.clone())).collect()) }
             }
             if content.has_round_trips {
-                { select(Field::Location, text!("Measured at"), by_file, measuring_points.map(|(id, name)| Choice::new(id, name)).into()) }
+                { select(Field::Location, text!("Measured at"), default_label, measuring_points.map(|(id, name)| Choice::new(id, name)).into()) }
                 { text_field(state, Field::Level, text!("Measured level"), text!("such as QUORUM")) }
                 { text_field(state, Field::RoundTrip, text!("Network round trip"), text!("such as 0.5ms")) }
             }

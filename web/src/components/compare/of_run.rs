@@ -18,7 +18,7 @@ use crate::runtime::Runtime;
 
 /// Renders the table with all columns: each choice's guarantee, PBS prediction, measurements and model checking
 /// results. Clicking a row applies that choice.
-pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
+pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let details = model.snapshot.readings.details.as_ref();
     let proofs = &model.snapshot.proofs;
     let in_force = model.snapshot.frame.quorum;
@@ -27,11 +27,14 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
         let strength = guarantee_for(quorum).map(ReadGuarantee::strength);
         let measured = details
             .and_then(|details| details.by_quorum.iter().find(|figures| figures.quorum == quorum));
-        let figures = Figures { measured, ..predicted(model, quorum) };
-        let cells = std::iter::once(meets(strength)).chain(common_cells(quorum, figures));
-        let cells = cells
-            .chain(COMPARED.map(|question| proved(proofs.get(quorum, question).map(AsRef::as_ref))))
-            .collect();
+        let figures = Figures { measured, ..predicted_figures(model, quorum) };
+        let cells = std::iter::once(guarantee_cell(strength)).chain(common_cells(quorum, figures));
+        let cells =
+            cells
+                .chain(COMPARED.map(|question| {
+                    model_check_cell(proofs.get(quorum, question).map(AsRef::as_ref))
+                }))
+                .collect();
         ChoiceRow {
             quorum,
             title: guarantee_for(quorum)
@@ -40,10 +43,14 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
             cells,
         }
     };
-    let first = Head::new(text!("a read sees"), text!("the last write"));
-    let any = text!("shortest run, in messages: one write, no faults");
-    let last = [Head::new(any, text!("a stale read")), Head::new(any, text!("new, then stale"))];
-    let heads: Vec<Head> = std::iter::once(first).chain(common_heads()).chain(last).collect();
+    let first_head = Head::new(text!("a read sees"), text!("the last write"));
+    let model_check_group = text!("shortest run, in messages: one write, no faults");
+    let last_heads = [
+        Head::new(model_check_group, text!("a stale read")),
+        Head::new(model_check_group, text!("new, then stale")),
+    ];
+    let heads: Vec<Head> =
+        std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
     let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
@@ -60,7 +67,7 @@ pub(super) fn all_columns(runtime: &Runtime, model: &ViewModel) -> Html {
 pub(crate) fn compare_details(model: &ViewModel) -> Html {
     let Some(details) = &model.snapshot.readings.details else { return Html::default() };
     let in_force = model.snapshot.frame.quorum;
-    let scope = |question: Question| {
+    let scope_of = |question: Question| {
         let proofs = &model.snapshot.proofs;
         let scope =
             rows(in_force).into_iter().find_map(|row| proofs.get(row, question)?.scope())?;
@@ -71,15 +78,15 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     };
     html! {
         <>
-            <p>{ details.guarantee(in_force).map(|guarantee| effect(in_force, guarantee)) }</p>
+            <p>{ details.guarantee(in_force).map(|guarantee| describe_quorum(in_force, guarantee)) }</p>
             <p>{ legend(details.by_quorum_since) }</p>
-            <>{ for COMPARED.into_iter().filter_map(scope) }</>
+            <>{ for COMPARED.into_iter().filter_map(scope_of) }</>
         </>
     }
 }
 
 /// Describes the effect of a choice of N, R and W, and any exceptions to its guarantee.
-fn effect(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
+fn describe_quorum(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
     let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", guarantee.effect(quorum))];
     sentences.extend(guarantee.exceptions.iter().map(Exception::describe));
@@ -111,7 +118,7 @@ fn legend(since: Instant) -> String {
 }
 
 /// Returns the cell that says whether every read sees the last write.
-fn meets(strength: Option<Strength>) -> Cell {
+fn guarantee_cell(strength: Option<Strength>) -> Cell {
     match strength {
         Some(Strength::Kept) => Cell::word(text!("always"), 0),
         Some(Strength::Broken) => Cell::word(text!("not now"), 1),
@@ -122,7 +129,7 @@ fn meets(strength: Option<Strength>) -> Cell {
 
 /// Returns the cell for a model checking answer: the length of the shortest run with the anomaly, "never" or "not
 /// decided".
-fn proved(answer: Option<&ModelCheckResult>) -> Cell {
+fn model_check_cell(answer: Option<&ModelCheckResult>) -> Cell {
     match answer {
         Some(ModelCheckResult::Possible { moves, .. }) => Cell::count((*moves).into()),
         Some(ModelCheckResult::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
@@ -132,18 +139,18 @@ fn proved(answer: Option<&ModelCheckResult>) -> Cell {
 }
 
 /// Returns the predicted figures of a choice.
-pub(super) fn predicted(model: &ViewModel, quorum: Quorum) -> Figures<'static> {
+pub(super) fn predicted_figures(model: &ViewModel, quorum: Quorum) -> Figures<'static> {
     let details = model.snapshot.readings.details.as_ref();
     let strength =
         details.and_then(|details| details.guarantee(quorum)).map(ReadGuarantee::strength);
     // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
     let client_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
-    figures_of(model.snapshot.predictions.row(quorum), strength, client_ms)
+    figures_from_forecast(model.snapshot.predictions.row(quorum), strength, client_ms)
 }
 
 /// Converts a forecast to table figures. PBS does not model the exceptions that break a guarantee, so for a broken
 /// guarantee the predicted share of stale reads is only a lower bound.
-fn figures_of(
+fn figures_from_forecast(
     forecast: Option<&Forecast>,
     strength: Option<Strength>,
     client_ms: f64,
@@ -153,9 +160,11 @@ fn figures_of(
         let found = quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
         found.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
     };
-    let old = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);
+    let stale_share = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);
     Figures {
-        old: old.map(|old| (old, if strength == Some(Strength::Broken) { 1.0 } else { old })),
+        old: stale_share.map(|stale_share| {
+            (stale_share, if strength == Some(Strength::Broken) { 1.0 } else { stale_share })
+        }),
         p99_ms: [p99(&forecast.read_ms), p99(&forecast.write_ms)],
         measured: None,
     }
@@ -169,7 +178,7 @@ mod tests {
     fn a_broken_guarantee_leaves_its_prediction_as_a_bound() {
         let share = ringside_lab::pbs::Share { value: 1.0, low: 1.0, high: 1.0 };
         let certain = Forecast { fresh: vec![(0.0, share)], ..Forecast::default() };
-        let old = |strength| figures_of(Some(&certain), Some(strength), 0.0).old;
+        let old = |strength| figures_from_forecast(Some(&certain), Some(strength), 0.0).old;
         assert_eq!(old(Strength::Kept), Some((0.0, 0.0)));
         assert_eq!(old(Strength::Broken), Some((0.0, 1.0)));
     }

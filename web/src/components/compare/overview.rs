@@ -8,13 +8,15 @@ use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use super::columns::{Figures, Span};
-use super::of_run::predicted;
+use super::of_run::predicted_figures;
 use crate::runtime::Runtime;
 
 pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     let in_force = model.snapshot.frame.quorum;
-    let choices: Vec<(Quorum, Figures<'_>)> =
-        rows(in_force).into_iter().map(|quorum| (quorum, predicted(model, quorum))).collect();
+    let choices: Vec<(Quorum, Figures<'_>)> = rows(in_force)
+        .into_iter()
+        .map(|quorum| (quorum, predicted_figures(model, quorum)))
+        .collect();
     let latencies = choices.iter().flat_map(|(_, figures)| figures.p99_ms).flatten();
     let longest_ms = latencies.map(|(_, high)| high).fold(0.0, f64::max);
     let row = |(quorum, figures): &(Quorum, Figures<'_>)| {
@@ -32,7 +34,7 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
         };
         let is_bad = strength.is_some_and(|strength| strength != Strength::Kept);
         html! {
-            <tr aria-current={(*quorum == in_force).then_some("true")} onclick={runtime.sends(Command::Quorum { n, r, w })}>
+            <tr aria-current={(*quorum == in_force).then_some("true")} onclick={runtime.send_callback(Command::Quorum { n, r, w })}>
                 <th scope="row">
                     <button type="button" aria-label={text!("Apply R {r}, W {w}")}>{ format!("R {r}, W {w}") }</button>
                 </th>

@@ -5,7 +5,7 @@ use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, ViewModel};
 use yew::prelude::*;
 
-use super::of_run::all_columns;
+use super::of_run::full_table;
 use super::overview::overview;
 use crate::components::picture::{Tool, view_frame};
 use crate::runtime::Runtime;
@@ -22,7 +22,7 @@ pub(crate) fn compare_view(runtime: &Runtime, model: &ViewModel, advisor: Option
     let tools = vec![choice(text!("This run"), false), choice(text!("My latencies"), true)];
     let table = match advisor {
         Some(advisor) => advisor,
-        None if model.layout.panel == Some(SidePanel::Details) => all_columns(runtime, model),
+        None if model.layout.panel == Some(SidePanel::Details) => full_table(runtime, model),
         None => overview(runtime, model),
     };
     view_frame(runtime, model, tools, SidePanel::Details, table)

@@ -13,7 +13,7 @@ use crate::runtime::Runtime;
 pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
     let button = |label: String, message: Result<Message, &'static str>| {
         let reason = message.as_ref().err().copied();
-        let onclick = message.ok().map(|message| runtime.sends(message));
+        let onclick = message.ok().map(|message| runtime.send_callback(message));
         html! { <button type="button" disabled={reason.is_some()} title={reason} {onclick}>{ label }</button> }
     };
     let network = if frame.cuts.is_empty() {

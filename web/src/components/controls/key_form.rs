@@ -17,11 +17,11 @@ use crate::runtime::{Runtime, use_runtime};
 #[derive(PartialEq, Properties)]
 pub(crate) struct KeyFormProps {
     /// The number of nodes that can coordinate.
-    pub(crate) nodes: usize,
+    pub(crate) node_count: usize,
     /// The key, the value, the coordinator and the expiry time.
     pub(crate) form: RequestForm,
     /// The key that was selected before the user selected an operation on another key.
-    pub(crate) key_before: Option<String>,
+    pub(crate) previous_key: Option<String>,
     /// The client that sends writes, with the versions of the key that it has read.
     #[prop_or_default]
     pub(crate) reader: Option<ClientReads>,
@@ -37,14 +37,14 @@ const YOU: &str = "you";
 const OTHER: &str = "other";
 
 /// The option value that uses the store's default expiry time.
-const DEFAULT: &str = "0";
+const DEFAULT_TTL: &str = "0";
 
 /// The expiry times to choose from, in seconds.
-const TTLS_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
+const TTL_CHOICES_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
 
 /// The maximum numbers of characters in a key and in a value, so that both fit on the screen.
-const LONGEST_KEY: usize = 64;
-const LONGEST_VALUE: usize = 200;
+const MAX_KEY_LENGTH: usize = 64;
+const MAX_VALUE_LENGTH: usize = 200;
 
 /// A form with a key, a value, an expiry time, a coordinator and a delete button. Pressing Enter writes the value.
 #[component]
@@ -66,32 +66,32 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
             put();
         })
     };
-    let no_key = key.is_empty();
+    let is_key_empty = key.is_empty();
     html! {
         <Panel name="key-form" title={text!("Ask the store")}>
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
                     <TextField label={text!("Key")} term={Term::SelectedKey} text={key.clone()}
-                        max_length={LONGEST_KEY} placeholder={text!("a key")} on_text={typed(&runtime, SelectionMessage::SetKey)} />
-                    if let Some(before) = &props.key_before {
-                        { back_to(&runtime, before) }
+                        max_length={MAX_KEY_LENGTH} placeholder={text!("a key")} on_text={on_text_input(&runtime, SelectionMessage::SetKey)} />
+                    if let Some(previous_key) = &props.previous_key {
+                        { previous_key_button(&runtime, previous_key) }
                     }
                 </div>
-                <TextField label={text!("Value")} mark=true text={value.clone()} max_length={LONGEST_VALUE}
-                    placeholder={text!("empty")} on_text={typed(&runtime, FormMessage::SetValue)} />
+                <TextField label={text!("Value")} mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
+                    placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
                 if props.form.data_type.is_none() {
-                    { expiry(&runtime, props) }
+                    { expiry_select(&runtime, props) }
                 }
                 <div class="verbs">
-                    { coordinator(&runtime, props) }
+                    { coordinator_select(&runtime, props) }
                     // Pressing Enter submits a form with several fields only if the form has a submit button.
                     <button type="submit" hidden=true />
-                    <button type="button" disabled={no_key} onclick={on_click(Verb::Delete)}>
+                    <button type="button" disabled={is_key_empty} onclick={on_click(Verb::Delete)}>
                         { props.form.label(Verb::Delete) }
                     </button>
                 </div>
                 <div class="asker">
-                    { person(&runtime, props) }
+                    { person_select(&runtime, props) }
                     <Writer reader={props.reader.clone()} />
                 </div>
             </form>
@@ -100,10 +100,10 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
 }
 
 /// Renders the button that goes back to the previously selected key.
-fn back_to(runtime: &Runtime, key: &str) -> Html {
+fn previous_key_button(runtime: &Runtime, key: &str) -> Html {
     let on_click = {
         let key = key.to_owned();
-        runtime.sends(SelectionMessage::SetKey(key.clone()))
+        runtime.send_callback(SelectionMessage::SetKey(key.clone()))
     };
     html! {
         <button type="button" class="quiet key-before" onclick={on_click}
@@ -116,7 +116,7 @@ fn back_to(runtime: &Runtime, key: &str) -> Html {
 }
 
 /// Renders the selector for the person who sends the request.
-fn person(runtime: &Runtime, props: &KeyFormProps) -> Html {
+fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         let person = if text == OTHER { Person::SECOND } else { Person::FIRST };
@@ -130,43 +130,44 @@ fn person(runtime: &Runtime, props: &KeyFormProps) -> Html {
 }
 
 /// Renders the selector for the coordinator.
-fn coordinator(runtime: &Runtime, props: &KeyFormProps) -> Html {
+fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         runtime.send(FormMessage::SetThrough(text.parse().ok()));
     });
     let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
-    choices.extend((0..props.nodes).map(|node| {
+    choices.extend((0..props.node_count).map(|node| {
         let name = NodeId(node as u16).to_string();
         Choice::new(name.clone(), name)
     }));
-    let chosen = props.form.chosen_through.map_or(AUTOMATIC.to_owned(), |node| node.to_string());
+    let chosen_value =
+        props.form.chosen_through.map_or(AUTOMATIC.to_owned(), |node| node.to_string());
     html! {
-        <Select label={text!("Through")} term={Term::Through} {choices} value={chosen} {on_choose} />
+        <Select label={text!("Through")} term={Term::Through} {choices} value={chosen_value} {on_choose} />
     }
 }
 
 /// Renders the selector for the expiry time.
-fn expiry(runtime: &Runtime, props: &KeyFormProps) -> Html {
+fn expiry_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         let seconds = text.parse().ok().filter(|seconds| *seconds > 0);
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });
     let default = props.default_ttl.map_or(text!("never").to_owned(), format::configured_duration);
-    let mut choices = vec![Choice::new(DEFAULT, text!("Default ({default})"))];
-    choices.extend(TTLS_S.map(|seconds| {
+    let mut choices = vec![Choice::new(DEFAULT_TTL, text!("Default ({default})"))];
+    choices.extend(TTL_CHOICES_S.map(|seconds| {
         Choice::new(seconds.to_string(), format::configured_duration(Duration::from_secs(seconds)))
     }));
-    let chosen =
-        props.form.ttl.map_or(DEFAULT.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());
+    let chosen_value =
+        props.form.ttl.map_or(DEFAULT_TTL.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());
     html! {
-        <Select label={text!("Expires after")} term={Term::Expiry} {choices} value={chosen} {on_choose} />
+        <Select label={text!("Expires after")} term={Term::Expiry} {choices} value={chosen_value} {on_choose} />
     }
 }
 
 /// Returns a callback that wraps a field's text in a message and sends it to the viewer.
-fn typed<M: Into<Message> + 'static>(
+fn on_text_input<M: Into<Message> + 'static>(
     runtime: &Runtime,
     message: fn(String) -> M,
 ) -> Callback<String> {

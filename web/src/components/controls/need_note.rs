@@ -32,7 +32,7 @@ pub(super) fn NeedNote(props: &NeedNoteProps) -> Html {
         return Html::default();
     };
     let command = need.command(settings, *quorum);
-    let on_click = runtime.sends(command.clone());
+    let on_click = runtime.send_callback(command.clone());
     html! {
         <div class="need" role="status">
             <p>{ need.reason }</p>

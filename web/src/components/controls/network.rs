@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::latency::{LatencyForm, mean_ms, scaled_to};
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{Choice, DetentSlider, LOSS, MEAN, Panel, Select};
+use crate::components::widgets::{Choice, DetentSlider, LOSS, MEAN_DELAY, Panel, Select};
 use crate::runtime::use_runtime;
 
 /// The settings that the panel shows.
@@ -80,7 +80,7 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
             if !of_legs.is_empty() {
                 <p class="sentence">{ of_legs }</p>
             }
-            <DetentSlider label={mean_of} scale={&MEAN} value={mean} on_set={on_mean} />
+            <DetentSlider label={mean_of} scale={&MEAN_DELAY} value={mean} on_set={on_mean} />
             <DetentSlider label={text!("Loss")} term={Term::Loss} scale={&LOSS} value={*loss} on_set={on_loss} />
         </Panel>
     }

@@ -115,7 +115,7 @@ fn guarantee_summary(
             if centres.is_none() {
                 <small class="proof">{ proof }</small>
             }
-            <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Guarantees)))}>
+            <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Guarantees)))}>
                 { if is_kept { text!("Except when \u{2026}") } else { text!("What is guaranteed?") } }
             </button>
         </p>

@@ -22,7 +22,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
     let pick = |value: &str| {
         html! {
             <button type="button" aria-label={value.to_owned()} title={value.to_owned()} aria-pressed={(form.value == value).to_string()}
-                onclick={runtime.sends(FormMessage::ProposeValue(value.to_owned()))}>{ value_mark(value) }</button>
+                onclick={runtime.send_callback(FormMessage::ProposeValue(value.to_owned()))}>{ value_mark(value) }</button>
         }
     };
     let send = |verb, key: Option<char>| {
@@ -30,7 +30,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
         html! {
             <button type="button" class="primary" disabled={form.key.is_empty()}
                 title={key.map(|key| format!("{label} ({key})"))} aria-keyshortcuts={key.map(|key| format!("Alt+{key} {key}"))}
-                onclick={runtime.sends(Message::Request(verb))}>{ label }</button>
+                onclick={runtime.send_callback(Message::Request(verb))}>{ label }</button>
         }
     };
     let is_counter = form.data_type == Some(DataType::Counter);
@@ -48,7 +48,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
                 <span class="picks">
                     { for form.suggested_values().into_iter().map(pick) }
                     <button type="button" aria-label={more.title()} title={more.title()}
-                        onclick={runtime.sends(LayoutMessage::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
+                        onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
                 </span>
                 <span class="sends">
                     { send(Verb::Put, Some('P')) }
@@ -82,7 +82,7 @@ fn across(runtime: &Runtime, form: &RequestForm) -> Html {
     html! {
         <div class="sends across" role="group" aria-label={Person::SECOND.name()}>
             <b aria-hidden="true">{ Person::SECOND.name() }</b>
-            <button type="button" {disabled} onclick={runtime.sends(Message::RequestAcross(Verb::Put))}>
+            <button type="button" {disabled} onclick={runtime.send_callback(Message::RequestAcross(Verb::Put))}>
                 if form.data_type.is_some() {
                     { text!("{update} on the other side", update = form.label(Verb::Put)) }
                 } else {
@@ -90,7 +90,7 @@ fn across(runtime: &Runtime, form: &RequestForm) -> Html {
                 }
             </button>
             <button type="button" {disabled} aria-label={text!("Read on the other side")}
-                onclick={runtime.sends(Message::RequestAcross(Verb::Get))}>{ text!("Read" in "button") }</button>
+                onclick={runtime.send_callback(Message::RequestAcross(Verb::Get))}>{ text!("Read" in "button") }</button>
         </div>
     }
 }
@@ -111,11 +111,11 @@ fn answered(runtime: &Runtime, answer: &AnswerFrame) -> Html {
                 if count == Some(0) { { " " }{ text!("nothing") } }
             </strong>
             <small>{ &answer.detail }</small>
-            <button type="button" class="link" onclick={runtime.sends(Message::Explain(request))}>
+            <button type="button" class="link" onclick={runtime.send_callback(Message::Explain(request))}>
                 { text!("Why?") }
             </button>
             if count > Some(1) {
-                <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowView(ViewKind::Versions))}>
+                <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowView(ViewKind::Versions))}>
                     { text!("Keep one, or merge them") }
                 </button>
             }

@@ -7,22 +7,26 @@ use yew::prelude::*;
 use ringside_viewer::format;
 
 /// The maximum number of replicas whose names fit.
-const NAMED: usize = 10;
+const MAX_NAMED_REPLICAS: usize = 10;
 
 /// Renders the marks of the ring as two rows, and for screen readers as a sentence.
-pub(super) fn seats(frame: &RingFrame) -> Html {
-    let holders = &frame.holders;
+pub(super) fn seats(ring: &RingFrame) -> Html {
+    let holders = &ring.holders;
     let names = |has: fn(&HolderFrame) -> bool| {
         let nodes: Vec<_> =
             holders.iter().filter(|holder| has(holder)).map(|holder| holder.node).collect();
-        if nodes.is_empty() { text!("none").to_owned() } else { format::first_few(&nodes, NAMED) }
+        if nodes.is_empty() {
+            text!("none").to_owned()
+        } else {
+            format::first_few(&nodes, MAX_NAMED_REPLICAS)
+        }
     };
     let (read, written, shared) = (
         names(|holder| holder.is_read),
         names(|holder| holder.is_written),
         names(HolderFrame::is_in_both_quorums),
     );
-    let sentence = if frame.is_forecast {
+    let sentence = if ring.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
     } else {
         text!("R: {read}. W: {written}. In both: {shared}.")
@@ -36,9 +40,9 @@ pub(super) fn seats(frame: &RingFrame) -> Html {
         html! { <div><b>{ letter }</b>{ for holders.iter().map(seat) }</div> }
     };
     html! {
-        <div class={classes!("seats", frame.is_forecast.then_some("is-forecast"))} role="img"
+        <div class={classes!("seats", ring.is_forecast.then_some("is-forecast"))} role="img"
             aria-label={sentence.clone()} title={sentence}>
-            if holders.len() <= NAMED {
+            if holders.len() <= MAX_NAMED_REPLICAS {
                 <div><b />{ for holders.iter().map(|holder| html! { <span>{ holder.node.to_string() }</span> }) }</div>
             }
             { row("R", "is-read", |holder| holder.is_read) }

@@ -106,11 +106,11 @@ fn PhiChart(PhiChartProps { trace, theme, playing }: &PhiChartProps) -> Html {
     } else {
         text!("Silence of {subject} at {observer}")
     };
-    let table = *is_table;
+    let shows_table = *is_table;
     html! {
         <Chart id="phi" {title} term={is_phi.then_some(Term::Phi)} summary={phi_summary(trace)} caption={caption(trace)}
-            empty={text!("There is nothing to chart: the observer is stopped, or gossip is off.")} theme={*theme} {table}
-            plot={Rc::new(phi_plot(trace))} contents={Rc::new(contents)} on_table={move |()| is_table.set(!table)} />
+            empty_text={text!("There is nothing to chart: the observer is stopped, or gossip is off.")} theme={*theme} {shows_table}
+            plot={Rc::new(phi_plot(trace))} table_data={Rc::new(contents)} on_toggle_table={move |()| is_table.set(!shows_table)} />
     }
 }
 

@@ -20,53 +20,54 @@ const MAX_RANGES: usize = 60;
 
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
-    let automatic = text!("An exchange that repairs a key");
-    let mut exchanges = vec![(automatic.to_owned(), MerkleMessage::Choose(None).into())];
+    let automatic_label = text!("An exchange that repairs a key");
+    let mut exchanges = vec![(automatic_label.to_owned(), MerkleMessage::Choose(None).into())];
     exchanges.extend(
         frame
             .recent_exchanges
             .iter()
             .map(|line| (exchange_name(line), MerkleMessage::Choose(Some(line.exchange)).into())),
     );
-    let chosen = frame
+    let chosen_name = frame
         .recent_exchanges
         .iter()
         .find(|line| Some(line.exchange) == frame.chosen_exchange)
         .map(exchange_name);
     html! {
         <>
-            { select(runtime, text!("Exchange"), exchanges, chosen.as_deref().unwrap_or(automatic)) }
-            { frame.exchange.as_ref().map(|shown| exchange(runtime, shown)) }
+            { select(runtime, text!("Exchange"), exchanges, chosen_name.as_deref().unwrap_or(automatic_label)) }
+            { frame.exchange.as_ref().map(|exchange| exchange_details(runtime, exchange)) }
         </>
     }
 }
 
-fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
-    let here = shown.trees.as_ref().map_or(0, |trees| trees.index);
-    let name = |index: usize| range_name(index, &shown.ranges[index], shown.ranges.len());
-    let is_offered =
-        |index: &usize| *index < MAX_RANGES || *index == here || shown.ranges[*index].differing > 0;
-    let ranges = (0..shown.ranges.len())
+fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
+    let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
+    let name = |index: usize| range_name(index, &frame.ranges[index], frame.ranges.len());
+    let is_offered = |index: &usize| {
+        *index < MAX_RANGES || *index == selected_range || frame.ranges[*index].differing > 0
+    };
+    let ranges = (0..frame.ranges.len())
         .filter(is_offered)
         .map(|index| (name(index), MerkleMessage::SetRange(index).into()));
-    let [one, other] = shown.ends.map(|node| text!("{node} held"));
-    let key_heads = [text!("Key"), &one, &other, text!("Afterwards")];
+    let [first_head, second_head] = frame.ends.map(|node| text!("{node} held"));
+    let key_heads = [text!("Key"), &first_head, &second_head, text!("Afterwards")];
     let message_heads =
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
         <>
-            if here < shown.ranges.len() {
-                { select(runtime, text!("Range"), ranges.collect(), &name(here)) }
+            if selected_range < frame.ranges.len() {
+                { select(runtime, text!("Range"), ranges.collect(), &name(selected_range)) }
             }
-            if !shown.keys.is_empty() {
-                { text_table(text!("Keys that differ"), &key_heads, shown.keys.iter().map(key_row).collect()) }
+            if !frame.keys.is_empty() {
+                { text_table(text!("Keys that differ"), &key_heads, frame.keys.iter().map(key_row).collect()) }
             }
-            if shown.deferred_keys > 0 {
-                <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(shown.deferred_keys, "# key", "# keys")) }</p>
+            if frame.deferred_keys > 0 {
+                <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(frame.deferred_keys, "# key", "# keys")) }</p>
             }
-            if shown.exchange.is_some() {
-                { text_table(text!("Messages of the exchange"), &message_heads, shown.messages.iter().map(message_row).collect()) }
-                <p>{ how_bytes_are_counted(shown) }</p>
+            if frame.exchange.is_some() {
+                { text_table(text!("Messages of the exchange"), &message_heads, frame.messages.iter().map(message_row).collect()) }
+                <p>{ how_bytes_are_counted(frame) }</p>
             }
         </>
     }
@@ -74,7 +75,7 @@ fn exchange(runtime: &Runtime, shown: &ExchangeFrame) -> Html {
 
 /// Returns the table row of a key that differs: its name, each node's versions, and where versions were delivered.
 fn key_row(key: &DifferingFrame) -> Vec<String> {
-    let held = |versions: &[VersionFrame]| {
+    let describe_versions = |versions: &[VersionFrame]| {
         let name = |version: &VersionFrame| {
             let value = version
                 .value
@@ -88,29 +89,29 @@ fn key_row(key: &DifferingFrame) -> Vec<String> {
             format::joined(&versions.iter().map(name).collect::<Vec<_>>())
         }
     };
-    let brought = key.deliveries.iter().filter(|(.., changed)| *changed);
-    let brought: Vec<String> = brought
+    let deliveries = key.deliveries.iter().filter(|(.., changed)| *changed);
+    let deliveries: Vec<String> = deliveries
         .map(|(to, at, _)| text!("delivered to {to} at {at}", at = format::moment(*at)))
         .collect();
     vec![
         format::client_text(&key.key),
-        held(&key.held[0]),
-        held(&key.held[1]),
-        format::joined(&brought),
+        describe_versions(&key.held[0]),
+        describe_versions(&key.held[1]),
+        format::joined(&deliveries),
     ]
 }
 
 fn message_row(message: &ExchangeMessage) -> Vec<String> {
-    let arrived = match message.fate {
+    let arrival = match message.fate {
         Fate::UnderWay => text!("on its way").to_owned(),
         Fate::Arrived(at) => format::moment(at),
         Fate::Lost(at, _) => text!("lost at {at}", at = format::moment(at)),
     };
     let link = format!("{} \u{2192} {}", message.from, message.to);
-    vec![link, content(message), format::thousands(message.payload.bytes), arrived]
+    vec![link, describe_content(message), format::thousands(message.payload.bytes), arrival]
 }
 
-fn content(message: &ExchangeMessage) -> String {
+fn describe_content(message: &ExchangeMessage) -> String {
     let payload = &message.payload;
     match (message.kind, message.level) {
         (MessageKind::TreeHashes, Some(0)) => count!(payload.hashes, "# root", "# roots"),
@@ -154,12 +155,12 @@ fn exchange_name(line: &ExchangeSummary) -> String {
     text!(
         "{a} with {b} at {began}: {result}",
         began = format::moment(line.began),
-        result = result(line)
+        result = describe_result(line)
     )
 }
 
 /// Describes the result of an exchange, or its progress.
-fn result(line: &ExchangeSummary) -> String {
+fn describe_result(line: &ExchangeSummary) -> String {
     let found = match line.differing {
         0 => text!("nothing differs").to_owned(),
         keys => count!(keys, "{keys} key differs", "{keys} keys differ"),

@@ -24,7 +24,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     let contents = match &model.snapshot.view_frame {
         ViewFrame::Messages(_) => diagram_details(runtime, model),
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
-        ViewFrame::States(frame) => versions::states(frame),
+        ViewFrame::States(frame) => versions::state_details(frame),
         ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
         ViewFrame::HashRing(frame) => hash_ring::details(&frame.ring, &model.snapshot.frame),
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),

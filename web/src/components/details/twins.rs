@@ -16,20 +16,20 @@ use crate::runtime::Runtime;
 type Figure = (Label, fn(&Side) -> String);
 
 /// The figures of the operations that both runs have answered.
-const OF_OPERATIONS: [Figure; 16] = [
+const OPERATION_FIGURES: [Figure; 16] = [
     (label!("Reads that met their quorum"), |side| format::thousands(side.answered.reads.ok)),
     (label!("Failed reads"), |side| format::thousands(side.answered.reads.failed)),
-    (label!("Read latency, p50"), |side| ms(side.answered.reads.p50_ms)),
-    (label!("Read latency, p99"), |side| ms(side.answered.reads.p99_ms)),
+    (label!("Read latency, p50"), |side| format_ms(side.answered.reads.p50_ms)),
+    (label!("Read latency, p99"), |side| format_ms(side.answered.reads.p99_ms)),
     (label!("Writes that met their quorum"), |side| format::thousands(side.answered.writes.ok)),
     (label!("Failed writes"), |side| format::thousands(side.answered.writes.failed)),
-    (label!("Write latency, p50"), |side| ms(side.answered.writes.p50_ms)),
-    (label!("Write latency, p99"), |side| ms(side.answered.writes.p99_ms)),
+    (label!("Write latency, p50"), |side| format_ms(side.answered.writes.p50_ms)),
+    (label!("Write latency, p99"), |side| format_ms(side.answered.writes.p99_ms)),
     (label!("Stale reads"), |side| format::thousands(side.answered.staleness.stale)),
     (label!("Share of stale reads"), |side| stale_share(side)),
-    (label!("Staleness age, p95"), |side| ms(side.answered.staleness.age_ms.p95)),
-    (label!("Staleness age, p99"), |side| ms(side.answered.staleness.age_ms.p99)),
-    (label!("Staleness age, max"), |side| ms(side.answered.staleness.age_ms.max)),
+    (label!("Staleness age, p95"), |side| format_ms(side.answered.staleness.age_ms.p95)),
+    (label!("Staleness age, p99"), |side| format_ms(side.answered.staleness.age_ms.p99)),
+    (label!("Staleness age, max"), |side| format_ms(side.answered.staleness.age_ms.max)),
     (label!("Reads with siblings"), |side| format::thousands(side.answered.conflicts)),
     (label!("Reads older than an earlier read"), |side| format::thousands(side.answered.went_back)),
     (label!("Reads that miss the client\u{2019}s own write"), |side| {
@@ -38,9 +38,9 @@ const OF_OPERATIONS: [Figure; 16] = [
 ];
 
 /// The figures about the nodes, up to the current time.
-const OF_NODES: [Figure; 10] = [
-    (label!("Convergence, p50"), |side| ms(side.measured.convergence_ms.p50)),
-    (label!("Convergence, p99"), |side| ms(side.measured.convergence_ms.p99)),
+const NODE_FIGURES: [Figure; 10] = [
+    (label!("Convergence, p50"), |side| format_ms(side.measured.convergence_ms.p50)),
+    (label!("Convergence, p99"), |side| format_ms(side.measured.convergence_ms.p99)),
     (label!("Writes not converged"), |side| {
         format::thousands(side.measured.convergence_ms.pending)
     }),
@@ -55,33 +55,37 @@ const OF_NODES: [Figure; 10] = [
     (label!("Messages lost"), |side| format::thousands(side.frame.totals.dropped)),
 ];
 
-fn ms(value: Option<f64>) -> String {
+fn format_ms(value: Option<f64>) -> String {
     value.map_or("\u{2013}".to_owned(), format::measured_duration_ms)
 }
 
 pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
-    let [one, other] = twins.names();
+    let [shown_name, twin_name] = twins.names();
     let table = |title, figures: &[Figure]| {
         let [shown, twin] = twins.sides.as_ref()?;
         let row =
             |(name, figure): &Figure| vec![name.text().to_owned(), figure(shown), figure(twin)];
-        Some(text_table(title, &[text!("Metric"), &one, &other], figures.iter().map(row).collect()))
+        Some(text_table(
+            title,
+            &[text!("Metric"), &shown_name, &twin_name],
+            figures.iter().map(row).collect(),
+        ))
     };
-    let first = twins.first_answer_difference.as_ref().or(twins.first_difference.as_ref());
+    let difference = twins.first_answer_difference.as_ref().or(twins.first_difference.as_ref());
     html! {
         <>
-            <div class="details-row">{ choosers(runtime, twins, position) }</div>
-            <p>{ comparison(twins) }{ still_open(twins.unpaired, &other) }</p>
-            { first.map(|difference| first_difference(runtime, twins, difference)) }
-            { table(text!("Operations that both runs have answered"), &OF_OPERATIONS) }
-            { table(text!("Nodes, so far"), &OF_NODES) }
+            <div class="details-row">{ comparison_selects(runtime, twins, position) }</div>
+            <p>{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
+            { difference.map(|difference| first_difference(runtime, twins, difference)) }
+            { table(text!("Operations that both runs have answered"), &OPERATION_FIGURES) }
+            { table(text!("Nodes, so far"), &NODE_FIGURES) }
         </>
     }
 }
 
 /// Renders a selector for the setting or branch to compare with. For a setting, a second selector sets its value in the
 /// twin.
-fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
+fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let option = |name: String, versus| (name, Message::from(TwinsMessage::Compare(versus)));
     let settings = twins.settings.iter().filter_map(|values| values.first());
     let mut options: Vec<_> = settings
@@ -90,11 +94,11 @@ fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) 
     let branches = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
     options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
     let Some(CompareWith::Setting(setting)) = twins.versus else {
-        let [_, other] = twins.names();
+        let [_, twin_name] = twins.names();
         if let Some(advised @ CompareWith::Advised(_)) = twins.versus {
-            options.push(option(other.clone(), advised));
+            options.push(option(twin_name.clone(), advised));
         }
-        return select(runtime, text!("Differs in"), options, &other);
+        return select(runtime, text!("Differs in"), options, &twin_name);
     };
     let mut values: Vec<TwinSetting> = twins
         .settings
@@ -117,25 +121,25 @@ fn choosers(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) 
 }
 
 fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
-    let head = if twins.first_answer_difference.is_some() {
+    let heading = if twins.first_answer_difference.is_some() {
         text!("First different answer")
     } else {
         text!("First difference in latency only")
     };
     let names = twins.names();
     let answers = [0, 1].map(|side| {
-        let took = format::measured_duration_ms(difference.took_ms[side]);
+        let latency = format::measured_duration_ms(difference.took_ms[side]);
         format!(
             "{}: {}.",
             names[side],
-            text!("{answer}, after {time}", answer = difference.answers[side], time = took)
+            text!("{answer}, after {time}", answer = difference.answers[side], time = latency)
         )
     });
     html! {
         <p>
-            <b>{ head }</b>{ text!(" at {time}: ", time = format::moment(difference.invoked)) }
+            <b>{ heading }</b>{ text!(" at {time}: ", time = format::moment(difference.invoked)) }
             { format!("{}. {} ", difference.description, answers.join(" ")) }
-            <button type="button" class="link" onclick={runtime.sends(TimeMessage::ToOperation(difference.both_answered_at, difference.request))}>
+            <button type="button" class="link" onclick={runtime.send_callback(TimeMessage::ToOperation(difference.both_answered_at, difference.request))}>
                 { text!("Go there") }
             </button>
         </p>
@@ -152,7 +156,7 @@ fn stale_share(side: &Side) -> String {
 }
 
 /// Describes how the twin differs from the shown run.
-fn comparison(twins: &TwinsFrame) -> String {
+fn describe_comparison(twins: &TwinsFrame) -> String {
     match twins.versus {
         Some(CompareWith::Setting(setting)) if twins.shown_setting == Some(setting) => text!(
             "Both have {knob} = {value} now: choose another value for the twin.",
@@ -164,7 +168,7 @@ fn comparison(twins: &TwinsFrame) -> String {
              faults and commands, except commands on single messages.{lack}",
             knob = setting.title(),
             value = setting.shown_value(),
-            lack = lacks(twins, setting)
+            lack = describe_missing_prerequisite(twins, setting)
         ),
         Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
             text!("Both runs are shown at the same time. Your commands apply only to this run.")
@@ -175,8 +179,8 @@ fn comparison(twins: &TwinsFrame) -> String {
 }
 
 /// Says what else the twin needs before the changed setting has an effect. Returns an empty string if nothing is missing.
-fn lacks(twins: &TwinsFrame, setting: TwinSetting) -> String {
-    let of = match setting {
+fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> String {
+    let dependent = match setting {
         TwinSetting::Sloppy(true) => DependentSetting::Sloppy,
         TwinSetting::Register(true) => DependentSetting::Register,
         _ => return String::new(),
@@ -186,37 +190,37 @@ fn lacks(twins: &TwinsFrame, setting: TwinSetting) -> String {
         unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
             .into_iter();
     needs
-        .find(|need| need.setting == of)
+        .find(|need| need.setting == dependent)
         .map_or_else(String::new, |need| format!(" {}", need.reason))
 }
 
 /// Describes the operations that are not compared, because only one of the runs has answered them.
-fn still_open([here, there]: [Unpaired; 2], other: &str) -> String {
+fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> String {
     let mut parts = Vec::new();
     let mut add = |number: u64, text: String| parts.extend((number > 0).then_some(text));
     add(
-        here.open,
+        this_run.open,
         count!(
-            here.open,
+            this_run.open,
             "# operation answered in this run, and still in progress in the other ({other})",
             "# operations answered in this run, and still in progress in the other ({other})"
         ),
     );
     add(
-        there.open,
+        other_run.open,
         count!(
-            there.open,
+            other_run.open,
             "# operation answered in the other run ({other}), and still in progress in this one",
             "# operations answered in the other run ({other}), and still in progress in this one"
         ),
     );
-    let alone = here.alone + there.alone;
+    let one_run_only = this_run.alone + other_run.alone;
     let text = count!(
-        alone,
+        one_run_only,
         "# operation requested in one run only",
         "# operations requested in one run only"
     );
-    add(alone, text);
+    add(one_run_only, text);
     if parts.is_empty() {
         return String::new();
     }
@@ -230,9 +234,9 @@ mod tests {
     #[test]
     fn what_is_not_compared_is_named() {
         let unpaired = |open, alone| Unpaired { open, alone };
-        assert_eq!(still_open([unpaired(0, 0); 2], "Twin: R = 1"), "");
+        assert_eq!(describe_unpaired([unpaired(0, 0); 2], "Twin: R = 1"), "");
         assert_eq!(
-            still_open([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),
+            describe_unpaired([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),
             " Not compared: 1 operation answered in the other run (Twin: R = 1), and still in \
              progress in this one; 2 operations requested in one run only."
         );

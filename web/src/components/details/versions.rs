@@ -19,21 +19,22 @@ use crate::runtime::Runtime;
 pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
     let lineage = &frame.lineage;
     let heads = [text!("Version"), text!("Vector clock"), text!("Held by"), text!("Written")];
-    let rows = (0..lineage.versions.len()).rev().map(|version| row(lineage, version)).collect();
+    let rows =
+        (0..lineage.versions.len()).rev().map(|version| version_row(lineage, version)).collect();
     html! {
         <>
             if frame.can_merge {
-                { resolve(runtime, lineage) }
+                { resolve_siblings_form(runtime, lineage) }
             }
             { text_table(text!("All versions, newest first"), &heads, rows) }
-            <p><Explained of={Term::Clock}>{ clocks(lineage) }</Explained>{ " " }{ history(lineage) }</p>
-            <p><Explained of={Term::LastWriteWins}>{ text!("Last write wins") }</Explained>{ ": " }{ lost_writes(lineage) }</p>
+            <p><Explained of={Term::Clock}>{ describe_clock_kind(lineage) }</Explained>{ " " }{ describe_history_start(lineage) }</p>
+            <p><Explained of={Term::LastWriteWins}>{ text!("Last write wins") }</Explained>{ ": " }{ describe_lost_writes(lineage) }</p>
         </>
     }
 }
 
 /// Renders a table with the full states of a counter or a set.
-pub(super) fn states(frame: &StatesFrame) -> Html {
+pub(super) fn state_details(frame: &StatesFrame) -> Html {
     let row = |row: &StatesRow| {
         let cells = frame
             .columns
@@ -56,7 +57,7 @@ pub(super) fn states(frame: &StatesFrame) -> Html {
 }
 
 /// Returns the table row of a version: its value, its clock, the nodes that hold it, and how its write ended.
-fn row(lineage: &Lineage, index: usize) -> Vec<String> {
+fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     let version = &lineage.versions[index];
     let entries =
         lineage.actors.iter().zip(&version.cells).map(|(actor, cell)| format!("{actor}:{cell}"));
@@ -70,7 +71,7 @@ fn row(lineage: &Lineage, index: usize) -> Vec<String> {
     let writer = version.writer.map(|writer| {
         format!("{}, {}", format::client_name(writer.client), format::moment(writer.at))
     });
-    let ending = match version.ending {
+    let outcome = match version.ending {
         _ if version.expired => text!("expired"),
         WriteEnding::Acknowledged => text!("acknowledged"),
         WriteEnding::Failed => text!("failed"),
@@ -80,16 +81,16 @@ fn row(lineage: &Lineage, index: usize) -> Vec<String> {
         format!("{} ({})", value_name(lineage, index), version.dot),
         entries.collect::<Vec<_>>().join(" "),
         format::joined(&holders),
-        writer.map_or_else(|| ending.to_owned(), |writer| format!("{writer}; {ending}")),
+        writer.map_or_else(|| outcome.to_owned(), |writer| format!("{writer}; {outcome}")),
     ]
 }
 
 /// Renders a button for each sibling that keeps only that sibling, and a field for a value merged by hand.
-fn resolve(runtime: &Runtime, lineage: &Lineage) -> Html {
-    let keep = |index: &usize| {
+fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
+    let keep_button = |index: &usize| {
         let message = VersionsMessage::Replace(lineage.versions[*index].value.clone());
         html! {
-            <button type="button" onclick={runtime.sends(message)}>
+            <button type="button" onclick={runtime.send_callback(message)}>
                 { text!("Keep {value}", value = value_name(lineage, *index)) }
             </button>
         }
@@ -106,7 +107,7 @@ fn resolve(runtime: &Runtime, lineage: &Lineage) -> Html {
     };
     html! {
         <form class="details-row" autocomplete="off" onsubmit={on_submit}>
-            <>{ for lineage.current.iter().map(keep) }</>
+            <>{ for lineage.current.iter().map(keep_button) }</>
             <label class="field">
                 <span class="field-name">{ text!("Or merge by hand") }</span>
                 <input type="text" required=true maxlength="200" spellcheck="false" autocapitalize="off" />
@@ -116,7 +117,7 @@ fn resolve(runtime: &Runtime, lineage: &Lineage) -> Html {
     }
 }
 
-fn clocks(lineage: &Lineage) -> &'static str {
+fn describe_clock_kind(lineage: &Lineage) -> &'static str {
     match lineage.order {
         Order::Dotted => text!("The store uses dotted version vectors."),
         Order::Plain => text!("The store uses plain version vectors."),
@@ -125,7 +126,7 @@ fn clocks(lineage: &Lineage) -> &'static str {
 }
 
 /// Says when the key's recorded history begins, and how many earlier versions are left out.
-fn history(lineage: &Lineage) -> String {
+fn describe_history_start(lineage: &Lineage) -> String {
     let mut sentences = Vec::from_iter(lineage.since.map(|at| {
         text!(
             "This key\u{2019}s history is recorded from {at}. Older versions are shown only if a disk still holds them.",
@@ -144,7 +145,7 @@ fn history(lineage: &Lineage) -> String {
 
 /// Names the writes that last write wins would have dropped, and the writes that the store did drop although no later
 /// writer had seen them.
-fn lost_writes(lineage: &Lineage) -> String {
+fn describe_lost_writes(lineage: &Lineage) -> String {
     let names = |dropped: &[Dropped]| {
         let name = |value: &Option<String>| {
             value.as_deref().map_or_else(|| text!("a delete").to_owned(), format::client_text)
@@ -153,20 +154,22 @@ fn lost_writes(lineage: &Lineage) -> String {
             dropped.iter().map(|write| format!("{} ({})", name(&write.value), write.dot)).collect();
         format::first_few(&names, 12)
     };
-    let latest = &lineage.last_write_wins;
+    let last_write_wins = &lineage.last_write_wins;
     let mut sentences = Vec::new();
-    if !latest.would_drop.is_empty() {
-        sentences
-            .push(text!("it would have dropped {writes}.", writes = names(&latest.would_drop)));
-    } else if !latest.in_force {
+    if !last_write_wins.would_drop.is_empty() {
+        sentences.push(text!(
+            "it would have dropped {writes}.",
+            writes = names(&last_write_wins.would_drop)
+        ));
+    } else if !last_write_wins.in_force {
         sentences.push(text!("it would have dropped nothing so far.").to_owned());
     } else {
         sentences.push(text!("the store uses it.").to_owned());
     }
-    if !latest.did_drop.is_empty() {
+    if !last_write_wins.did_drop.is_empty() {
         sentences.push(text!(
             "The store has dropped {writes}, which no later writer had seen.",
-            writes = names(&latest.did_drop)
+            writes = names(&last_write_wins.did_drop)
         ));
     }
     sentences.join(" ")

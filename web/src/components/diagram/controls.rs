@@ -39,37 +39,37 @@ pub(super) fn Controls(props: &ControlsProps) -> Html {
         <div class="diagram-controls" role="group" aria-label={text!("Diagram window")}>
             <div class="diagram-group">
                 <button type="button" aria-label={text!("Narrower window")} title={text!("Narrower (-)")}
-                    disabled={narrower.is_none()} onclick={runtime.sends(DiagramMessage::Narrow)}>
+                    disabled={narrower.is_none()} onclick={runtime.send_callback(DiagramMessage::Narrow)}>
                     { "−" }
                 </button>
                 <output class="diagram-width" aria-label={text!("Width of the window")}>{ width }</output>
                 <button type="button" aria-label={text!("Wider window")} title={text!("Wider (+)")}
-                    disabled={wider.is_none()} onclick={runtime.sends(DiagramMessage::Widen)}>
+                    disabled={wider.is_none()} onclick={runtime.send_callback(DiagramMessage::Widen)}>
                     { "+" }
                 </button>
             </div>
             <div class="diagram-group">
                 <button type="button" aria-label={text!("Earlier")} title={text!("Earlier ([)")}
-                    onclick={runtime.sends(DiagramMessage::MoveEarlier)}>{ "←" }</button>
+                    onclick={runtime.send_callback(DiagramMessage::MoveEarlier)}>{ "←" }</button>
                 <button type="button" aria-label={text!("Later")} title={text!("Later (])")}
-                    disabled={*follows} onclick={runtime.sends(DiagramMessage::MoveLater)}>{ "→" }</button>
+                    disabled={*follows} onclick={runtime.send_callback(DiagramMessage::MoveLater)}>{ "→" }</button>
                 <button type="button" aria-pressed={follows.to_string()}
-                    title={text!("Keep the window at the current time (N)")} onclick={runtime.sends(DiagramMessage::FollowNow)}>
+                    title={text!("Keep the window at the current time (N)")} onclick={runtime.send_callback(DiagramMessage::FollowNow)}>
                     { text!("Follow now") }
                 </button>
                 <button type="button"
                     title={text!("Show the whole selected operation, or the operation that “Why?” explains (F)")}
-                    onclick={runtime.sends(DiagramMessage::FitOperation)}>{ text!("Operation") }</button>
+                    onclick={runtime.send_callback(DiagramMessage::FitOperation)}>{ text!("Operation") }</button>
             </div>
             <p class="diagram-window">
                 { text!("{start} to {end}", start = format::moment(*from), end = format::moment(*to)) }
             </p>
             <div class="diagram-group">
                 <button type="button" class="quiet" aria-pressed={state.table.to_string()}
-                    aria-label={text!("Table of events")} onclick={runtime.sends(DiagramMessage::ToggleTable)}>{ text!("Table") }</button>
+                    aria-label={text!("Table of events")} onclick={runtime.send_callback(DiagramMessage::ToggleTable)}>{ text!("Table") }</button>
                 <button type="button" class="quiet" aria-label={text!("Save picture (SVG)")}
                     title={text!("Save the picture as an SVG file")} disabled={state.table}
-                    onclick={runtime.on(save)}>{ text!("Save picture") }</button>
+                    onclick={runtime.callback(save)}>{ text!("Save picture") }</button>
             </div>
         </div>
     }

@@ -106,7 +106,7 @@ fn hint(gone: bool, explains: bool) -> Html {
 
 fn buttons(runtime: &Runtime, event: Option<&Description>) -> Html {
     let step = |name: &'static str, sign: &'static str, step: Step, disabled: bool| {
-        let on_click = runtime.sends(DiagramMessage::Step(step));
+        let on_click = runtime.send_callback(DiagramMessage::Step(step));
         html! {
             <button type="button" aria-label={name} title={name} {disabled} onclick={on_click}>
                 { sign }

@@ -27,7 +27,7 @@ pub(super) fn EventTable(props: &EventTableProps) -> Html {
     let row = |row: &Row| {
         let on_click = {
             let number = row.number;
-            runtime.sends(DiagramMessage::Choose(Some(number)))
+            runtime.send_callback(DiagramMessage::Choose(Some(number)))
         };
         let is_chosen = *chosen == Some(row.number);
         html! {

@@ -193,7 +193,7 @@ fn on_key(runtime: &Runtime) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
         // A screen reader intercepts plain letters, but passes them on to the app if Alt is held.
-        let letter = event.alt_key().then(|| keys::letter_of(&event.code())).flatten();
+        let letter = event.alt_key().then(|| keys::letter_of_code(&event.code())).flatten();
         if event.ctrl_key()
             || event.alt_key() && letter.is_none()
             || event.meta_key()

@@ -49,7 +49,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                     if !frame.is_presenting {
                         { starters(runtime, frame) }
                         <button type="button" class="icon-button" aria-label={text!("Close the editor")}
-                            title={text!("Close the editor")} onclick={runtime.sends(ExampleMessage::Close)}>{ icon(Picture::Close) }</button>
+                            title={text!("Close the editor")} onclick={runtime.send_callback(ExampleMessage::Close)}>{ icon(Picture::Close) }</button>
                     }
                 </header>
                 <ExampleText frame={frame.clone()} />
@@ -94,7 +94,7 @@ fn mistake(runtime: &Runtime, error: &ExampleError) -> Html {
         <p class="example-error">
             { format::capitalised(&error.message()) }{ " " }
             if let Suggestion::Correction(line) = &error.suggestion {
-                <button type="button" class="link" onclick={runtime.sends(ExampleMessage::Correct)}>
+                <button type="button" class="link" onclick={runtime.send_callback(ExampleMessage::Correct)}>
                     { text!("Try: {line}", line = statement_of(line)) }
                 </button>
             } else if let Suggestion::Sample(line) = &error.suggestion {
@@ -110,7 +110,7 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
     let button = |label: &str, onclick: Callback<MouseEvent>, is_primary: bool| {
         html! { <button type="button" class={classes!(is_primary.then_some("primary"))} disabled={is_broken} {onclick}>{ label }</button> }
     };
-    let sends = |message: Message| runtime.sends(message);
+    let sends = |message: Message| runtime.send_callback(message);
     let next = if frame.is_asking { text!("Show the answer") } else { text!("Next line") };
     let buttons = if frame.is_presenting {
         vec![
@@ -122,7 +122,7 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
         let mut buttons = vec![
             button(text!("Present"), sends(ExampleMessage::Present(true).into()), false),
             button(text!("Copy link"), sends(RunMessage::CopyLink.into()), false),
-            button(text!("Save picture"), runtime.on(save_view), false),
+            button(text!("Save picture"), runtime.callback(save_view), false),
         ];
         buttons.extend(
             frame.is_asking.then(|| button(next, sends(ExampleMessage::Next.into()), true)),

@@ -35,31 +35,31 @@ pub(crate) struct ExportDialogProps {
 #[component]
 pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
     let runtime = use_runtime();
-    let open = use_state(|| false);
+    let is_open = use_state(|| false);
     let dialog = use_node_ref();
-    use_effect_with((dialog.clone(), *open), |(dialog, open)| {
+    use_effect_with((dialog.clone(), *is_open), |(dialog, is_open)| {
         let Some(dialog) = dialog.cast::<HtmlDialogElement>() else { return };
-        if *open && !dialog.open() {
+        if *is_open && !dialog.open() {
             // This fails only if the dialog is already open or not in the document, and neither is the case here.
             let _ = dialog.show_modal();
-        } else if !*open && dialog.open() {
+        } else if !*is_open && dialog.open() {
             dialog.close();
         }
     });
-    let set = |to: bool| {
-        let open = open.clone();
-        move || open.set(to)
+    let set_open = |value: bool| {
+        let is_open = is_open.clone();
+        move || is_open.set(value)
     };
-    let (on_open, on_close) = (set(true), set(false));
+    let (on_open, on_close) = (set_open(true), set_open(false));
     let on_cancel = {
-        let close = set(false);
+        let close = set_open(false);
         Callback::from(move |event: Event| {
             event.prevent_default();
             close();
         })
     };
     let close = Callback::from({
-        let close = set(false);
+        let close = set_open(false);
         move |()| close()
     });
     html! {
@@ -69,7 +69,7 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
                 { icon(Picture::Export) }<span>{ text!("Export") }</span>
             </button>
             <dialog ref={dialog} class="ask export-dialog" aria-labelledby="export-heading" oncancel={on_cancel}>
-                if *open {
+                if *is_open {
                     <div class="export-head">
                         <h2 id="export-heading">{ text!("Export") }</h2>
                         <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
@@ -92,32 +92,32 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
     };
     html! {
         <div class="export-parts">
-            { part(label!("Link" in "address"), text!("The run, its current time, the view and the selected key. The command line also \
+            { section(label!("Link" in "address"), text!("The run, its current time, the view and the selected key. The command line also \
              reads this link."),
                 html! {
                     <div class="export-row">
                         <button type="button" class="primary" onclick={on_link}>{ text!("Copy the link") }</button>
                     </div>
                 }) }
-            { part(label!("Embed"), text!("Embed this run in your own web page or slides."),
+            { section(label!("Embed"), text!("Embed this run in your own web page or slides."),
                 embed(runtime)) }
-            { part(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
-                 you can also drag it onto the app."), scenarios(runtime, scenario, close)) }
-            { part(label!("Picture"), text!("The current view, or one of its charts."),
+            { section(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
+                 you can also drag it onto the app."), scenario_buttons(runtime, scenario, close)) }
+            { section(label!("Picture"), text!("The current view, or one of its charts."),
                 html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
-            { part(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
+            { section(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
              English. If the Twins view is open, the report compares both runs."), reports(runtime, scenario)) }
-            { part(label!("Series"), text!("The measurements over virtual time, one line per window."),
-                series(runtime, scenario)) }
-            { part(label!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
+            { section(label!("Series"), text!("The measurements over virtual time, one line per window."),
+                series_button(runtime, scenario)) }
+            { section(label!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
                  The run is replayed from its start to write the file."),
                 html! { <Records scenario={scenario.clone()} /> }) }
-            { part(label!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
+            { section(label!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
         </div>
     }
 }
 
-fn part(name: Label, description: &'static str, body: Html) -> Html {
+fn section(name: Label, description: &'static str, body: Html) -> Html {
     let id = format!("export-{}", name.english().to_lowercase().replace(' ', "-"));
     html! {
         <section class="export-part" aria-labelledby={id.clone()}>
@@ -129,13 +129,13 @@ fn part(name: Label, description: &'static str, body: Html) -> Html {
 }
 
 /// Renders the buttons that save the run's scenario and open a scenario file.
-fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
+fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
     let on_save = {
         let (runtime, scenario) = (runtime.clone(), scenario.clone());
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
-            let file = runtime.export(|viewer| viewer.lab().to_scenario());
-            match file.check().map(|()| file.to_json()) {
+            let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
+            match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
                     report(&runtime, &name, files::save_text(&name, "application/json", &text));
                 }
@@ -148,9 +148,9 @@ fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -
     let on_choose = Callback::from(|event: MouseEvent| {
         // A file input looks different in each browser, so it is hidden and this button clicks it.
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let part = target.and_then(|element| element.closest(".export-part").ok().flatten());
+        let section = target.and_then(|element| element.closest(".export-part").ok().flatten());
         let input =
-            part.and_then(|element| element.query_selector("input[type=file]").ok().flatten());
+            section.and_then(|element| element.query_selector("input[type=file]").ok().flatten());
         if let Some(input) = input.and_then(|element| element.dyn_into::<HtmlInputElement>().ok()) {
             input.click();
         }
@@ -177,7 +177,7 @@ fn scenarios(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -
     }
 }
 
-fn series(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
+fn series_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let on_save = {
         let (runtime, scenario) = (runtime.clone(), scenario.clone());
         Callback::from(move |_: MouseEvent| {
@@ -188,7 +188,7 @@ fn series(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
                 files::save_text(
                     &name,
                     "text/csv",
-                    &runtime.export(|viewer| csv(&viewer.lab().series())),
+                    &runtime.read_when_finished(|viewer| csv(&viewer.lab().series())),
                 ),
             );
         })

@@ -33,7 +33,7 @@ pub(super) fn reports(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
                 ReportFormat::Markdown => ("-report.md", "text/markdown"),
             };
             let name = files::name(&scenario, ending);
-            let text = runtime.export(|viewer| write_report(viewer, format));
+            let text = runtime.read_when_finished(|viewer| write_report(viewer, format));
             report(&runtime, &name, files::save_text(&name, kind, &text));
         })
     };

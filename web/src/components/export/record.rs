@@ -56,7 +56,7 @@ pub(super) fn Records(props: &RecordsProps) -> Html {
                 RecordFormat::Shiviz => ("-shiviz.log", "text/plain"),
             };
             let (record, name) = (
-                runtime.export(|viewer| RunExport::of(viewer.lab(), format)),
+                runtime.read_when_finished(|viewer| RunExport::of(viewer.lab(), format)),
                 files::name(&scenario, ending),
             );
             job.replace(Some(Job { record, name, kind }));

@@ -24,7 +24,7 @@ pub(crate) struct FindDialogProps {
 pub(crate) fn FindDialog(props: &FindDialogProps) -> Html {
     let runtime = use_runtime();
     let dialog = use_modal(props.state.is_some());
-    let on_close = runtime.sends::<()>(LayoutMessage::ShowDialog(None));
+    let on_close = runtime.send_callback::<()>(LayoutMessage::ShowDialog(None));
     let on_cancel = on_close.reform(|event: Event| event.prevent_default());
     html! {
         <dialog ref={dialog} class="ask find-dialog" aria-labelledby="find-heading" oncancel={on_cancel}>
@@ -61,7 +61,7 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
     };
     let is_searching = matches!(state.phase, FindPhase::Searching(_));
     let on_click =
-        runtime.sends(if is_searching { FindMessage::Cancel } else { FindMessage::Start });
+        runtime.send_callback(if is_searching { FindMessage::Cancel } else { FindMessage::Start });
     html! {
         <>
             <fieldset class="find-choices" disabled={is_searching}>

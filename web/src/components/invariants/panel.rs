@@ -37,7 +37,7 @@ pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
     let list = props.list.as_deref().map_or(&[][..], Vec::as_slice);
     let (of_key, of_all): (Vec<_>, Vec<_>) =
         list.iter().partition(|status| status.invariant.is_per_key());
-    let on_find = runtime.sends(FindMessage::Open(None));
+    let on_find = runtime.send_callback(FindMessage::Open(None));
     html! {
         <Panel name="invariants" title={text!("Invariants")}>
             <div class="invariants-body">
@@ -116,7 +116,7 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
                 if invariant.violation_trigger().is_some() && status.finding == Finding::Holds {
                     <button type="button" class="link-button" aria-haspopup="dialog"
                         aria-label={text!("Find a run that breaks it: {name}", name = invariant.name())}
-                        onclick={runtime.sends(FindMessage::Open(Some(invariant)))}>
+                        onclick={runtime.send_callback(FindMessage::Open(Some(invariant)))}>
                         { text!("Find a run that breaks it") }
                     </button>
                 }
@@ -132,7 +132,8 @@ fn finding(runtime: &Runtime, status: &InvariantStatus) -> Html {
         Finding::Broken(evidence) => {
             let at = text!("First broken at {moment}", moment = format::moment(evidence.at));
             let why = evidence.why.clone();
-            let on_click = runtime.sends(TimeMessage::ToEvidence(invariant, evidence.clone()));
+            let on_click =
+                runtime.send_callback(TimeMessage::ToEvidence(invariant, evidence.clone()));
             html! {
                 <>
                     <button type="button" class="link-button" title={text!("Go there, and see why")} onclick={on_click}>

@@ -51,11 +51,11 @@ pub(super) fn challenge(
                 }
             </div>
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class="primary" onclick={runtime.sends(LessonMessage::Next)}>
+                <button type="button" id={NEXT_ID} class="primary" onclick={runtime.send_callback(LessonMessage::Next)}>
                     { text!("Check this run") }
                 </button>
-                <button type="button" onclick={runtime.sends(RunMessage::Reset)}>{ text!("Try again") }</button>
-                <button type="button" onclick={runtime.sends(LessonMessage::CheckAndShare)}>{ text!("Check and copy the link") }</button>
+                <button type="button" onclick={runtime.send_callback(RunMessage::Reset)}>{ text!("Try again") }</button>
+                <button type="button" onclick={runtime.send_callback(LessonMessage::CheckAndShare)}>{ text!("Check and copy the link") }</button>
             </div>
         </div>
     }
@@ -66,7 +66,7 @@ fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
     let has = |names: &[&str]| allowed.iter().any(|name| names.contains(&name.as_str()));
     let panel = |panel: SidePanel| {
         html! {
-            <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
+            <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
         }
     };
     html! {

@@ -13,10 +13,10 @@ use crate::runtime::Runtime;
 
 /// Renders the goal of a lesson, and the button that begins it.
 pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]) -> Html {
-    let on_begin = runtime.sends(LessonMessage::Next);
-    let on_present = runtime.sends(WindowMessage::Open);
+    let on_begin = runtime.send_callback(LessonMessage::Next);
+    let on_present = runtime.send_callback(WindowMessage::Open);
     let before = builds_on.iter().map(|before| {
-        let on_open = runtime.sends(LessonMessage::Open(before.name.clone()));
+        let on_open = runtime.send_callback(LessonMessage::Open(before.name.clone()));
         let title = translated(before.text.get("title"));
         html! { <li><button type="button" class="quiet" onclick={on_open}>{ title }</button></li> }
     });

@@ -23,7 +23,7 @@ pub(super) const NEXT_ID: &str = "lesson-next";
 /// Renders a lesson at one place.
 pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonFrame) -> Html {
     add_styles();
-    let on_close = runtime.sends(LessonMessage::Close);
+    let on_close = runtime.send_callback(LessonMessage::Close);
     let Some(lesson) = &frame.lesson else {
         return html! {
             <section class="lesson" aria-label={text!("Lesson")}>
@@ -119,8 +119,9 @@ fn run(
         number,
         picked: progress.picked_choice,
         solved: frame.solution.clone(),
-        on_why: operation.map(|operation| runtime.sends(Message::Explain(operation.request))),
-        on_next: runtime.sends(LessonMessage::Next),
+        on_why: operation
+            .map(|operation| runtime.send_callback(Message::Explain(operation.request))),
+        on_next: runtime.send_callback(LessonMessage::Next),
     })
 }
 
@@ -146,7 +147,7 @@ fn between(
             <p class="lesson-hint">{ says }</p>
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class={classes!(is_over.then_some("primary"))}
-                    onclick={runtime.sends(LessonMessage::Next)}>
+                    onclick={runtime.send_callback(LessonMessage::Next)}>
                     { word }
                 </button>
             </div>

@@ -22,8 +22,9 @@ pub(super) fn question(
     stage: QuestionStage,
     progress: &Progress,
 ) -> Html {
-    let on_submit =
-        runtime.sends(LessonMessage::Next).reform(|event: SubmitEvent| event.prevent_default());
+    let on_submit = runtime
+        .send_callback(LessonMessage::Next)
+        .reform(|event: SubmitEvent| event.prevent_default());
     let act = {
         let runtime = runtime.clone();
         Callback::from(move |message: LessonMessage| runtime.send(message))

@@ -13,9 +13,9 @@ use crate::runtime::Runtime;
 /// Renders the rules, and the ways to go on.
 pub(super) fn rules(runtime: &Runtime, lesson: &Lesson) -> Html {
     let text = &lesson.text;
-    let on_try = runtime.sends(LessonMessage::TryFreely);
-    let on_next = runtime.sends(LessonMessage::Next);
-    let on_list = runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)));
+    let on_try = runtime.send_callback(LessonMessage::TryFreely);
+    let on_next = runtime.send_callback(LessonMessage::Next);
+    let on_list = runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)));
     html! {
         <div class="lesson-body">
             <h3>{ text!("To remember") }</h3>

@@ -35,40 +35,42 @@ const NEAR_END_PX: i32 = 24;
 /// component announces steps to screen readers, whether or not the log is shown.
 #[component]
 pub(crate) fn EventLog(props: &EventLogProps) -> Html {
-    let held = use_state(|| None::<Rc<Vec<LogLine>>>);
-    let lines = (*held).clone().unwrap_or_else(|| props.lines.clone());
+    let frozen_lines = use_state(|| None::<Rc<Vec<LogLine>>>);
+    let lines = (*frozen_lines).clone().unwrap_or_else(|| props.lines.clone());
     let on_scroll = {
-        let (held, newest, on_more) = (held.clone(), props.lines.clone(), props.on_more.clone());
+        let (frozen_lines, newest_lines, on_more) =
+            (frozen_lines.clone(), props.lines.clone(), props.on_more.clone());
         Callback::from(move |event: Event| {
             let Some(list) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
             else {
                 return;
             };
             // The stylesheet lays the list out from the bottom, so `scroll_top` is zero at the end and negative above it.
-            match (&*held, -list.scroll_top() > NEAR_END_PX) {
-                (None, true) => held.set(Some(scrollable(&newest, &on_more))),
-                (Some(_), false) => held.set(None),
+            match (&*frozen_lines, -list.scroll_top() > NEAR_END_PX) {
+                (None, true) => frozen_lines.set(Some(scrollable_lines(&newest_lines, &on_more))),
+                (Some(_), false) => frozen_lines.set(None),
                 _ => {}
             }
         })
     };
     let list = use_node_ref();
     let on_newest = {
-        let (held, list) = (held.clone(), list.clone());
+        let (frozen_lines, list) = (frozen_lines.clone(), list.clone());
         Callback::from(move |_: MouseEvent| {
-            held.set(None);
+            frozen_lines.set(None);
             if let Some(list) = list.cast::<Element>() {
                 list.set_scroll_top(0);
             }
         })
     };
-    let unseen = held.as_ref().map_or(0, |held| unseen(held, &props.lines));
-    let last_stop = lines.iter().rposition(|line| line.request.is_some());
-    let keys = use_keys(&lines);
+    let unseen_count =
+        frozen_lines.as_ref().map_or(0, |frozen_lines| count_unseen(frozen_lines, &props.lines));
+    let tab_stop_index = lines.iter().rposition(|line| line.request.is_some());
+    let keys = use_row_keys(&lines);
     let row = |(index, line): (usize, &LogLine)| {
         let selected = line.request.is_some() && line.request == props.selected;
         html! {
-            <LogRow key={keys[index]} line={line.clone()} {selected} stop={last_stop == Some(index)}
+            <LogRow key={keys[index]} line={line.clone()} {selected} stop={tab_stop_index == Some(index)}
                 on_why={props.on_why.clone()} on_select={props.on_select.clone()} />
         }
     };
@@ -81,9 +83,9 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
                 }
                 <ol>{ for lines.iter().enumerate().map(row) }</ol>
             </div>
-            if held.is_some() {
+            if frozen_lines.is_some() {
                 <button type="button" class="to-newest" onclick={on_newest}>
-                    { newest_label(unseen) }
+                    { newest_label(unseen_count) }
                 </button>
             }
         </div>
@@ -93,52 +95,64 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
 /// Returns a Yew key for each line. A line keeps its key while it is listed. A new line takes the key of a removed
 /// line, so Yew reuses that line's DOM elements, which is much cheaper than creating new elements.
 #[hook]
-fn use_keys(lines: &[LogLine]) -> Vec<u32> {
-    let before = use_mut_ref(Vec::<(u64, u32)>::new);
-    let keys = keys_of(lines.iter().map(|line| line.number), &before.borrow());
-    before.replace(lines.iter().map(|line| line.number).zip(keys.iter().copied()).collect());
+fn use_row_keys(lines: &[LogLine]) -> Vec<u32> {
+    let previous_keys = use_mut_ref(Vec::<(u64, u32)>::new);
+    let keys = assign_keys(lines.iter().map(|line| line.number), &previous_keys.borrow());
+    previous_keys.replace(lines.iter().map(|line| line.number).zip(keys.iter().copied()).collect());
     keys
 }
 
-/// Assigns a key to each of the ascending line numbers. `before` holds the line numbers and keys of the previous render.
-fn keys_of(numbers: impl Iterator<Item = u64> + Clone, before: &[(u64, u32)]) -> Vec<u32> {
-    let kept = |number: u64| before.binary_search_by_key(&number, |(number, _)| *number).ok();
-    let mut is_free = vec![true; before.len()];
-    numbers.clone().filter_map(kept).for_each(|index| is_free[index] = false);
-    let free = before.iter().zip(is_free).filter(|(_, is_free)| *is_free).map(|((_, key), _)| *key);
-    let next = before.iter().map(|(_, key)| key + 1).max().unwrap_or_default();
-    let mut new = free.chain(next..);
+/// Assigns a key to each of the ascending line numbers. `previous_keys` holds the line numbers and keys of the previous render.
+fn assign_keys(
+    numbers: impl Iterator<Item = u64> + Clone,
+    previous_keys: &[(u64, u32)],
+) -> Vec<u32> {
+    let previous_index =
+        |number: u64| previous_keys.binary_search_by_key(&number, |(number, _)| *number).ok();
+    let mut is_free = vec![true; previous_keys.len()];
+    numbers.clone().filter_map(previous_index).for_each(|index| is_free[index] = false);
+    let free_keys =
+        previous_keys.iter().zip(is_free).filter(|(_, is_free)| *is_free).map(|((_, key), _)| *key);
+    let first_unused_key = previous_keys.iter().map(|(_, key)| key + 1).max().unwrap_or_default();
+    let mut available_keys = free_keys.chain(first_unused_key..);
     numbers
-        .map(|number| kept(number).map_or_else(|| new.next().unwrap_or(next), |at| before[at].1))
+        .map(|number| {
+            previous_index(number).map_or_else(
+                || available_keys.next().unwrap_or(first_unused_key),
+                |index| previous_keys[index].1,
+            )
+        })
         .collect()
 }
 
 /// Returns the lines to scroll through: all stored lines, up to the last line that is shown.
-fn scrollable(
-    shown: &Rc<Vec<LogLine>>,
+fn scrollable_lines(
+    shown_lines: &Rc<Vec<LogLine>>,
     on_more: &Callback<u64, Rc<Vec<LogLine>>>,
 ) -> Rc<Vec<LogLine>> {
-    let more = shown.last().map(|last| on_more.emit(last.number));
-    more.filter(|more| more.len() > shown.len()).unwrap_or_else(|| shown.clone())
+    let more_lines = shown_lines.last().map(|last| on_more.emit(last.number));
+    more_lines
+        .filter(|more_lines| more_lines.len() > shown_lines.len())
+        .unwrap_or_else(|| shown_lines.clone())
 }
 
-fn newest_label(unseen: u64) -> String {
-    if unseen == 0 {
+fn newest_label(unseen_count: u64) -> String {
+    if unseen_count == 0 {
         text!("\u{2193} Jump to the newest").to_owned()
     } else {
-        count!(unseen, "\u{2193} # new event", "\u{2193} # new events")
+        count!(unseen_count, "\u{2193} # new event", "\u{2193} # new events")
     }
 }
 
 /// Counts the events since the last line that is shown.
-fn unseen(held: &[LogLine], newest: &[LogLine]) -> u64 {
-    let last = |lines: &[LogLine]| lines.last().map_or(0, |line| line.number);
-    last(newest).saturating_sub(last(held))
+fn count_unseen(frozen_lines: &[LogLine], newest_lines: &[LogLine]) -> u64 {
+    let last_number = |lines: &[LogLine]| lines.last().map_or(0, |line| line.number);
+    last_number(newest_lines).saturating_sub(last_number(frozen_lines))
 }
 
 /// Moves the focus between the buttons of the lines with the arrow keys.
 fn move_between_rows(event: &KeyboardEvent) {
-    let Some(key) = keys::within(KeyScope::Log, &event.key()) else { return };
+    let Some(key) = keys::navigation_in(KeyScope::Log, &event.key()) else { return };
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     if matches!(key, Navigation::First | Navigation::Last) {
         move_to_end(event, target.as_ref(), key == Navigation::Last);
@@ -146,10 +160,10 @@ fn move_between_rows(event: &KeyboardEvent) {
     }
     let forward = key == Navigation::Next;
     let row = target.and_then(|button| button.closest("li").ok().flatten());
-    let next = |row: Element| {
+    let next_row = |row: Element| {
         if forward { row.next_element_sibling() } else { row.previous_element_sibling() }
     };
-    let mut row = row.and_then(next);
+    let mut row = row.and_then(next_row);
     while let Some(candidate) = row {
         if let Ok(Some(button)) = candidate.query_selector("button") {
             if let Ok(button) = button.dyn_into::<HtmlElement>() {
@@ -158,17 +172,17 @@ fn move_between_rows(event: &KeyboardEvent) {
             }
             return;
         }
-        row = next(candidate);
+        row = next_row(candidate);
     }
 }
 
 /// Moves the focus to the first or the last line that has a button.
-fn move_to_end(event: &KeyboardEvent, target: Option<&Element>, last: bool) {
+fn move_to_end(event: &KeyboardEvent, target: Option<&Element>, to_last: bool) {
     let log = target.and_then(|element| element.closest("[role=log]").ok().flatten());
     let Some(buttons) = log.and_then(|log| log.query_selector_all("button.log-time").ok()) else {
         return;
     };
-    let index = if last { buttons.length().saturating_sub(1) } else { 0 };
+    let index = if to_last { buttons.length().saturating_sub(1) } else { 0 };
     if let Some(button) = buttons.item(index).and_then(|node| node.dyn_into::<HtmlElement>().ok()) {
         event.prevent_default();
         let _ = button.focus();
@@ -181,10 +195,10 @@ mod tests {
 
     #[test]
     fn a_new_line_takes_over_the_key_of_one_that_has_gone() {
-        let first = keys_of([5, 6, 9].into_iter(), &[]);
+        let first = assign_keys([5, 6, 9].into_iter(), &[]);
         assert_eq!(first, [0, 1, 2]);
         let before = [(5, 0), (6, 1), (9, 2)];
-        assert_eq!(keys_of([6, 9, 12, 13].into_iter(), &before), [1, 2, 0, 3]);
-        assert_eq!(keys_of([20, 30, 44].into_iter(), &before), first);
+        assert_eq!(assign_keys([6, 9, 12, 13].into_iter(), &before), [1, 2, 0, 3]);
+        assert_eq!(assign_keys([20, 30, 44].into_iter(), &before), first);
     }
 }

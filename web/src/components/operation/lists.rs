@@ -79,7 +79,7 @@ const fn id_of(tab: Tab) -> &'static str {
 
 fn tab_button(runtime: &Runtime, shown: Tab, tab: Tab, id: &'static str, text: String) -> Html {
     let chosen = shown == tab;
-    let on_click = runtime.sends(LayoutMessage::ShowTab(tab));
+    let on_click = runtime.send_callback(LayoutMessage::ShowTab(tab));
     html! {
         <button type="button" role="tab" {id} aria-selected={chosen.to_string()}
             aria-controls="tab-body" tabindex={if chosen { "0" } else { "-1" }} onclick={on_click}>
@@ -92,7 +92,7 @@ fn tab_button(runtime: &Runtime, shown: Tab, tab: Tab, id: &'static str, text: S
 fn switch_by_key(runtime: &Runtime, shown: Tab) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let other = match keys::within(KeyScope::Tabs, &event.key()) {
+        let other = match keys::navigation_in(KeyScope::Tabs, &event.key()) {
             Some(Navigation::Previous | Navigation::Next) if shown == Tab::Log => Tab::Flights,
             Some(Navigation::Previous | Navigation::Next | Navigation::First) => Tab::Log,
             Some(Navigation::Last) => Tab::Flights,

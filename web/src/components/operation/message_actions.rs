@@ -40,7 +40,7 @@ pub(super) fn MessageActions(props: &MessageActionsProps) -> Html {
     } else {
         text!("Requests and replies are never duplicated")
     };
-    let act = |command: Command| runtime.sends(command.clone());
+    let act = |command: Command| runtime.send_callback(command.clone());
     let by = duration(props.delay_ms);
     html! {
         <>

@@ -97,7 +97,7 @@ fn row(
     };
     let name = format!("{what} {way}");
     let button = |label: &'static str, full_label: String, command: Command| {
-        let on_click = runtime.sends(command.clone());
+        let on_click = runtime.send_callback(command.clone());
         html! {
             <button type="button" aria-label={full_label} onclick={on_click}>{ label }</button>
         }

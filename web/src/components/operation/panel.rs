@@ -36,7 +36,7 @@ pub(crate) struct OperationPanelProps {
 #[component]
 pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
     let runtime = use_runtime();
-    let on_follow_own = runtime.sends(SelectionMessage::SelectOwnOperation);
+    let on_follow_own = runtime.send_callback(SelectionMessage::SelectOwnOperation);
     let aside = html! {
         <span class="operation-asides">
             if let Some(follows) = props.follows {
@@ -49,7 +49,7 @@ pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
                 { follow_button(&runtime, follows) }
             }
             if let Some(operation) = &props.operation {
-                { neighbours(&runtime, operation) }
+                { neighbour_buttons(&runtime, operation) }
                 { why_button(&runtime, operation.request) }
             }
         </span>
@@ -69,7 +69,7 @@ pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
 
 /// Renders the button that switches between following the run and keeping the selected operation.
 fn follow_button(runtime: &Runtime, follows: bool) -> Html {
-    let on_click = runtime.sends(SelectionMessage::SetFollowing(!follows));
+    let on_click = runtime.send_callback(SelectionMessage::SetFollowing(!follows));
     let title = if follows {
         text!("The view follows the run. Click here, or select anything, to keep this operation")
     } else {
@@ -88,16 +88,16 @@ fn details(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     html! {
         <>
             <p class="asked">
-                <span class="asked-what">{ request(operation) }</span>
-                <span class="asked-who">{ path(operation) }</span>
+                <span class="asked-what">{ request_summary(operation) }</span>
+                <span class="asked-who">{ describe_route(operation) }</span>
             </p>
             if operation.coordinator.is_some() {
-                <VoteCircles {letter} needed={operation.needed} lit={operation.counted_votes.clone()}
+                <VoteCircles {letter} needed={operation.needed} counted_votes={operation.counted_votes.clone()}
                     invoked={operation.invoked} />
-                { counts(operation) }
+                { vote_counts(operation) }
                 <Votes operation={operation.clone()} {now} />
             } else {
-                <p class="empty">{ without_coordinator(operation) }</p>
+                <p class="empty">{ describe_missing_votes(operation) }</p>
             }
             { outcome(operation, now, playing) }
             if operation.coordinator.is_some() {
@@ -107,7 +107,7 @@ fn details(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     }
 }
 
-fn request(operation: &OperationFrame) -> Html {
+fn request_summary(operation: &OperationFrame) -> Html {
     let key = &operation.key;
     html! {
         <>
@@ -121,45 +121,47 @@ fn request(operation: &OperationFrame) -> Html {
 }
 
 /// Renders the buttons that select the previous and the next operation.
-fn neighbours(runtime: &Runtime, operation: &OperationFrame) -> Html {
-    let [before, after] = operation.neighbours;
-    let button = |to: Option<RequestId>, name: &'static str, picture: Picture| {
+fn neighbour_buttons(runtime: &Runtime, operation: &OperationFrame) -> Html {
+    let [previous, next] = operation.neighbours;
+    let button = |target: Option<RequestId>, name: &'static str, picture: Picture| {
         let runtime = runtime.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
-            to.into_iter()
+            target
+                .into_iter()
                 .for_each(|request| runtime.send(SelectionMessage::SelectOperation(request)));
         });
         html! {
             <button type="button" class="icon-button operation-step" aria-label={name} title={name}
-                disabled={to.is_none()} onclick={on_click}>
+                disabled={target.is_none()} onclick={on_click}>
                 { icon(picture) }
             </button>
         }
     };
     html! {
         <>
-            { button(before, text!("Previous operation"), Picture::Earlier) }
-            { button(after, text!("Next operation"), Picture::Later) }
+            { button(previous, text!("Previous operation"), Picture::Earlier) }
+            { button(next, text!("Next operation"), Picture::Later) }
         </>
     }
 }
 
 /// Renders the button that explains the outcome.
 fn why_button(runtime: &Runtime, request: RequestId) -> Html {
-    let on_click = runtime.sends(Message::Explain(request));
+    let on_click = runtime.send_callback(Message::Explain(request));
     html! { <button type="button" class="why-button" onclick={on_click}>{ text!("Why?") }</button> }
 }
 
 /// Renders how many replicas were asked, and how many answered in time, late or never.
-fn counts(operation: &OperationFrame) -> Html {
+fn vote_counts(operation: &OperationFrame) -> Html {
     // The holder of a hint has a vote only if a hint counts towards the quorum.
     let has_vote = |replica: &&ReplicaProgress| {
         replica.request_kind != ReplicaRequest::Hint
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
     };
     let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(has_vote).collect();
-    let count =
-        |fits: fn(&Vote) -> bool| asked.iter().filter(|replica| fits(&replica.vote)).count();
+    let count = |predicate: fn(&Vote) -> bool| {
+        asked.iter().filter(|replica| predicate(&replica.vote)).count()
+    };
     let counts = [
         (text!("asked"), asked.len()),
         (text!("answered"), count(|vote| matches!(vote, Vote::Counted(_)))),
@@ -180,7 +182,7 @@ fn counts(operation: &OperationFrame) -> Html {
 }
 
 /// Returns the reason why there are no votes.
-fn without_coordinator(operation: &OperationFrame) -> &'static str {
+fn describe_missing_votes(operation: &OperationFrame) -> &'static str {
     match operation.outcome {
         Some(_) => text!("No node accepted it, so no replica was asked."),
         None => text!("No node has received it yet."),
@@ -188,7 +190,7 @@ fn without_coordinator(operation: &OperationFrame) -> &'static str {
 }
 
 /// Names the client, the time, the coordinator and the consistency level.
-fn path(operation: &OperationFrame) -> String {
+fn describe_route(operation: &OperationFrame) -> String {
     let client = format::client_name(operation.client);
     let coordinator = match (operation.coordinator, operation.level) {
         (Some(node), Some(level)) if level.is_local() => {
@@ -204,7 +206,7 @@ fn path(operation: &OperationFrame) -> String {
 }
 
 /// Describes the anomalies of the answer.
-fn anomalies(operation: &OperationFrame) -> String {
+fn describe_anomalies(operation: &OperationFrame) -> String {
     let descriptions: Vec<String> =
         operation.anomalies.iter().map(|anomaly| anomaly.describe()).collect();
     capitalised(&descriptions.join("; "))
@@ -220,22 +222,22 @@ fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
         (true, false) => ("outcome is-anomaly", Picture::Warning),
         (false, _) => ("outcome is-failed", Picture::Close),
     };
-    let siblings = outcome.versions.len();
+    let version_count = outcome.versions.len();
     html! {
         <>
             <p {class}>
                 { icon(picture) }
                 <span class="outcome-text">
                     if !operation.anomalies.is_empty() {
-                        <b class="anomaly">{ anomalies(operation) }</b>
+                        <b class="anomaly">{ describe_anomalies(operation) }</b>
                     }
                     <span>{ &outcome.description }</span>
                 </span>
                 <span class="outcome-time">{ format::after(operation.invoked, outcome.at) }</span>
             </p>
-            if siblings > 0 {
+            if version_count > 0 {
                 <div class="returned">
-                    <h3>{ if siblings == 1 { text!("Returned") } else { text!("Returned, as siblings") } }</h3>
+                    <h3>{ if version_count == 1 { text!("Returned") } else { text!("Returned, as siblings") } }</h3>
                     <VersionList versions={outcome.versions.clone()} detailed=true />
                 </div>
             }

@@ -17,7 +17,7 @@ pub(crate) struct VoteCirclesProps {
     /// The number of answers that the quorum needs.
     pub(crate) needed: u16,
     /// The votes that were counted, in order of arrival.
-    pub(crate) lit: Vec<CountedVote>,
+    pub(crate) counted_votes: Vec<CountedVote>,
     /// The start of the operation.
     pub(crate) invoked: Instant,
 }
@@ -25,9 +25,9 @@ pub(crate) struct VoteCirclesProps {
 /// One circle for each answer that the quorum needs. A filled circle names the node that answered, and the time.
 #[component]
 pub(crate) fn VoteCircles(props: &VoteCirclesProps) -> Html {
-    let VoteCirclesProps { letter, needed, lit, invoked } = props;
+    let VoteCirclesProps { letter, needed, counted_votes, invoked } = props;
     let circle = |number: u16| {
-        let vote = lit.get(usize::from(number));
+        let vote = counted_votes.get(usize::from(number));
         let rank = number + 1;
         let (class, name) = match vote {
             Some(vote) => {

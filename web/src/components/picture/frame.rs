@@ -43,7 +43,7 @@ pub(crate) fn view_frame(
     let on_key = {
         let runtime = runtime.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
+            if keys::navigation_in(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
                 // Elsewhere this key deselects the selected nodes.
                 event.stop_propagation();
                 back_to_ring(&runtime);
@@ -53,7 +53,7 @@ pub(crate) fn view_frame(
     let button = |Tool { label, message, is_chosen }| {
         html! {
             <button type="button" aria-pressed={is_chosen.map(|is_chosen| is_chosen.to_string())}
-                disabled={message.is_none()} onclick={message.map(|message| runtime.sends(message))}>{ label }</button>
+                disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>{ label }</button>
         }
     };
     let is_open = model.layout.panel == Some(details);
@@ -65,7 +65,7 @@ pub(crate) fn view_frame(
                 // An embedded run has no panels, and a lesson needs their place.
                 if model.embedding.is_none() && !model.is_lesson_shown() {
                     <button type="button" class="view-details" aria-expanded={is_open.to_string()}
-                        onclick={runtime.sends(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
+                        onclick={runtime.send_callback(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
                         { text!("Details") }
                     </button>
                 }

@@ -74,7 +74,7 @@ fn messages(ring: &InnerRing, unit_px: f64, playing: bool) -> Html {
     );
     html! {
         <div class="ring scene-messages" {style}>
-            <div class="ring-box"><FlyingMessages ring={ring.arrangement.clone()} {playing} /></div>
+            <div class="ring-box"><FlyingMessages arrangement={ring.arrangement.clone()} {playing} /></div>
         </div>
     }
 }
@@ -88,7 +88,7 @@ fn merge_button(runtime: &Runtime, bounds: Rect, unit_px: f64) -> Html {
         "left:{left:.1}px;top:{top:.1}px;width:{width:.1}px;height:{height:.1}px;font-size:{letters:.1}px"
     );
     html! {
-        <button type="button" class="primary scene-button" {style} onclick={runtime.sends(Offer::Merge)}>
+        <button type="button" class="primary scene-button" {style} onclick={runtime.send_callback(Offer::Merge)}>
             <b>{ text!("Merge them") }</b>{ " " }{ text!("read them, then write") }
         </button>
     }

@@ -7,7 +7,7 @@ use ringside_language::text;
 use ringside_viewer::format;
 use yew::prelude::*;
 
-use super::drawing::{label, mark, path, values};
+use super::drawing::{label, mark, path, value_marks};
 use ringside_viewer::pictures::ring::{Arrangement, CLIENT_RADIUS, Seat, svg_point};
 
 /// The most votes that are drawn one by one.
@@ -20,32 +20,32 @@ const ANSWER_LETTERS_MAX: usize = 12;
 const LEAST_SCALE: f64 = 0.7;
 
 /// Returns the index of the seat that gets an answer.
-pub(super) fn seat_of(ring: &Arrangement, answer: &AnswerFrame) -> usize {
-    let own = usize::from(answer.person == Some(Person::SECOND)).min(ring.seats.len() - 1);
-    answer.near.map_or(own, |node| ring.seat_of(node))
+pub(super) fn seat_of(arrangement: &Arrangement, answer: &AnswerFrame) -> usize {
+    let own = usize::from(answer.person == Some(Person::SECOND)).min(arrangement.seats.len() - 1);
+    answer.near.map_or(own, |node| arrangement.seat_of(node))
 }
 
 /// Renders the person on a seat. If there is only one seat, `next` is the person on it while nobody has an answer.
 pub(super) fn client(
-    ring: &Arrangement,
+    arrangement: &Arrangement,
     seat: usize,
     answer: Option<&AnswerFrame>,
     next: Person,
 ) -> Html {
-    let answer = answer.filter(|answer| seat_of(ring, answer) == seat);
-    let Seat { centre, radius, note } = ring.seats[seat];
+    let answer = answer.filter(|answer| seat_of(arrangement, answer) == seat);
+    let Seat { centre, radius, note } = arrangement.seats[seat];
     // The circle of a small seat is scaled down, but its letters keep their size, so fewer fit.
     let scale = radius / CLIENT_RADIUS;
     let letters = (ANSWER_LETTERS_MAX as f64 * scale) as usize;
     let who = match answer {
         Some(answer) => answer.person.map_or_else(|| text!("a client").to_owned(), Person::name),
-        None if ring.seats.len() == 1 => next.name(),
+        None if arrangement.seats.len() == 1 => next.name(),
         None => Person::PLAYED[seat].name(),
     };
     let face = match answer {
         Some(AnswerFrame { votes: Some(counted), .. }) => votes(&who, *counted),
         Some(AnswerFrame { verb: Some(verb), values: Some(found), .. }) => html! {
-            <>{ label("soft", 0.0, -27.0, verb.clone()) }{ values(found, 0.0, letters) }</>
+            <>{ label("soft", 0.0, -27.0, verb.clone()) }{ value_marks(found, 0.0, letters) }</>
         },
         Some(AnswerFrame { verb: Some(verb), .. }) => html! {
             <>{ label("soft", 0.0, -20.0, who) }{ label("name", 0.0, 8.0, verb.clone()) }</>

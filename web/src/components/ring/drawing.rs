@@ -11,16 +11,16 @@ use ringside_viewer::pictures::Point;
 use yew::prelude::*;
 
 use super::client::client;
-use super::node_look::NodeLook;
+use super::node_look::NodeAppearance;
 use crate::components::widgets::{Picture, mark_of};
 use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, HOLDER_RADIUS, Spot, WIDTH, svg_point};
 
 /// The maximum number of characters of a value that fit inside a node's disc.
-const LETTERS_MAX: usize = 7;
+const MAX_VALUE_LENGTH: usize = 7;
 /// Replicas and fallbacks get the notes "written" and "read" only if there are at most this many.
-const WORDED_MAX: usize = 5;
+const MAX_ANNOTATED_HOLDERS: usize = 5;
 /// Nodes that do not hold the key get a name only if the ring has at most this many nodes.
-const NAMED_MAX: usize = 30;
+const MAX_NAMED_NODES: usize = 30;
 
 /// The props of `RingDrawing`.
 #[derive(PartialEq, Properties)]
@@ -29,9 +29,9 @@ pub(super) struct RingDrawingProps {
     pub(super) arrangement: Rc<Arrangement>,
     /// The selected key's replicas and fallbacks, and the answer that the client shows.
     pub(super) ring: Rc<RingFrame>,
-    pub(super) nodes: Vec<NodeLook>,
+    pub(super) nodes: Vec<NodeAppearance>,
     /// A description of the partition for screen readers, or `None` if the network is not partitioned.
-    pub(super) cut: Option<String>,
+    pub(super) partition_text: Option<String>,
     /// The individual links that are cut or clogged.
     pub(super) links: Vec<(NodeId, NodeId)>,
     /// The labels that name the cut and clogged links.
@@ -49,42 +49,60 @@ pub(super) fn view_box() -> String {
 /// The ring with its nodes, and the client.
 #[component]
 pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
-    let RingDrawingProps { arrangement, ring, nodes, cut, links, link_labels, key_name, .. } =
-        props;
-    let asked = ring.answer.as_ref().and_then(|answer| answer.coordinator);
-    let way = |(from, to): &(NodeId, NodeId)| {
+    let RingDrawingProps {
+        arrangement,
+        ring,
+        nodes,
+        partition_text,
+        links,
+        link_labels,
+        key_name,
+        ..
+    } = props;
+    let coordinator = ring.answer.as_ref().and_then(|answer| answer.coordinator);
+    let link_path = |(from, to): &(NodeId, NodeId)| {
         Some(arrangement.message_path(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
     // A node that is drawn away from its position on the ring gets a line to that position.
-    let inside = arrangement.spots.iter().filter(|spot| spot.anchor != spot.centre);
-    let tethers: Vec<String> = inside
+    let displaced_spots = arrangement.spots.iter().filter(|spot| spot.anchor != spot.centre);
+    let tethers: Vec<String> = displaced_spots
         .map(|spot| format!("M{}L{}", svg_point(spot.anchor), svg_point(spot.centre)))
         .collect();
-    let node = |look: &NodeLook| {
-        Some(node(props, arrangement.spot(look.id)?, look, asked == Some(look.id)))
+    let node = |appearance: &NodeAppearance| {
+        Some(node(
+            props,
+            arrangement.spot(appearance.id)?,
+            appearance,
+            coordinator == Some(appearance.id),
+        ))
     };
-    let link_line = |(text, line): (&String, u8)| {
+    let link_label = |(text, line): (&String, u8)| {
         label("soft", -320.0, 246.0 - 22.0 * f64::from(line), shortened(text, 28))
     };
-    let name = text!(
+    let description = text!(
         "A ring of {nodes} nodes. {cut}",
         nodes = arrangement.spots.len(),
-        cut = cut.iter().chain(link_labels).map(String::as_str).collect::<Vec<_>>().join(" ")
+        cut = partition_text
+            .iter()
+            .chain(link_labels)
+            .map(String::as_str)
+            .collect::<Vec<_>>()
+            .join(" ")
     );
     html! {
         <svg class={classes!("ring-drawing", ring.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
-            role="img" aria-label={name}>
+            role="img" aria-label={description}>
             { path("wire", arrangement.track.clone() + &tethers.concat()) }
-            if cut.is_some() {
+            if partition_text.is_some() {
                 { path("severed", arrangement.gaps.clone()) }
             }
-            { path("severed is-link", links.iter().filter_map(way).collect()) }
-            if let Some(spot) = asked.and_then(|node| arrangement.spot(node)) {
+            { path("severed is-link", links.iter().filter_map(link_path).collect()) }
+            if let Some(spot) = coordinator.and_then(|node| arrangement.spot(node)) {
                 { path("wire is-used", format!("M{}L{}", svg_point(arrangement.seats[arrangement.seat_of(spot.node)].centre), svg_point(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
             <g>{ for (0..arrangement.seats.len()).map(|seat| client(arrangement, seat, ring.answer.as_ref(), props.person)) }</g>
-            <g class="is-right">{ for link_labels.iter().zip(0..).map(link_line) }</g>
+            <g class="is-right">{ for link_labels.iter().zip(0..).map(link_label) }</g>
             if let Some(key) = key_name {
                 <g class="is-right key-name">
                     { label("word", -320.0, -240.0, text!("key {key}", key = shortened(&format::client_text(key), 16))) }
@@ -102,18 +120,27 @@ pub(super) fn label(class: &'static str, x: f64, y: f64, text: String) -> Html {
     html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ text }</text> }
 }
 
-fn node(props: &RingDrawingProps, spot: &Spot, look: &NodeLook, is_asked: bool) -> Html {
-    let holder =
-        props.ring.holders.iter().find(|holder| holder.node == look.id).filter(|_| spot.is_large);
+fn node(
+    props: &RingDrawingProps,
+    spot: &Spot,
+    appearance: &NodeAppearance,
+    is_coordinator: bool,
+) -> Html {
+    let holder = props
+        .ring
+        .holders
+        .iter()
+        .find(|holder| holder.node == appearance.id)
+        .filter(|_| spot.is_large);
     let class = classes!(
         "spot",
-        look.is_silent.then_some("is-silent"),
-        look.is_marked.then_some("is-marked"),
-        is_asked.then_some("is-asked"),
+        appearance.is_silent.then_some("is-silent"),
+        appearance.is_marked.then_some("is-marked"),
+        is_coordinator.then_some("is-asked"),
         holder.and_then(|holder| holder.fallback_for).map(|_| "is-fallback"),
     );
     html! {
-        <g key={look.id.0} {class} transform={format!("translate({})", svg_point(spot.centre))}>
+        <g key={appearance.id.0} {class} transform={format!("translate({})", svg_point(spot.centre))}>
             if let Some(holder) = holder {
                 <g transform={format!("scale({:.2})", spot.radius / HOLDER_RADIUS)}>
                     if holder.is_written {
@@ -123,13 +150,13 @@ fn node(props: &RingDrawingProps, spot: &Spot, look: &NodeLook, is_asked: bool) 
                         <path class="half is-read" pathLength="18.02" d="M0-53A53 53 0 0 1 0 53" />
                     }
                     <circle class="disc is-large" r={HOLDER_RADIUS.to_string()} />
-                    { held(holder) }
+                    { held_values(holder) }
                 </g>
             } else {
                 <circle class="disc" r={format!("{:.1}", spot.radius)} />
             }
-            if holder.is_some() || props.nodes.len() <= NAMED_MAX {
-                { beside(spot, &notes(props, look, holder, is_asked)) }
+            if holder.is_some() || props.nodes.len() <= MAX_NAMED_NODES {
+                { name_and_notes(spot, &notes(props, appearance, holder, is_coordinator)) }
             }
         </g>
     }
@@ -137,39 +164,39 @@ fn node(props: &RingDrawingProps, spot: &Spot, look: &NodeLook, is_asked: bool) 
 
 /// Renders the values that a replica or fallback holds. A long value shows only its mark here, and its text goes below
 /// the node's name.
-fn held(holder: &HolderFrame) -> Html {
+fn held_values(holder: &HolderFrame) -> Html {
     match long_value(holder) {
         Some(value) => {
             html! { <g><g key={value} class="held">{ mark(Some(value), 0.0, 0.0, 36.0) }</g></g> }
         }
-        None => values(
+        None => value_marks(
             &holder.versions.iter().map(|version| version.value.clone()).collect::<Vec<_>>(),
             -10.0,
-            LETTERS_MAX,
+            MAX_VALUE_LENGTH,
         ),
     }
 }
 
 /// Returns the node's value if it has exactly one, and that value is too long for the disc.
 fn long_value(holder: &HolderFrame) -> Option<&str> {
-    let [only] = holder.versions.as_slice() else { return None };
-    only.value.as_deref().filter(|value| value.chars().count() > LETTERS_MAX)
+    let [only_version] = holder.versions.as_slice() else { return None };
+    only_version.value.as_deref().filter(|value| value.chars().count() > MAX_VALUE_LENGTH)
 }
 
 /// Lists the notes to show below a node's name.
 fn notes(
     props: &RingDrawingProps,
-    look: &NodeLook,
+    appearance: &NodeAppearance,
     holder: Option<&HolderFrame>,
-    is_asked: bool,
+    is_coordinator: bool,
 ) -> Vec<String> {
-    let mut notes = Vec::from_iter(look.word.clone());
+    let mut notes = Vec::from_iter(appearance.note.clone());
     let Some(holder) = holder else {
-        notes.extend(is_asked.then(|| text!("forwards it").to_owned()));
+        notes.extend(is_coordinator.then(|| text!("forwards it").to_owned()));
         return notes;
     };
     notes.extend(long_value(holder).map(|value| shortened(&format::client_text(value), 14)));
-    if props.ring.holders.len() <= WORDED_MAX && !props.ring.is_forecast {
+    if props.ring.holders.len() <= MAX_ANNOTATED_HOLDERS && !props.ring.is_forecast {
         notes.extend(holder.is_written.then(|| text!("written").to_owned()));
         notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));
     }
@@ -177,10 +204,10 @@ fn notes(
 }
 
 /// Renders a node's name and notes outside the ring.
-fn beside(spot: &Spot, notes: &[String]) -> Html {
-    const LINE: f64 = 21.0;
+fn name_and_notes(spot: &Spot, notes: &[String]) -> Html {
+    const LINE_HEIGHT: f64 = 21.0;
     /// The width of a character at the largest font size, which phones use.
-    const LETTER: f64 = 9.5;
+    const CHARACTER_WIDTH: f64 = 9.5;
     let (anchor, name) = (spot.anchor, spot.node.to_string());
     if spot.is_crowded {
         let outside = Point::default().towards(anchor, 1.17);
@@ -188,55 +215,56 @@ fn beside(spot: &Spot, notes: &[String]) -> Html {
     }
     let (class, side) = if anchor.x < -1.0 { ("is-left", -1.0) } else { ("is-right", 1.0) };
     let x = side * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
-    let room = ((WIDTH / 2.0 - (anchor.x + x).abs()) / LETTER) as usize;
-    let notes: Vec<String> = notes.iter().flat_map(|note| wrapped(note, room)).collect();
+    let max_length = ((WIDTH / 2.0 - (anchor.x + x).abs()) / CHARACTER_WIDTH) as usize;
+    let notes: Vec<String> = notes.iter().flat_map(|note| wrap_note(note, max_length)).collect();
     // Shift the text of nodes near the top or bottom outwards to clear the ring, but keep it inside the picture.
-    let block = LINE * notes.len() as f64;
-    let first = (anchor.y * 0.14 - block / 2.0)
-        .min(HEIGHT / 2.0 - 10.0 - anchor.y - block)
+    let block_height = LINE_HEIGHT * notes.len() as f64;
+    let first_line_y = (anchor.y * 0.14 - block_height / 2.0)
+        .min(HEIGHT / 2.0 - 10.0 - anchor.y - block_height)
         .max(12.0 - HEIGHT / 2.0 - anchor.y);
     html! {
         <g {class}>
-            { label("name", x, first, name) }
-            { for notes.into_iter().zip(1..).map(|(note, line)| label("soft", x, first + LINE * f64::from(line), note)) }
+            { label("name", x, first_line_y, name) }
+            { for notes.into_iter().zip(1..).map(|(note, line)| label("soft", x, first_line_y + LINE_HEIGHT * f64::from(line), note)) }
         </g>
     }
 }
 
-/// Wraps a note that is longer than `room` characters into two lines, at the last space that fits.
-fn wrapped(note: &str, room: usize) -> Vec<String> {
-    let spaces = note.char_indices().take(room + 1).filter(|(_, letter)| *letter == ' ');
-    match spaces.last().filter(|_| note.chars().count() > room) {
-        Some((at, _)) => vec![note[..at].to_owned(), note[at + 1..].to_owned()],
+/// Wraps a note that is longer than `max_length` characters into two lines, at the last space that fits.
+fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
+    let spaces = note.char_indices().take(max_length + 1).filter(|(_, letter)| *letter == ' ');
+    match spaces.last().filter(|_| note.chars().count() > max_length) {
+        Some((index, _)) => vec![note[..index].to_owned(), note[index + 1..].to_owned()],
         None => vec![note.to_owned()],
     }
 }
 
 /// Renders the marks of up to three values side by side at height `y`, a plus sign if there are more, and a caption
 /// below them. A value of `None` is a tombstone.
-pub(super) fn values(values: &[Option<String>], y: f64, letters: usize) -> Html {
-    let word = match values {
+pub(super) fn value_marks(value_marks: &[Option<String>], y: f64, max_length: usize) -> Html {
+    let caption = match value_marks {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
         [None] => text!("deleted").to_owned(),
-        [Some(value)] => shortened(&format::client_text(value), letters),
+        [Some(value)] => shortened(&format::client_text(value), max_length),
         several => text!("{number} values", number = several.len()),
     };
-    let count = values.len().min(4) as f64;
-    let size = match values.len() {
+    let count = value_marks.len().min(4) as f64;
+    let size = match value_marks.len() {
         1 => 30.0,
         2 | 3 => 22.0,
         _ => 17.0,
     };
     let x = |index: u8| (f64::from(index) - (count - 1.0) / 2.0) * size;
-    let placed = |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
+    let placed_mark =
+        |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
     html! {
         // The key makes Yew create a new element for a new value, which restarts the arrival animation.
-        <g><g key={word.clone()} class="held">
-            { for values.iter().zip(0..3).map(placed) }
-            if values.len() > 3 {
+        <g><g key={caption.clone()} class="held">
+            { for value_marks.iter().zip(0..3).map(placed_mark) }
+            if value_marks.len() > 3 {
                 { label("word", x(3), y + 6.0, "+".to_owned()) }
             }
-            { label(if word.chars().count() > LETTERS_MAX { "long" } else { "word" }, 0.0, y + 29.0, word) }
+            { label(if caption.chars().count() > MAX_VALUE_LENGTH { "long" } else { "word" }, 0.0, y + 29.0, caption) }
         </g></g>
     }
 }

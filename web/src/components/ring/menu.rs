@@ -29,10 +29,10 @@ pub(super) struct NodeMenuProps {
 pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuProps) -> Html {
     let (runtime, id) = (use_runtime(), node.id);
     let (menu, onkeydown) =
-        use_focus_inside(id.0.into(), runtime.sends(SelectionMessage::ClearNodes));
+        use_focus_inside(id.0.into(), runtime.send_callback(SelectionMessage::ClearNodes));
     let entry = |(label, message): (&'static str, Option<Message>)| {
         html! {
-            <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.sends(message))}>
+            <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>
                 { label }
             </button>
         }
@@ -58,7 +58,7 @@ pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuPr
         <div ref={menu} class={classes!("menu", "node-menu", (position.y > 0.0).then_some("is-upward"))} tabindex="-1"
             style={overlay_style(*position, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
             { for entries.map(entry) }
-            <button type="button" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
+            <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
                 { text!("Links, clock, leave \u{2026}") }
             </button>
             <small>{ name }</small>

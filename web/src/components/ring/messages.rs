@@ -17,14 +17,16 @@ use ringside_viewer::pictures::ring::{Arrangement, overlay_style};
 /// The places of the nodes.
 #[derive(PartialEq, Properties)]
 pub(crate) struct FlyingMessagesProps {
-    pub(crate) ring: Rc<Arrangement>,
+    pub(crate) arrangement: Rc<Arrangement>,
     /// Whether time runs. Only in a pause does Tab lead from message to message.
     pub(crate) playing: bool,
 }
 
 /// Each message on its way, with what it carries. A press holds it, and another one lets it go.
 #[component]
-pub(crate) fn FlyingMessages(FlyingMessagesProps { ring, playing }: &FlyingMessagesProps) -> Html {
+pub(crate) fn FlyingMessages(
+    FlyingMessagesProps { arrangement, playing }: &FlyingMessagesProps,
+) -> Html {
     let runtime = use_runtime();
     let messages = use_state(Vec::<ShownMessage>::new);
     use_effect_with((runtime.clone(), messages.setter()), |(runtime, setter)| {
@@ -35,7 +37,7 @@ pub(crate) fn FlyingMessages(FlyingMessagesProps { ring, playing }: &FlyingMessa
     });
     let placed = || {
         messages.iter().filter_map(|shown| {
-            Some((shown, ring.message_path(shown.flight.from, shown.flight.to)?))
+            Some((shown, arrangement.message_path(shown.flight.from, shown.flight.to)?))
         })
     };
     let wires = placed().filter(|(shown, _)| shown.contents.is_some()).map(|(_, way)| way.path());
@@ -87,7 +89,7 @@ fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bo
         "Hold the message from {from} to {to}: {kind}",
         kind = format::kind_name(flight.kind)
     );
-    let toggle: Callback<()> = runtime.on(move |runtime| {
+    let toggle: Callback<()> = runtime.callback(move |runtime| {
         runtime.send(if is_held { Command::Release(id) } else { Command::Hold(id) });
     });
     // By the end of a click it may have moved on, so the pointer acts at once and a click only stands for a key.
@@ -98,7 +100,7 @@ fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bo
                 tabindex={(playing && !is_held).then_some("-1")} onpointerdown={toggle.reform(|_| ())}
                 onclick={move |event| _ = onclick.emit(event)}>{ face }</button>
             if is_held {
-                <button type="button" class="link" onclick={runtime.sends(SelectionMessage::SelectMessage(id))}>{ text!("held \u{2026}") }</button>
+                <button type="button" class="link" onclick={runtime.send_callback(SelectionMessage::SelectMessage(id))}>{ text!("held \u{2026}") }</button>
             }
         </div>
     }

@@ -11,25 +11,29 @@ use super::node_name::{node_name, node_state, suspected_by};
 /// The appearance of a node, apart from the values that it holds. It rarely changes, so the drawing is rarely rendered
 /// again.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct NodeLook {
+pub(super) struct NodeAppearance {
     pub(super) id: NodeId,
     /// Whether the node is down or paused.
     pub(super) is_silent: bool,
     /// Whether the node is selected, or the caption is about it.
     pub(super) is_marked: bool,
     /// A short note on the most notable fact about the node, if there is any.
-    pub(super) word: Option<String>,
+    pub(super) note: Option<String>,
 }
 
 /// Returns the appearance of a node. `side` is the person on the node's side of a partition, if the picture does not
 /// already show that.
-pub(super) fn look(model: &ViewModel, node: &NodeFrame, side: Option<Person>) -> NodeLook {
+pub(super) fn appearance(
+    model: &ViewModel,
+    node: &NodeFrame,
+    side: Option<Person>,
+) -> NodeAppearance {
     let frame = &model.snapshot.frame;
     let behind = model.snapshot.overdue_keys[node.id.index()];
     let shows_keys = matches!(model.snapshot.ring.topic, Topic::Join(_)) && node.up;
-    let word = match (node_state(node), node.hints.first()) {
+    let note = match (node_state(node), node.hints.first()) {
         _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
-        (Some(word), _) => Some(word.to_owned()),
+        (Some(note), _) => Some(note.to_owned()),
         (_, Some((target, held))) => {
             Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
         }
@@ -42,10 +46,10 @@ pub(super) fn look(model: &ViewModel, node: &NodeFrame, side: Option<Person>) ->
     };
     let is_marked =
         model.selection.nodes.contains(&node.id) || model.selection.highlighted.contains(&node.id);
-    NodeLook { id: node.id, is_silent: !node.up || node.paused, is_marked, word }
+    NodeAppearance { id: node.id, is_silent: !node.up || node.paused, is_marked, note }
 }
 
 /// Describes the full state of a node.
-pub(super) fn name(snapshot: &Snapshot, node: &NodeFrame) -> String {
+pub(super) fn describe_node(snapshot: &Snapshot, node: &NodeFrame) -> String {
     node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()])
 }

@@ -18,14 +18,14 @@ use super::client::seat_of;
 use super::drawing::{RingDrawing, path, view_box};
 use super::menu::NodeMenu;
 use super::messages::FlyingMessages;
-use super::node_look::{look, name};
+use super::node_look::{appearance, describe_node};
 use crate::runtime::{Runtime, use_runtime};
 use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, overlay_style, svg_point};
 
 /// The minimum length of a dragged line that partitions the ring, in picture units. Shorter drags count as accidents.
-const CUT_MIN: f64 = 120.0;
+const MIN_PARTITION_LINE_LENGTH: f64 = 120.0;
 /// The maximum number of clogged links that are named individually.
-const LISTED_CLOGS: usize = 4;
+const MAX_LISTED_CLOGS: usize = 4;
 
 /// Renders the Ring view, which shows the selected key's replicas.
 pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -33,75 +33,82 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let frame = &snapshot.frame;
     let sides = &snapshot.sides;
     let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
-    let ring = Rc::new(Arrangement::new(Plan {
+    let arrangement = Rc::new(Arrangement::new(Plan {
         grouped_nodes: &snapshot.grouped_nodes,
         holders: &holders,
         is_partitioned: !sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     }));
     // If no straight line separates the sides of a partition, each node is labelled with the person on its side.
-    let unclear_side = |node: &NodeFrame| {
+    let side_to_label = |node: &NodeFrame| {
         let side = sides.iter().position(|side| side.contains(&node.id))?;
-        Person::PLAYED.get(side).copied().filter(|_| !ring.has_straight_boundary())
+        Person::PLAYED.get(side).copied().filter(|_| !arrangement.has_straight_boundary())
     };
     let nodes: Vec<_> =
-        frame.nodes.iter().map(|node| look(model, node, unclear_side(node))).collect();
-    let mut sides: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
-    sort_by(&mut sides, Ord::cmp);
-    let cut = (!sides.is_empty())
-        .then(|| text!("It is partitioned: {sides}.", sides = sides.join(" | ")));
-    let links: Vec<_> =
-        frame.cuts.iter().filter(|_| cut.is_none()).chain(&frame.clogs).copied().collect();
-    let link_labels = link_labels(frame, &snapshot.members, cut.is_some());
+        frame.nodes.iter().map(|node| appearance(model, node, side_to_label(node))).collect();
+    let mut side_names: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
+    sort_by(&mut side_names, Ord::cmp);
+    let partition_text = (!side_names.is_empty())
+        .then(|| text!("It is partitioned: {sides}.", sides = side_names.join(" | ")));
+    let links: Vec<_> = frame
+        .cuts
+        .iter()
+        .filter(|_| partition_text.is_none())
+        .chain(&frame.clogs)
+        .copied()
+        .collect();
+    let link_labels = link_labels(frame, &snapshot.members, partition_text.is_some());
     let key_name = if snapshot.has_several_keys {
         frame.key.as_ref().map(|key| key.key.clone())
     } else {
         None
     };
-    let is_watched = matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
+    let is_read_only = matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
     let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
-    let asked = answer.map(|answer| (answer.request, ring.seats[seat_of(&ring, answer)]));
+    let explainable_answer =
+        answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
     let menu = model
         .selection
         .node_menu
-        .and_then(|id| Some((frame.nodes.get(id.index())?, ring.spot(id)?.centre)));
-    let invites = model.embedding.is_none() && model.story.is_none() && model.lesson.is_none();
+        .and_then(|id| Some((frame.nodes.get(id.index())?, arrangement.spot(id)?.centre)));
+    let may_show_hint =
+        model.embedding.is_none() && model.story.is_none() && model.lesson.is_none();
     html! {
         <section class="ring" aria-label={text!("The ring")}>
-            if !is_watched {
-                <Ground ring={ring.clone()} />
+            if !is_read_only {
+                <Background arrangement={arrangement.clone()} />
             }
-            if invites && frame.cuts.is_empty() && link_labels.is_empty() {
+            if may_show_hint && frame.cuts.is_empty() && link_labels.is_empty() {
                 <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
             <div class="ring-box">
-                <RingDrawing arrangement={ring.clone()} ring={snapshot.ring.clone()} {nodes} {cut} {links} {link_labels}
+                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} {links} {link_labels}
                     {key_name} person={model.form.person} />
-                <div>{ for frame.nodes.iter().filter_map(|node| handle(runtime, model, &ring, node, is_watched)) }</div>
-                if let Some((request, seat)) = asked {
+                <div>{ for frame.nodes.iter().filter_map(|node| node_button(runtime, model, &arrangement, node, is_read_only)) }</div>
+                if let Some((request, seat)) = explainable_answer {
                     <button type="button" class="over handle" style={overlay_style(seat.centre, seat.radius)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
-                        onclick={runtime.sends(Message::Explain(request))} />
+                        onclick={runtime.send_callback(Message::Explain(request))} />
                 }
-                <FlyingMessages ring={ring.clone()} playing={model.playing} />
+                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} />
             </div>
             if let Some((node, position)) = menu {
-                <NodeMenu node={node.clone()} name={name(snapshot, node)} {position} form={model.form.clone()} />
+                <NodeMenu node={node.clone()} name={describe_node(snapshot, node)} {position} form={model.form.clone()} />
             }
         </section>
     }
 }
 
 /// Returns labels for the cut and clogged links. Cut links are left out during a partition, which the ring already shows.
-fn link_labels(frame: &Frame, members: &[NodeId], in_pieces: bool) -> Vec<String> {
-    let cuts = Cuts::new(members, &frame.cuts).describe().filter(|_| !in_pieces);
-    let clogs = (!frame.clogs.is_empty()).then(|| clogged(&frame.clogs));
+fn link_labels(frame: &Frame, members: &[NodeId], is_partitioned: bool) -> Vec<String> {
+    let cuts = Cuts::new(members, &frame.cuts).describe().filter(|_| !is_partitioned);
+    let clogs = (!frame.clogs.is_empty()).then(|| describe_clogs(&frame.clogs));
     cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clogs).collect()
 }
 
 /// Names the clogged links, or counts them if they are many.
-fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
-    if clogs.len() > LISTED_CLOGS {
+fn describe_clogs(clogs: &[(NodeId, NodeId)]) -> String {
+    if clogs.len() > MAX_LISTED_CLOGS {
         return text!("clogged: {number} links", number = clogs.len());
     }
     let links: Vec<String> =
@@ -111,17 +118,17 @@ fn clogged(clogs: &[(NodeId, NodeId)]) -> String {
 
 /// Renders the button over a node. A click opens the node's menu. If Shift is held or the Faults panel is open, the
 /// click selects the node instead.
-fn handle(
+fn node_button(
     runtime: &Runtime,
     model: &ViewModel,
-    ring: &Arrangement,
+    arrangement: &Arrangement,
     node: &NodeFrame,
     disabled: bool,
 ) -> Option<Html> {
-    let (spot, id) = (ring.spot(node.id)?, node.id);
-    let (runtime, selects) = (runtime.clone(), model.layout.panel == Some(SidePanel::Faults));
+    let (spot, id) = (arrangement.spot(node.id)?, node.id);
+    let (runtime, click_selects) = (runtime.clone(), model.layout.panel == Some(SidePanel::Faults));
     let onclick = move |event: MouseEvent| {
-        if selects || event.shift_key() {
+        if click_selects || event.shift_key() {
             runtime.send(SelectionMessage::ToggleNode(id));
             runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Faults)));
         } else {
@@ -130,37 +137,40 @@ fn handle(
     };
     Some(html! {
         <button key={id.0} type="button" class="over handle" style={overlay_style(spot.centre, spot.radius)} {disabled} {onclick}
-            aria-label={name(&model.snapshot, node)} aria-pressed={model.selection.nodes.contains(&id).to_string()} />
+            aria-label={describe_node(&model.snapshot, node)} aria-pressed={model.selection.nodes.contains(&id).to_string()} />
     })
 }
 
 #[derive(PartialEq, Properties)]
 struct BackgroundProps {
-    ring: Rc<Arrangement>,
+    arrangement: Rc<Arrangement>,
 }
 
 /// The background of the picture. Dragging a line across it partitions the network, and clicking it closes a node's menu.
 #[component]
-fn Ground(BackgroundProps { ring }: &BackgroundProps) -> Html {
+fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     let runtime = use_runtime();
     let line = use_state(|| None::<(Point, Point)>);
     let on_pointer = {
-        let (line, ring) = (line.clone(), ring.clone());
+        let (line, arrangement) = (line.clone(), arrangement.clone());
         Callback::from(move |event: PointerEvent| {
-            let Some(ground) = event.target_dyn_into::<Element>() else { return };
-            let here = || pointer_position(&ground, &event);
+            let Some(background) = event.target_dyn_into::<Element>() else { return };
+            let pointer = || pointer_position(&background, &event);
             match (event.type_().as_str(), *line) {
                 ("pointerdown", _) if event.button() == 0 => {
-                    let _ = ground.set_pointer_capture(event.pointer_id());
+                    let _ = background.set_pointer_capture(event.pointer_id());
                     runtime.send(SelectionMessage::ClearNodes);
-                    line.set(Some((here(), here())));
+                    line.set(Some((pointer(), pointer())));
                 }
-                ("pointermove", Some((from, _))) => line.set(Some((from, here()))),
-                (end, Some((from, _))) => {
+                ("pointermove", Some((from, _))) => line.set(Some((from, pointer()))),
+                (event_type, Some((from, _))) => {
                     line.set(None);
-                    let side = ring.smaller_side(from, here());
-                    if end == "pointerup" && from.distance(here()) >= CUT_MIN && !side.is_empty() {
-                        runtime.send(Message::DrawPartition(side, [from, here()]));
+                    let side = arrangement.smaller_side(from, pointer());
+                    if event_type == "pointerup"
+                        && from.distance(pointer()) >= MIN_PARTITION_LINE_LENGTH
+                        && !side.is_empty()
+                    {
+                        runtime.send(Message::DrawPartition(side, [from, pointer()]));
                     }
                 }
                 (_, None) => {}
@@ -178,12 +188,12 @@ fn Ground(BackgroundProps { ring }: &BackgroundProps) -> Html {
 }
 
 /// Returns the position of the pointer in picture units.
-fn pointer_position(ground: &Element, event: &PointerEvent) -> Point {
-    let edge = ground.get_bounding_client_rect();
+fn pointer_position(background: &Element, event: &PointerEvent) -> Point {
+    let bounds = background.get_bounding_client_rect();
     // The background fills the pane, and the picture is centred in it.
-    let unit = (edge.width() / WIDTH).min(edge.height() / HEIGHT);
+    let pixels_per_unit = (bounds.width() / WIDTH).min(bounds.height() / HEIGHT);
     Point {
-        x: (f64::from(event.client_x()) - edge.left() - edge.width() / 2.0) / unit,
-        y: (f64::from(event.client_y()) - edge.top() - edge.height() / 2.0) / unit,
+        x: (f64::from(event.client_x()) - bounds.left() - bounds.width() / 2.0) / pixels_per_unit,
+        y: (f64::from(event.client_y()) - bounds.top() - bounds.height() / 2.0) / pixels_per_unit,
     }
 }

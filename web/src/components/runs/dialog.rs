@@ -28,7 +28,7 @@ pub(crate) fn RunsDialog() -> Html {
     let oninput = search.setter().to_callback().reform(|event: InputEvent| {
         event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase()
     });
-    let on_find = runtime.on(|runtime| {
+    let on_find = runtime.callback(|runtime| {
         runtime.send(LayoutMessage::ShowDialog(None));
         runtime.send(FindMessage::Open(None));
     });
@@ -45,7 +45,7 @@ pub(crate) fn RunsDialog() -> Html {
     let is_empty = !sections.iter().flat_map(|section| &section.1).any(|card| card.has(&search));
     let shown = dialog.clone();
     html! {
-        <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={runtime.sends(LayoutMessage::ShowDialog(None))}>
+        <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={runtime.send_callback(LayoutMessage::ShowDialog(None))}>
             <div class="dialog-header">
                 <h2 id="runs-heading" class="visually-hidden">{ text!("Runs") }</h2>
                 <input type="text" role="searchbox" autofocus=true aria-label={text!("Search lessons and runs")} {oninput}

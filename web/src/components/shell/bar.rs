@@ -20,12 +20,12 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <header class="bar">
             <h1 aria-label="Ringside">
-                <button type="button" title={text!("Play the first run again")} onclick={runtime.sends(RunMessage::OpenFirstVisit)}>
+                <button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::OpenFirstVisit)}>
                     { "Ringside" }
                 </button>
             </h1>
             <button type="button" id={TITLE} class="bar-title" title={SidePanel::Run.title()}
-                onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
+                onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
                 { translated(&model.scenario.title) }
             </button>
             if let Some(story) = model.story.as_ref().filter(|_| model.lesson.is_none()) {
@@ -36,7 +36,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                         { text!("{part} of {cases}", part = shown + 1, cases = story.steps()) }
                     }
                     <button type="button" class="icon-button" aria-label={text!("Close the story")}
-                        title={text!("Close the story")} onclick={runtime.on(close_story)}>
+                        title={text!("Close the story")} onclick={runtime.callback(close_story)}>
                         { icon(Picture::Close) }
                     </button>
                 </span>
@@ -45,12 +45,12 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             if !model.is_lesson_shown() {
                 { undo_and_reset(runtime, model.can_undo) }
             }
-            <button type="button" aria-haspopup="dialog" onclick={runtime.sends(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
+            <button type="button" aria-haspopup="dialog" onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>
-            <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.sends(RunMessage::CopyLink)}>{ text!("Share") }</button>
+            <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Share") }</button>
             <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}
-                onclick={runtime.sends(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
+                onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
             { main_menu(runtime, model) }
         </header>
@@ -61,11 +61,11 @@ fn undo_and_reset(runtime: &Runtime, can_undo: bool) -> Html {
     html! {
         <>
             <button type="button" class="bar-action" disabled={!can_undo} title={text!("Undo (Ctrl+Z)")}
-                aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.sends(Message::Undo)}>
+                aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.send_callback(Message::Undo)}>
                 { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
             </button>
             <button type="button" class="bar-action" title={text!("Restart this run")}
-                aria-label={text!("Reset")} onclick={runtime.sends(RunMessage::Reset)}>
+                aria-label={text!("Reset")} onclick={runtime.send_callback(RunMessage::Reset)}>
                 { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
             </button>
         </>

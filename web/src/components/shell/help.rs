@@ -31,9 +31,10 @@ const LICENCES: &str = "licences.txt";
 pub(crate) fn Help(props: &HelpProps) -> Html {
     let runtime = use_runtime();
     let dialog = use_modal(props.is_open);
-    let on_close = runtime.sends::<()>(LayoutMessage::ShowDialog(None));
+    let on_close = runtime.send_callback::<()>(LayoutMessage::ShowDialog(None));
     let KeySettings { on, remote } = props.keys;
-    let set = |shortcuts: KeySettings| runtime.sends(LayoutMessage::SetKeySettings(shortcuts));
+    let set =
+        |shortcuts: KeySettings| runtime.send_callback(LayoutMessage::SetKeySettings(shortcuts));
     html! {
             <dialog ref={dialog} id="help" class="help" oncancel={on_close.reform(|event: Event| event.prevent_default())}
              aria-labelledby="help-heading">
@@ -87,8 +88,12 @@ fn group(group: Group, on: bool) -> Html {
 }
 
 fn row_of(row: &Row, on: bool) -> Html {
-    let off = row.is_single() && !on;
-    line(row.shown.iter().map(|key| (*key).to_owned()).collect(), row.does.text().to_owned(), off)
+    let off = row.is_single_key() && !on;
+    line(
+        row.key_labels.iter().map(|key| (*key).to_owned()).collect(),
+        row.description.text().to_owned(),
+        off,
+    )
 }
 
 fn view_row(view: ViewKind, on: bool) -> Html {

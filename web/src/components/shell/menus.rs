@@ -36,10 +36,14 @@ pub(super) fn more(runtime: &Runtime) -> Html {
         Workload,
     };
     let view_entry = |view: &ViewKind| {
-        entry(MORE_MENU, view.title(), runtime.sends(LayoutMessage::ShowView(*view)))
+        entry(MORE_MENU, view.title(), runtime.send_callback(LayoutMessage::ShowView(*view)))
     };
     let panel = |panel: SidePanel| {
-        entry(MORE_MENU, panel.title(), runtime.sends(LayoutMessage::ShowPanel(Some(panel))))
+        entry(
+            MORE_MENU,
+            panel.title(),
+            runtime.send_callback(LayoutMessage::ShowPanel(Some(panel))),
+        )
     };
     let entries = html! {
         <>
@@ -59,7 +63,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
 
 /// Renders the menu of the bar.
 pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
-    let entry = |label, message: Message| entry(MAIN_MENU, label, runtime.sends(message));
+    let entry = |label, message: Message| entry(MAIN_MENU, label, runtime.send_callback(message));
     let theme = model.layout.theme.other();
     let theme_label =
         if theme == Theme::Dark { text!("Dark colours") } else { text!("Light colours") };
@@ -69,11 +73,11 @@ pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
             { entry(text!("Second window"), WindowMessage::Open.into()) }
             if offline::is_possible() {
-                { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.on(keep_offline)) }
+                { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.callback(keep_offline)) }
             }
             { entry(theme_label, LayoutMessage::SetTheme(theme).into()) }
             { for languages.map(|language| html! {
-                <button type="button" lang={language.tag()} onclick={runtime.sends(UrlMessage::SetLanguage(language))}>
+                <button type="button" lang={language.tag()} onclick={runtime.send_callback(UrlMessage::SetLanguage(language))}>
                     { language.own_name() }
                 </button>
             }) }

@@ -45,10 +45,10 @@ fn shown(runtime: &Runtime, notice: &Notice) -> Html {
         <p {class}>
             <span>{ &notice.text }</span>
             if notice.can_undo {
-                <button type="button" onclick={runtime.sends(Message::Undo)}>{ text!("Undo") }</button>
+                <button type="button" onclick={runtime.send_callback(Message::Undo)}>{ text!("Undo") }</button>
             }
             <button type="button" class="icon-button" aria-label={text!("Dismiss")}
-                onclick={runtime.sends(Message::DismissNotice)}>
+                onclick={runtime.send_callback(Message::DismissNotice)}>
                 { icon(Picture::Close) }
             </button>
         </p>

@@ -115,7 +115,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     let offer = |(offer, index): (&Offer, u8)| {
         let is_main = index == 0 && !matches!(offer, Offer::SkipAhead | Offer::SkipToSuspicion);
         html! {
-            <button type="button" class={if is_main { "primary" } else { "link" }} onclick={runtime.sends(*offer)}>
+            <button type="button" class={if is_main { "primary" } else { "link" }} onclick={runtime.send_callback(*offer)}>
                 { offer.label() }
             </button>
         }
@@ -134,19 +134,19 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
                 <span>{ text!("What if one more replica had to answer?") }</span>
             } else if let Some(jump) = jump {
                 <span role="status">{ &jump.destination }</span>
-                <button type="button" class="link" onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
+                <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
                     { text!("What changed?") }
                 </button>
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
             if let Some(tour) = model.tour {
                 if tour.has_user_deviated {
-                    <button type="button" class="link" onclick={runtime.sends(Offer::TourPart(tour.part))}>
+                    <button type="button" class="link" onclick={runtime.send_callback(Offer::TourPart(tour.part))}>
                         { text!("Back to the tour") }
                     </button>
                 }
                 <button type="button" class="icon-button" aria-label={text!("Leave the tour")}
-                    title={text!("Leave the tour")} onclick={runtime.sends(Message::CloseTour)}>
+                    title={text!("Leave the tour")} onclick={runtime.send_callback(Message::CloseTour)}>
                     { icon(Picture::Close) }
                 </button>
             }

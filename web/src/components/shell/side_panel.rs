@@ -18,7 +18,7 @@ pub(crate) struct PanelFrameProps {
 /// A card that scrolls. It takes the focus when it opens, and its cross or Escape closes it.
 #[component]
 pub(crate) fn PanelFrame(PanelFrameProps { panel, children }: &PanelFrameProps) -> Html {
-    let close = use_runtime().sends(LayoutMessage::ShowPanel(None));
+    let close = use_runtime().send_callback(LayoutMessage::ShowPanel(None));
     let (frame, onkeydown) = use_focus_inside(*panel as u64, close.clone());
     html! {
         <div ref={frame} class="card side-panel" role="group" aria-label={panel.title()} tabindex="-1" {onkeydown}>

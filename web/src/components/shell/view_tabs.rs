@@ -44,7 +44,7 @@ pub(crate) fn ViewTabs(props: &ViewTabsProps) -> Html {
         |(view, index): &(ViewKind, usize)| *index < ViewKind::TAB_COUNT || *view == shown;
     let tab = |view: ViewKind| {
         let chosen = view == shown;
-        let on_click = runtime.sends(LayoutMessage::ShowView(view));
+        let on_click = runtime.send_callback(LayoutMessage::ShowView(view));
         html! {
             <button key={view.name()} type="button" role="tab" id={view.tab_id()}
                 title={format!("{} ({})", view.tooltip(), view.shortcut_key())}
@@ -90,7 +90,7 @@ fn switch_by_key(
 ) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let view = match keys::within(KeyScope::Tabs, &event.key()) {
+        let view = match keys::navigation_in(KeyScope::Tabs, &event.key()) {
             Some(Navigation::Previous) => shown.neighbour(false),
             Some(Navigation::Next) => shown.neighbour(true),
             Some(Navigation::First) => ViewKind::Ring,

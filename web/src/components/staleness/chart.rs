@@ -27,47 +27,47 @@ pub(crate) struct ChartProps {
     /// The plot that is painted.
     pub(crate) plot: Rc<Plot>,
     /// The same numbers as a table.
-    pub(crate) contents: Rc<Table>,
+    pub(crate) table_data: Rc<Table>,
     /// A sentence below the chart.
     pub(crate) caption: AttrValue,
     /// The description of the picture for screen readers.
     pub(crate) summary: AttrValue,
     /// The sentence that is shown instead of an empty plot.
-    pub(crate) empty: AttrValue,
+    pub(crate) empty_text: AttrValue,
     /// The colour theme.
     pub(crate) theme: Theme,
     /// The chart's position in the painting order. Charts are painted one after the other.
     #[prop_or_default]
     pub(crate) paint_index: u32,
     /// Whether the table is shown instead of the picture.
-    pub(crate) table: bool,
+    pub(crate) shows_table: bool,
     /// Called to switch between the picture and the table.
-    pub(crate) on_table: Callback<()>,
+    pub(crate) on_toggle_table: Callback<()>,
     /// The content below the picture.
     #[prop_or_default]
     pub(crate) children: Html,
 }
 
 /// The delay between painting one chart and the next, which spreads the work over several animation frames.
-const APART_MS: u32 = 24;
+const PAINT_STAGGER_MS: u32 = 24;
 
 /// The maximum number of table rows while the run is playing. More would be slow to render and too many to read.
-const ROWS_WHILE_PLAYING: usize = 40;
+const MAX_ROWS_WHILE_PLAYING: usize = 40;
 
 /// Returns the maximum number of rows in a chart's table.
 pub(crate) const fn max_rows(playing: bool) -> usize {
-    if playing { ROWS_WHILE_PLAYING } else { usize::MAX }
+    if playing { MAX_ROWS_WHILE_PLAYING } else { usize::MAX }
 }
 
 /// A figure with a title, a picture or a table, and a caption.
 #[component]
 pub(crate) fn Chart(props: &ChartProps) -> Html {
-    let ChartProps { id, title, plot, contents, caption, table, .. } = props;
-    let heading = format!("{id}-title");
+    let ChartProps { id, title, plot, table_data, caption, shows_table, .. } = props;
+    let heading_id = format!("{id}-title");
     let body = if plot.is_empty() {
-        html! { <p class="empty chart-empty">{ &props.empty }</p> }
-    } else if *table {
-        table_of(title, contents)
+        html! { <p class="empty chart-empty">{ &props.empty_text }</p> }
+    } else if *shows_table {
+        data_table(title, table_data)
     } else {
         html! {
             <ChartCanvas plot={plot.clone()} theme={props.theme} paint_index={props.paint_index}
@@ -75,12 +75,12 @@ pub(crate) fn Chart(props: &ChartProps) -> Html {
         }
     };
     html! {
-        <figure class="chart" aria-labelledby={heading.clone()}>
+        <figure class="chart" aria-labelledby={heading_id.clone()}>
             <header class="chart-head">
-                <h3 id={heading}>{ label_text(title, props.term) }</h3>
+                <h3 id={heading_id}>{ label_text(title, props.term) }</h3>
                 if !plot.is_empty() {
                     <button type="button" class="quiet" aria-label={text!("Table of {title}")}
-                        aria-pressed={table.to_string()} onclick={props.on_table.reform(|_| ())}>
+                        aria-pressed={shows_table.to_string()} onclick={props.on_toggle_table.reform(|_| ())}>
                         { text!("Table") }
                     </button>
                 }
@@ -92,7 +92,7 @@ pub(crate) fn Chart(props: &ChartProps) -> Html {
     }
 }
 
-pub(super) fn table_of(title: &str, contents: &Table) -> Html {
+pub(super) fn data_table(title: &str, table_data: &Table) -> Html {
     let row = |row: &Vec<String>| {
         let mut cells = row.iter();
         let head = cells.next();
@@ -108,13 +108,13 @@ pub(super) fn table_of(title: &str, contents: &Table) -> Html {
             <table>
                 <caption class="visually-hidden">{ title }</caption>
                 <thead>
-                    <tr>{ for contents.headers.iter().map(|head| html! { <th scope="col">{ head }</th> }) }</tr>
+                    <tr>{ for table_data.headers.iter().map(|head| html! { <th scope="col">{ head }</th> }) }</tr>
                 </thead>
-                <tbody>{ for contents.rows.iter().map(row) }</tbody>
+                <tbody>{ for table_data.rows.iter().map(row) }</tbody>
             </table>
-            if contents.left_out > 0 {
+            if table_data.left_out > 0 {
                 <p class="empty">
-                    { text!("and {rows} earlier rows; pause to list them all.", rows = contents.left_out) }
+                    { text!("and {rows} earlier rows; pause to list them all.", rows = table_data.left_out) }
                 </p>
             }
         </div>
@@ -140,15 +140,15 @@ pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let dependencies =
         (canvas.clone(), props.plot.clone(), props.theme, props.paint_index, visibility);
     use_effect_with(dependencies, |(canvas, plot, _, paint_index, visibility)| {
-        let painting = visibility.in_view.then(|| {
+        let paint_timer = visibility.in_view.then(|| {
             let (canvas, plot) = (canvas.clone(), plot.clone());
-            Timeout::new(paint_index * APART_MS, move || {
+            Timeout::new(paint_index * PAINT_STAGGER_MS, move || {
                 if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
                     paint(&canvas, &plot);
                 }
             })
         });
-        move || drop(painting)
+        move || drop(paint_timer)
     });
     html! { <canvas ref={canvas} role="img" aria-label={&props.summary} /> }
 }

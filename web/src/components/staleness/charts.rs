@@ -7,7 +7,7 @@ use ringside_viewer::state::theme::Theme;
 use yew::prelude::*;
 
 use super::chart::{Chart, max_rows};
-use crate::graphics::charts::{CHARTS, ChartData, OverTime, Table, closed};
+use crate::graphics::charts::{CHARTS, ChartData, Table, TimeChart, closed_windows};
 
 /// The props of `Charts`.
 #[derive(PartialEq, Properties)]
@@ -26,24 +26,24 @@ pub(super) fn Charts(props: &ChartsProps) -> Html {
     let tables = use_state(|| 0_u32);
     let Some(close) = &props.readings.details else { return Html::default() };
     let source = ChartData {
-        windows: closed(&close.windows),
+        windows: closed_windows(&close.windows),
         slo_status: &close.slo_status,
         measured: &close.measured,
     };
     let rows = max_rows(props.playing);
-    let chart = |(index, chart): (usize, &OverTime)| {
+    let chart = |(index, chart): (usize, &TimeChart)| {
         let plot = Rc::new((chart.plot)(&source));
         let bit = 1 << index;
         let shown = *tables & bit != 0;
         let contents = if shown { plot.table(rows) } else { Table::default() };
-        let on_table = {
+        let on_toggle_table = {
             let tables = tables.clone();
             Callback::from(move |()| tables.set(*tables ^ bit))
         };
         html! {
             <Chart key={chart.id} id={chart.id} title={chart.title.text()} summary={plot.summary()} {plot}
-                contents={Rc::new(contents)} caption={(chart.sentence)(&source)} empty={chart.empty.text()}
-                theme={props.theme} paint_index={index as u32 + 1} table={shown} {on_table} />
+                table_data={Rc::new(contents)} caption={(chart.sentence)(&source)} empty_text={chart.empty_text.text()}
+                theme={props.theme} paint_index={index as u32 + 1} shows_table={shown} {on_toggle_table} />
         }
     };
     html! { <div class="charts">{ for CHARTS.iter().enumerate().map(chart) }</div> }

@@ -10,9 +10,9 @@ use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::caveats::Caveats;
-use super::chart::{ChartCanvas, table_of};
+use super::chart::{ChartCanvas, data_table};
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{DetentSlider, READ_OUT, label_text};
+use crate::components::widgets::{DetentSlider, TIME_AFTER_WRITE, label_text};
 use crate::graphics::charts::Freshness;
 use crate::runtime::use_runtime;
 
@@ -43,7 +43,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
     };
     html! {
         <figure class="curve" aria-label={text!("After a write")}>
-            <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.sentence(0.0)} />
+            <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.describe_at(0.0)} />
             <figcaption>
                 <span data-term={Term::Prediction.name()}>{ line }</span>
                 <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>
@@ -88,10 +88,10 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
                     { exceptions.iter().map(Exception::describe).collect::<Vec<_>>().join(" ") }
                 </p>
             }
-            <p class="curve-sentence">{ freshness.sentence(*read_out_ms) }</p>
+            <p class="curve-sentence">{ freshness.describe_at(*read_out_ms) }</p>
             if !freshness.is_empty() {
-                <DetentSlider label={text!("Show the values at")} scale={&READ_OUT} value={*read_out_ms} {on_set} />
-                { table_of(title, &freshness.table()) }
+                <DetentSlider label={text!("Show the values at")} scale={&TIME_AFTER_WRITE} value={*read_out_ms} {on_set} />
+                { data_table(title, &freshness.table()) }
             }
             { facts(&freshness) }
             <Caveats model_parameters={details.model_parameters.as_ref().ok().map(|parameters| Rc::new(parameters.clone()))}
@@ -117,7 +117,7 @@ fn facts(freshness: &Freshness<'_>) -> Html {
                 { fact(text!("trials").to_owned(), format::thousands(u64::from(forecast.trials))) }
             }
             { fact(text!("reads after a write").to_owned(), format::thousands(reads)) }
-            if let Some(apart) = freshness.apart() {
+            if let Some(apart) = freshness.rms_error() {
                 { fact(text!("error (RMSE)").to_owned(), text!("{error:.2} points", error = apart * 100.0)) }
             }
         </dl>

@@ -35,23 +35,25 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
         runtime.send(TimeMessage::ToMark(breach.into()));
         back_to_ring(runtime);
     });
-    let empty = |text: &'static str| html! { <p class="empty">{ text }</p> };
+    let placeholder = |text: &'static str| html! { <p class="empty">{ text }</p> };
     let (key, body) = match &props.verdict {
-        KeyVerdict::NoKey => (None, empty(text!("Type a key to check its history."))),
-        KeyVerdict::Checking(key) => (Some(key), empty(text!("Checking its history\u{2026}"))),
+        KeyVerdict::NoKey => (None, placeholder(text!("Type a key to check its history."))),
+        KeyVerdict::Checking(key) => {
+            (Some(key), placeholder(text!("Checking its history\u{2026}")))
+        }
         KeyVerdict::Unused(key) => {
             let text = text!(
                 "No operations on this key yet: click Write or Read, or select a workload key (k0, \
                  k1…)."
             );
-            (Some(key), empty(text))
+            (Some(key), placeholder(text))
         }
         KeyVerdict::Now(verdict) | KeyVerdict::UpTo(_, verdict) => {
             let body = html! {
                 <>
-                    { linearizable(verdict, &props.verdict, &on_select, &on_breach) }
+                    { linearizability_result(verdict, &props.verdict, &on_select, &on_breach) }
                     <ul class="sessions" aria-label={text!("Session guarantees")}>
-                        { for verdict.sessions.iter().map(|result| session(result, &on_select)) }
+                        { for verdict.sessions.iter().map(|result| session_result(result, &on_select)) }
                     </ul>
                     if let Some(clients) = verdict.clients {
                         <p class="session-clients">{ clients }</p>
@@ -71,14 +73,14 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
     }
 }
 
-fn linearizable(
+fn linearizability_result(
     verdict: &Verdict,
-    shown: &KeyVerdict,
+    key_verdict: &KeyVerdict,
     on_select: &Callback<RequestId>,
     on_breach: &Callback<Breach>,
 ) -> Html {
-    let mut checked = checked(verdict);
-    if let KeyVerdict::UpTo(at, _) = shown {
+    let mut checked = describe_checked_operations(verdict);
+    if let KeyVerdict::UpTo(at, _) = key_verdict {
         checked = text!("{checked} up to {time}", time = format::seconds(*at));
     }
     let (class, picture, text) = match verdict.linearizable {
@@ -93,7 +95,7 @@ fn linearizable(
         <>
             <p class={classes!("finding", class)}>{ icon(picture) }<span>{ text }</span></p>
             if let Some(frame) = &verdict.witness {
-                { witness(frame, on_select) }
+                { witness_bars(frame, on_select) }
             }
             if let Some(breach) = verdict.broken_by {
                 <p class="breach">
@@ -108,7 +110,7 @@ fn linearizable(
 }
 
 /// Describes how many operations were checked.
-fn checked(verdict: &Verdict) -> String {
+fn describe_checked_operations(verdict: &Verdict) -> String {
     let operations = count!(verdict.operations, "# operation", "# operations");
     if verdict.left_out == 0 {
         return operations;
@@ -117,23 +119,23 @@ fn checked(verdict: &Verdict) -> String {
     text!("{operations} ({later} later ones were not recorded)")
 }
 
-fn session(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
-    let (class, picture, word) = if session.holds {
+fn session_result(session_result: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
+    let (class, picture, status) = if session_result.holds {
         ("is-fine", Picture::Fine, text!("held" in "a guarantee"))
     } else {
         ("is-page", Picture::Page, text!("broken"))
     };
     html! {
-        <li key={session.guarantee}>
+        <li key={session_result.guarantee}>
             <p class={classes!("session", class)}>
-                { icon(picture) }<span>{ translated(session.guarantee) }</span><b>{ word }</b>
+                { icon(picture) }<span>{ translated(session_result.guarantee) }</span><b>{ status }</b>
             </p>
-            if let Some(frame) = &session.witness {
+            if let Some(frame) = &session_result.witness {
                 <details class="session-witness">
                     <summary>
-                        { text!("How {guarantee} was broken", guarantee = translated(session.guarantee)) }
+                        { text!("How {guarantee} was broken", guarantee = translated(session_result.guarantee)) }
                     </summary>
-                    { witness(frame, on_select) }
+                    { witness_bars(frame, on_select) }
                 </details>
             }
         </li>
@@ -142,22 +144,22 @@ fn session(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
 
 /// Renders a witness, which is a set of operations that proves a violation. Each operation is a bar over time, in the
 /// order in which they began, and a sentence explains why they contradict each other.
-fn witness(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
+fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     let begin = frame.operations.iter().map(|operation| operation.invoked).min();
     let ends =
         frame.operations.iter().map(|operation| operation.returned.unwrap_or(operation.invoked));
     let (Some(begin), Some(end)) = (begin, ends.max()) else {
         return html! { <p class="why">{ &frame.why }</p> };
     };
-    let whole = end.since(begin).as_ms().max(1e-3);
-    let part = |ms: f64| (ms / whole).clamp(0.0, 1.0);
+    let total_ms = end.since(begin).as_ms().max(1e-3);
+    let fraction = |ms: f64| (ms / total_ms).clamp(0.0, 1.0);
     let bar = |operation: &WitnessOperation| {
-        let from = part(operation.invoked.since(begin).as_ms());
-        let to = operation.returned.map_or(1.0, |at| part(at.since(begin).as_ms()));
+        let from = fraction(operation.invoked.since(begin).as_ms());
+        let to = operation.returned.map_or(1.0, |at| fraction(at.since(begin).as_ms()));
         let (request, on_select) = (operation.request, on_select.clone());
         let on_click = Callback::from(move |_: MouseEvent| on_select.emit(request));
         let begin = format::log_time(operation.invoked);
-        let lasted = match operation.returned {
+        let interval = match operation.returned {
             Some(at) => text!("{begin} s to {end} s", end = format::log_time(at)),
             None => text!("from {begin} s, never answered"),
         };
@@ -165,7 +167,7 @@ fn witness(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
             <li key={format!("{:?}", operation.request)}>
                 <button type="button" class="witness-operation" title={text!("Show its steps")} onclick={on_click}>
                     <span class="witness-text">{ &operation.description }</span>
-                    <span class="witness-time">{ lasted }</span>
+                    <span class="witness-time">{ interval }</span>
                     <span class={classes!("witness-bar", operation.returned.is_none().then_some("is-open"))}
                         style={format!("--from:{from:.4};--to:{to:.4}")} />
                 </button>

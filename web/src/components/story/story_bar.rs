@@ -13,7 +13,7 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
     let arrow = |forward: bool, name: &'static str, title: &'static str| {
         html! {
             <button type="button" class={classes!("story-arrow", forward.then_some("is-next"))} aria-label={name} {title}
-                disabled={story.neighbour(forward).is_none()} onclick={runtime.sends(if forward { StoryMessage::Next } else { StoryMessage::Previous })}>
+                disabled={story.neighbour(forward).is_none()} onclick={runtime.send_callback(if forward { StoryMessage::Next } else { StoryMessage::Previous })}>
                 { icon(if forward { Picture::Later } else { Picture::Earlier }) }
             </button>
         }
@@ -24,11 +24,11 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
             { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }
             { arrow(true, text!("Next step"), text!("Next step (PgDn)")) }
             if story.phase == Phase::Suspended {
-                <button type="button" class="link" onclick={runtime.sends(StoryMessage::Resume(shown))}>
+                <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Resume(shown))}>
                     { text!("Continue the story") }
                 </button>
             } else if story.phase == Phase::Over {
-                <button type="button" class="link" onclick={runtime.sends(StoryMessage::Tell)}>{ text!("Play again") }</button>
+                <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Tell)}>{ text!("Play again") }</button>
             }
         </>
     }

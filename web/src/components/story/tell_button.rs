@@ -23,7 +23,7 @@ pub(crate) struct TellButtonProps {
 pub(crate) fn TellButton(props: &TellButtonProps) -> Html {
     let runtime = use_runtime();
     let has_story = use_memo(props.scenario.clone(), |scenario| story_of(scenario).is_some());
-    let on_tell = runtime.on(|runtime| {
+    let on_tell = runtime.callback(|runtime| {
         runtime.send(LayoutMessage::ShowPanel(None));
         runtime.send(StoryMessage::Tell);
     });

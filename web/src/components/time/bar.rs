@@ -33,8 +33,8 @@ pub(crate) struct TimeBarProps {
 pub(crate) fn TimeBar(props: &TimeBarProps) -> Html {
     let runtime = use_runtime();
     let TimeBarProps { position, now, seeking, jump } = props;
-    let on_start = runtime.sends(TimeMessage::ToStart);
-    let on_end = runtime.sends(TimeMessage::ToEnd);
+    let on_start = runtime.send_callback(TimeMessage::ToStart);
+    let on_end = runtime.send_callback(TimeMessage::ToEnd);
     let on_dismiss = use_callback(runtime.clone(), |(), runtime| {
         runtime.send(TimeMessage::DismissJump);
     });

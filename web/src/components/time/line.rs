@@ -35,8 +35,8 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <footer class="line">
             <button type="button" class="primary play" aria-label={word} title={word}
-                onclick={runtime.sends(TimeMessage::Play(!model.playing))}>{ icon(picture) }</button>
-            <button type="button" class="line-step" onclick={runtime.sends(TimeMessage::StepForward(stride))}>
+                onclick={runtime.send_callback(TimeMessage::Play(!model.playing))}>{ icon(picture) }</button>
+            <button type="button" class="line-step" onclick={runtime.send_callback(TimeMessage::StepForward(stride))}>
                 { text!("Step") }
             </button>
             <div class="line-track">
@@ -65,7 +65,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
                 { format!("{whole}{}{milli}{micro} s", number(".")) }
             </span>
             if !model.is_lesson_shown() {
-                <button type="button" class="line-measure" onclick={runtime.sends(TimeMessage::Measure)}>
+                <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::Measure)}>
                     { if model.lesson.is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
                 </button>
             }
@@ -93,7 +93,7 @@ fn plans(runtime: &Runtime, frame: &Frame) -> Html {
         text!("Next: {what} at {at}", what = next.description, at = format::seconds(next.at));
     html! {
         <button type="button" class="line-plans" aria-label={name.clone()} title={name}
-            onclick={runtime.sends(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
+            onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
             { for (0..frame.plan_count.min(PLANS_MAX)).map(|_| html! { <i /> }) }
         </button>
     }
@@ -104,7 +104,7 @@ fn other_runs(runtime: &Runtime, position: &TimelinePosition) -> Html {
     let others = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
     let run = |(index, name): (usize, &RunName)| {
         html! {
-            <button type="button" title={name.long()} onclick={runtime.sends(TimeMessage::SwitchBranch(index))}>
+            <button type="button" title={name.long()} onclick={runtime.send_callback(TimeMessage::SwitchBranch(index))}>
                 { name.short() }
             </button>
         }

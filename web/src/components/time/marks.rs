@@ -8,7 +8,7 @@ use ringside_viewer::state::timeline_position::{RunName, Ticks};
 use ringside_viewer::{TimeMessage, format};
 use yew::prelude::*;
 
-use super::ticks::letter;
+use super::ticks::symbol;
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::runtime::use_runtime;
 
@@ -37,7 +37,11 @@ pub(crate) fn MarkJumps(props: &MarkJumpsProps) -> Html {
     let kind = *kind;
     let jump = |forward: bool| {
         let runtime = runtime.clone();
-        runtime.sends(if forward { TimeMessage::ToNextMark } else { TimeMessage::ToPreviousMark })
+        runtime.send_callback(if forward {
+            TimeMessage::ToNextMark
+        } else {
+            TimeMessage::ToPreviousMark
+        })
     };
     let on_kind = use_callback(runtime.clone(), |value: String, runtime| {
         let kind = MarkKind::ALL.into_iter().find(|kind| kind.name() == value);
@@ -73,7 +77,7 @@ pub(crate) fn MarkJumps(props: &MarkJumpsProps) -> Html {
 fn kinds(ticks: &Ticks) -> Vec<Choice> {
     let choice = |kind: MarkKind| {
         let count = format::thousands(ticks.total(Some(kind)));
-        let text = format!("{} {} ({count})", letter(kind), format::capitalised(kind.name()));
+        let text = format!("{} {} ({count})", symbol(kind), format::capitalised(kind.name()));
         Choice::new(kind.name(), text)
     };
     let count = format::thousands(ticks.total(None));

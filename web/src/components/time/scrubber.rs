@@ -37,14 +37,14 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
         runtime.send(TimeMessage::ReleaseScrubber);
     });
     let shown = seeking.and_then(|seeking| seeking.to).unwrap_or(*now);
-    let part = part_of(shown, position.furthest);
+    let elapsed_fraction = part_of(shown, position.furthest);
     // In a run of length zero the thumb stands at the end.
     let most = position.furthest.as_us().max(1);
     let value = if position.furthest == Instant::ZERO { most } else { shown.as_us() };
     let progress = seeking.and_then(|seeking| seeking.progress);
     html! {
-        <div class="scrubber" style={format!("--part:{part:.5}")}>
-            <TickRows ticks={position.ticks.clone()} {part} />
+        <div class="scrubber" style={format!("--part:{elapsed_fraction:.5}")}>
+            <TickRows ticks={position.ticks.clone()} {elapsed_fraction} />
             <input type="range" aria-label={text!("Time")} min="0" max={most.to_string()} step="any"
                 value={value.to_string()} aria-valuetext={spoken(shown, position.furthest)}
                 oninput={on_input} onchange={on_change} />

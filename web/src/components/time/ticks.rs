@@ -17,45 +17,45 @@ pub(crate) struct TickRowsProps {
     /// The marks to draw.
     pub(crate) ticks: Rc<Ticks>,
     /// The current time as a fraction of the timeline, from 0 to 1.
-    pub(crate) part: f64,
+    pub(crate) elapsed_fraction: f64,
 }
 
 /// The height of a row, in SVG units.
-const ROW: f64 = 6.0;
+const ROW_HEIGHT: f64 = 6.0;
 /// Half the height of a shape, in SVG units.
-const HALF: f64 = 2.5;
+const HALF_SHAPE: f64 = 2.5;
 
 /// The height of all rows together, in SVG units. The stylesheet sets the height in pixels, and the units scale with it.
-const HEIGHT: f64 = ROW * 5.0;
+const HEIGHT: f64 = ROW_HEIGHT * 5.0;
 
 /// The minimum distance between two shapes, in SVG units.
-const APART: f64 = 6.0;
+const MIN_SHAPE_DISTANCE: f64 = 6.0;
 
 /// The marks above the scrubber. A mark's kind determines its row and shape, and marks after the current time are paler.
 #[component]
 pub(super) fn TickRows(props: &TickRowsProps) -> Html {
-    let room = use_node_ref();
-    let width = use_width(&room);
+    let container = use_node_ref();
+    let width = use_width(&container);
     let rows = use_memo((props.ticks.clone(), width), |(ticks, width)| {
-        MarkKind::ALL.map(|kind| row(ticks, kind, *width))
+        MarkKind::ALL.map(|kind| row_path(ticks, kind, *width))
     });
-    let now = f64::from(width) * props.part;
+    let now_x = f64::from(width) * props.elapsed_fraction;
     html! {
-        <div ref={room} class="tick-rows">
+        <div ref={container} class="tick-rows">
             <svg viewBox={format!("0 0 {} {HEIGHT}", width.max(1))} role="img"
-                aria-label={described(&props.ticks)}>
+                aria-label={describe_marks(&props.ticks)}>
                 { for MarkKind::ALL.iter().zip(&*rows).map(|(kind, path)| html! {
-                    <path class={class(*kind)} d={path.clone()} />
+                    <path class={css_class(*kind)} d={path.clone()} />
                 }) }
-                <rect class="ticks-ahead" x={format!("{now:.1}")} y="0"
-                    width={format!("{:.1}", (f64::from(width) - now).max(0.0))} height={HEIGHT.to_string()} />
+                <rect class="ticks-ahead" x={format!("{now_x:.1}")} y="0"
+                    width={format!("{:.1}", (f64::from(width) - now_x).max(0.0))} height={HEIGHT.to_string()} />
             </svg>
         </div>
     }
 }
 
 /// Returns the row for a kind of mark. Kinds that rarely occur together share a row.
-const fn row_of(kind: MarkKind) -> u8 {
+const fn row_index(kind: MarkKind) -> u8 {
     match kind {
         MarkKind::Fault => 0,
         MarkKind::StaleRead => 1,
@@ -70,7 +70,7 @@ const fn row_of(kind: MarkKind) -> u8 {
 }
 
 /// Returns the CSS class that sets the colour for a kind of mark.
-const fn class(kind: MarkKind) -> &'static str {
+const fn css_class(kind: MarkKind) -> &'static str {
     match kind {
         MarkKind::Fault => "tick-fault",
         MarkKind::StaleRead => "tick-stale",
@@ -84,7 +84,7 @@ const fn class(kind: MarkKind) -> &'static str {
 }
 
 /// Returns a character that resembles the shape for a kind of mark, for use in text.
-pub(super) const fn letter(kind: MarkKind) -> &'static str {
+pub(super) const fn symbol(kind: MarkKind) -> &'static str {
     match kind {
         MarkKind::Fault => "\u{25b2}",
         MarkKind::StaleRead => "\u{25cf}",
@@ -98,63 +98,69 @@ pub(super) const fn letter(kind: MarkKind) -> &'static str {
 }
 
 /// Returns one SVG path with all marks of a kind.
-fn row(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
+fn row_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     let width = f64::from(width.max(1));
-    let middle = ROW * (f64::from(row_of(kind)) + 0.5);
-    let shapes = ticks.positions(kind, APART / width).into_iter();
+    let middle = ROW_HEIGHT * (f64::from(row_index(kind)) + 0.5);
+    let shapes = ticks.positions(kind, MIN_SHAPE_DISTANCE / width).into_iter();
     let shapes: Vec<String> =
-        shapes.map(|position| shape(kind, position * width, middle)).collect();
+        shapes.map(|position| shape_path(kind, position * width, middle)).collect();
     AttrValue::from(shapes.concat())
 }
 
 /// Returns the SVG path of one mark, centred on a point.
-fn shape(kind: MarkKind, x: f64, y: f64) -> String {
-    let (h, whole) = (HALF, HALF * 2.0);
+fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
+    let (half, size) = (HALF_SHAPE, HALF_SHAPE * 2.0);
     match kind {
-        MarkKind::Fault => format!("M{x:.1} {:.1}l{h} {whole}h-{whole}z", y - h),
+        MarkKind::Fault => format!("M{x:.1} {:.1}l{half} {size}h-{size}z", y - half),
         MarkKind::StaleRead => {
-            format!("M{:.1} {y:.1}a{h} {h} 0 1 1 {whole} 0a{h} {h} 0 1 1-{whole} 0z", x - h)
+            format!(
+                "M{:.1} {y:.1}a{half} {half} 0 1 1 {size} 0a{half} {half} 0 1 1-{size} 0z",
+                x - half
+            )
         }
         MarkKind::BackwardRead | MarkKind::MissedWrite => {
-            format!("M{:.1} {y:.1}l{whole}-{h}v{whole}z", x - h)
+            format!("M{:.1} {y:.1}l{size}-{half}v{size}z", x - half)
         }
-        MarkKind::Conflict => format!("M{x:.1} {:.1}l{h} {h}-{h} {h}-{h}-{h}z", y - h),
+        MarkKind::Conflict => {
+            format!("M{x:.1} {:.1}l{half} {half}-{half} {half}-{half}-{half}z", y - half)
+        }
         MarkKind::LostUpdate | MarkKind::Overwritten => {
-            format!("M{x:.1} {:.1}l-{h}-{whole}h{whole}z", y + h)
+            format!("M{x:.1} {:.1}l-{half}-{size}h{size}z", y + half)
         }
         // This mark is the most important, and occurs at most once for each key, so it can be larger.
-        MarkKind::NotLinearizable => star(x, y - h),
+        MarkKind::NotLinearizable => star_path(x, y - half),
         MarkKind::Failure => {
-            let (left, top) = (x - h + 0.4, y - h + 0.4);
-            let arm = whole - 0.8;
+            let (left, top) = (x - half + 0.4, y - half + 0.4);
+            let arm = size - 0.8;
             format!("M{left:.1} {top:.1}l{arm} {arm}m-{arm} 0l{arm}-{arm}")
         }
-        MarkKind::Alert => format!("M{:.1} {:.1}h{whole}v{whole}h-{whole}z", x - h, y - h),
+        MarkKind::Alert => format!("M{:.1} {:.1}h{size}v{size}h-{size}z", x - half, y - half),
     }
 }
 
 /// Returns the SVG path of a star with five points, twice as large as the other shapes.
-fn star(x: f64, y: f64) -> String {
+fn star_path(x: f64, y: f64) -> String {
     let point = |corner: u32| {
-        let reach = HALF * if corner.is_multiple_of(2) { 2.2 } else { 0.9 };
-        let from_middle = Point::polar(f64::from(corner) / 10.0, reach);
+        let radius = HALF_SHAPE * if corner.is_multiple_of(2) { 2.2 } else { 0.9 };
+        let from_middle = Point::polar(f64::from(corner) / 10.0, radius);
         format!("{:.1} {:.1}", x + from_middle.x, y + from_middle.y)
     };
     format!("M{}z", (0..10).map(point).collect::<Vec<_>>().join("L"))
 }
 
 /// Describes the marks as a count per kind.
-fn described(ticks: &Ticks) -> String {
+fn describe_marks(ticks: &Ticks) -> String {
     let totals = MarkKind::ALL.map(|kind| (kind, ticks.total(Some(kind))));
-    let present = totals.into_iter().filter(|(_, count)| *count > 0);
-    let parts: Vec<String> = present.map(|(kind, number)| counted(kind, number)).collect();
+    let nonzero_totals = totals.into_iter().filter(|(_, count)| *count > 0);
+    let parts: Vec<String> =
+        nonzero_totals.map(|(kind, number)| describe_count(kind, number)).collect();
     if parts.is_empty() {
         return text!("No marks").to_owned();
     }
     text!("Marks: {marks}", marks = parts.join(", "))
 }
 
-fn counted(kind: MarkKind, number: u64) -> String {
+fn describe_count(kind: MarkKind, number: u64) -> String {
     match kind {
         MarkKind::Fault => count!(number, "# fault", "# faults"),
         MarkKind::StaleRead => count!(number, "# stale read", "# stale reads"),
@@ -181,11 +187,11 @@ fn use_width(element: &NodeRef) -> u32 {
         let measure = {
             let element = element.clone();
             move || {
-                let sides = element
+                let size = element
                     .as_ref()
                     .map(|element| (element.client_width(), element.client_height()));
-                let (wide, high) = sides.unwrap_or_default();
-                setter.set((f64::from(wide) * HEIGHT / f64::from(high.max(1))) as u32);
+                let (width_px, height_px) = size.unwrap_or_default();
+                setter.set((f64::from(width_px) * HEIGHT / f64::from(height_px.max(1))) as u32);
             }
         };
         measure();
@@ -208,9 +214,9 @@ mod tests {
         let marks =
             [mark(MarkKind::StaleRead, 1), mark(MarkKind::StaleRead, 9), mark(MarkKind::Fault, 5)];
         let ticks = Ticks::new(marks.iter(), Instant::from_us(10));
-        assert_eq!(described(&ticks), "Marks: 1 fault, 2 stale reads");
-        assert_eq!(described(&Ticks::default()), "No marks");
-        let drawn = MarkKind::ALL.map(|kind| row(&ticks, kind, 600).matches('M').count());
+        assert_eq!(describe_marks(&ticks), "Marks: 1 fault, 2 stale reads");
+        assert_eq!(describe_marks(&Ticks::default()), "No marks");
+        let drawn = MarkKind::ALL.map(|kind| row_path(&ticks, kind, 600).matches('M').count());
         assert_eq!(drawn, [1, 2, 0, 0, 0, 0, 0, 0, 0, 0]);
     }
 }

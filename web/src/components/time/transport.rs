@@ -35,7 +35,7 @@ pub(crate) fn Transport(props: &TransportProps) -> Html {
     let TransportProps { speed, pace, stride, now, .. } = props;
     let stride = *stride;
     let on_step = |forward: bool| {
-        runtime.sends(if forward {
+        runtime.send_callback(if forward {
             TimeMessage::StepForward(stride)
         } else {
             TimeMessage::StepBack(stride)

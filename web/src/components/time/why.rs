@@ -63,7 +63,7 @@ fn cause(runtime: &Runtime, sentence: &ExplanationSentence) -> Html {
         move || runtime.send(SelectionMessage::Highlight(nodes.clone()))
     };
     let (on, off) = (highlight(&sentence.nodes), highlight(&[]));
-    let on_click = runtime.sends(TimeMessage::ToEntry(number, at));
+    let on_click = runtime.send_callback(TimeMessage::ToEntry(number, at));
     html! {
         <button type="button" class="why-sentence" title={text!("Go to {time}", time = format::moment(at))}
             onclick={on_click}
@@ -82,7 +82,7 @@ fn forgotten(runtime: &Runtime, why: &Why, mark: Option<Mark>) -> Html {
         "The journal keeps the latest 20 000 events, and {operation} is older than that.",
         operation = why.asked
     );
-    let on_back = |mark: Mark| runtime.sends(TimeMessage::ExplainAt(mark));
+    let on_back = |mark: Mark| runtime.send_callback(TimeMessage::ExplainAt(mark));
     html! {
         <>
             <p class="why-title">{ reach }</p>

@@ -18,18 +18,18 @@ use super::glossary::{ATTRIBUTE, NOTE, Term};
 use crate::browser::tip::Tip;
 
 /// How long the pointer must rest on a term before its explanation appears.
-const REST_MS: u32 = 450;
+const SHOW_DELAY_MS: u32 = 450;
 /// How long an explanation stays after the pointer leaves the term, so that the pointer can move onto the explanation.
-const LEAVE_MS: u32 = 250;
+const HIDE_DELAY_MS: u32 = 250;
 
 /// The CSS selector for elements that have a term.
-const TERMS: &str = "[data-term]";
+const TERM_SELECTOR: &str = "[data-term]";
 
 /// The CSS selector for controls. A control's term is explained when the control gets the focus.
-const CONTROLS: &str = "button, a, input, select, textarea, label, .stepper";
+const CONTROL_SELECTOR: &str = "button, a, input, select, textarea, label, .stepper";
 
 /// The CSS selector for containers that hold both a control and its term.
-const AROUND_CONTROL: &str = "label, .stepper, .setting, .panel-header";
+const CONTROL_CONTAINER_SELECTOR: &str = "label, .stepper, .setting, .panel-header";
 
 /// The props of `Explainer`.
 #[derive(PartialEq, Properties)]
@@ -41,8 +41,8 @@ pub(crate) struct ExplainerProps {
 /// Shows the explanations, and renders the button that starts keyboard navigation through all terms.
 #[component]
 pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
-    let explainer = use_memo((), |()| Shown::default());
-    explainer.renew(&props.snapshot);
+    let explainer = use_memo((), |()| ExplainerState::default());
+    explainer.refresh(&props.snapshot);
     use_effect_with((), {
         let explainer = explainer.clone();
         move |()| {
@@ -55,7 +55,7 @@ pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
         Callback::from(move |event: MouseEvent| {
             let opener = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
             explainer.opener.replace(opener);
-            explainer.walk(Walk::First);
+            explainer.move_focus(FocusMove::First);
         })
     };
     html! {
@@ -67,7 +67,7 @@ pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
 
 /// A move of the keyboard focus among the terms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Walk {
+enum FocusMove {
     First,
     Previous,
     Next,
@@ -76,33 +76,33 @@ enum Walk {
 
 /// The visible explanation, and the input state that decides when to show or hide an explanation.
 #[derive(Default)]
-struct Shown {
+struct ExplainerState {
     snapshot: RefCell<Option<Rc<Snapshot>>>,
     tip: RefCell<Option<Tip>>,
     /// The timer that shows or hides an explanation.
     timer: RefCell<Option<Timeout>>,
     /// The pointer's position at the last `pointerover` or `pointerdown` event.
-    pointer: Cell<(i32, i32)>,
+    pointer_position: Cell<(i32, i32)>,
     /// Whether the last `pointerdown` event came from a finger.
-    by_touch: Cell<bool>,
+    is_touch_input: Cell<bool>,
     /// Whether the keyboard moved the focus last.
-    by_keys: Cell<bool>,
+    is_keyboard_focus: Cell<bool>,
     /// The term whose explanation the last `pointerdown` event closed. The click that follows must not reopen it.
-    hidden: RefCell<Option<Element>>,
+    dismissed_term: RefCell<Option<Element>>,
     /// The term that has the focus during keyboard navigation.
-    walked: RefCell<Option<HtmlElement>>,
+    focused_term: RefCell<Option<HtmlElement>>,
     /// The button that started keyboard navigation. Escape returns the focus to it.
     opener: RefCell<Option<HtmlElement>>,
 }
 
-impl Shown {
+impl ExplainerState {
     /// Stores the latest snapshot, and updates the visible explanation.
-    fn renew(&self, snapshot: &Rc<Snapshot>) {
+    fn refresh(&self, snapshot: &Rc<Snapshot>) {
         self.snapshot.replace(Some(snapshot.clone()));
         let mut tip = self.tip.borrow_mut();
-        if let Some(shown) = tip.as_mut().filter(|tip| tip.is_about_something()) {
-            if let Some(texts) = self.texts(&shown.about) {
-                shown.update(texts);
+        if let Some(tip) = tip.as_mut().filter(|tip| tip.is_anchor_connected()) {
+            if let Some(texts) = self.tip_texts(&tip.about) {
+                tip.update(texts);
             }
         } else {
             tip.take();
@@ -110,19 +110,22 @@ impl Shown {
     }
 
     /// Returns the name, the meaning and the current notes for an element's term, or `None` if the element has no term.
-    fn texts(&self, about: &Element) -> Option<[String; 3]> {
-        let term = Term::find(&about.get_attribute(ATTRIBUTE)?)?;
+    fn tip_texts(&self, term_element: &Element) -> Option<[String; 3]> {
+        let term = Term::find(&term_element.get_attribute(ATTRIBUTE)?)?;
         let snapshot = self.snapshot.borrow().clone()?;
         let explanation = term.explain(&snapshot.frame);
-        let now: Vec<String> =
-            about.get_attribute(NOTE).into_iter().chain(explanation.now).collect();
-        Some([explanation.name.to_owned(), explanation.meaning.clone(), now.join(" ")])
+        let notes: Vec<String> = term_element
+            .get_attribute(NOTE)
+            .into_iter()
+            .chain(explanation.current_settings)
+            .collect();
+        Some([explanation.name.to_owned(), explanation.meaning.clone(), notes.join(" ")])
     }
 
-    fn show(&self, about: Element, focused: Option<Element>) {
+    fn show(&self, term_element: Element, focused: Option<Element>) {
         self.hide();
-        if let Some(texts) = self.texts(&about) {
-            self.tip.replace(Tip::show(about, texts, focused));
+        if let Some(texts) = self.tip_texts(&term_element) {
+            self.tip.replace(Tip::show(term_element, texts, focused));
         }
     }
 
@@ -136,17 +139,17 @@ impl Shown {
         let document = gloo::utils::document();
         let options =
             EventListenerOptions { passive: false, ..EventListenerOptions::run_in_capture_phase() };
-        let on = |name: &'static str, act: fn(&Rc<Self>, &Event)| {
-            let shown = self.clone();
+        let on = |name: &'static str, handler: fn(&Rc<Self>, &Event)| {
+            let state = self.clone();
             EventListener::new_with_options(&document, name, options, move |event| {
-                act(&shown, event);
+                handler(&state, event);
             })
         };
         vec![
             on("pointerover", Self::on_over),
-            on("pointerdown", Self::on_press),
+            on("pointerdown", Self::on_pointer_down),
             on("click", Self::on_click),
-            on("wheel", |shown, _| shown.hide()),
+            on("wheel", |state, _| state.hide()),
             on("focusin", Self::on_focus),
             on("focusout", Self::on_blur),
             on("keydown", Self::on_key),
@@ -156,108 +159,126 @@ impl Shown {
     /// Starts a timer that explains the term under the pointer, or hides the explanation if the pointer has left the
     /// term.
     fn on_over(self: &Rc<Self>, event: &Event) {
-        let (Some(mouse), Some(target)) = (event.dyn_ref::<MouseEvent>(), target(event)) else {
+        let (Some(mouse), Some(target)) = (event.dyn_ref::<MouseEvent>(), target_element(event))
+        else {
             return;
         };
         let index = (mouse.client_x(), mouse.client_y());
         // This event also fires when content moves under a resting pointer, which should not count as hovering.
-        if is_touch(event) || self.pointer.replace(index) == index {
+        if is_touch(event) || self.pointer_position.replace(index) == index {
             return;
         }
-        let about = target.closest(TERMS).ok().flatten();
-        let is_shown = self
-            .tip
-            .borrow()
-            .as_ref()
-            .is_some_and(|tip| tip.contains(&target) || Some(&tip.about) == about.as_ref());
+        let term_element = target.closest(TERM_SELECTOR).ok().flatten();
+        let is_shown =
+            self.tip.borrow().as_ref().is_some_and(|tip| {
+                tip.contains(&target) || Some(&tip.about) == term_element.as_ref()
+            });
         self.timer.take();
         if is_shown {
             return;
         }
-        let shown = self.clone();
-        let timer = match about {
-            Some(about) => Timeout::new(REST_MS, move || shown.show(about, None)),
-            None => Timeout::new(LEAVE_MS, move || shown.hide()),
+        let state = self.clone();
+        let timer = match term_element {
+            Some(term_element) => {
+                Timeout::new(SHOW_DELAY_MS, move || state.show(term_element, None))
+            }
+            None => Timeout::new(HIDE_DELAY_MS, move || state.hide()),
         };
         self.timer.replace(Some(timer));
     }
 
     /// Hides the explanation when the user clicks or taps outside it, because it may cover what the user is aiming at.
-    fn on_press(self: &Rc<Self>, event: &Event) {
+    fn on_pointer_down(self: &Rc<Self>, event: &Event) {
         let Some(mouse) = event.dyn_ref::<MouseEvent>() else { return };
-        self.pointer.set((mouse.client_x(), mouse.client_y()));
-        self.by_touch.set(is_touch(event));
-        self.by_keys.set(false);
-        let is_within = |tip: &Tip| target(event).is_some_and(|element| tip.contains(&element));
-        let hidden =
-            self.tip.borrow().as_ref().filter(|tip| !is_within(tip)).map(|tip| tip.about.clone());
-        if hidden.is_some() {
+        self.pointer_position.set((mouse.client_x(), mouse.client_y()));
+        self.is_touch_input.set(is_touch(event));
+        self.is_keyboard_focus.set(false);
+        let is_inside_tip =
+            |tip: &Tip| target_element(event).is_some_and(|element| tip.contains(&element));
+        let dismissed_term = self
+            .tip
+            .borrow()
+            .as_ref()
+            .filter(|tip| !is_inside_tip(tip))
+            .map(|tip| tip.about.clone());
+        if dismissed_term.is_some() {
             self.hide();
         }
         self.timer.take();
-        self.hidden.replace(hidden);
+        self.dismissed_term.replace(dismissed_term);
     }
 
     /// Explains a term that was clicked or tapped. A mouse click on a control only activates the control, but a tap on
     /// a term inside a control explains the term instead.
     fn on_click(self: &Rc<Self>, event: &Event) {
-        let Some(target) = target(event) else { return };
-        let Ok(Some(about)) = target.closest(TERMS) else { return };
-        if let Ok(Some(control)) = target.closest(CONTROLS) {
-            if !self.by_touch.get() || (about != control && about.contains(Some(&control))) {
+        let Some(target) = target_element(event) else { return };
+        let Ok(Some(term_element)) = target.closest(TERM_SELECTOR) else { return };
+        if let Ok(Some(control)) = target.closest(CONTROL_SELECTOR) {
+            if !self.is_touch_input.get()
+                || (term_element != control && term_element.contains(Some(&control)))
+            {
                 return;
             }
-            if about != control {
+            if term_element != control {
                 event.prevent_default();
                 event.stop_propagation();
             }
         }
-        if self.hidden.take().as_ref() != Some(&about) {
-            self.show(about, None);
+        if self.dismissed_term.take().as_ref() != Some(&term_element) {
+            self.show(term_element, None);
         }
     }
 
     /// Explains the term of a control that gets the focus from the keyboard.
     fn on_focus(self: &Rc<Self>, event: &Event) {
-        let Some(target) = target(event).filter(|_| self.by_keys.get()) else { return };
-        let own = target.closest(TERMS).ok().flatten();
-        let around = || target.closest(AROUND_CONTROL).ok()??.query_selector(TERMS).ok().flatten();
-        if let Some(about) = own.or_else(around) {
-            self.show(about, Some(target));
+        let Some(target) = target_element(event).filter(|_| self.is_keyboard_focus.get()) else {
+            return;
+        };
+        let own_term = target.closest(TERM_SELECTOR).ok().flatten();
+        let container_term = || {
+            target
+                .closest(CONTROL_CONTAINER_SELECTOR)
+                .ok()??
+                .query_selector(TERM_SELECTOR)
+                .ok()
+                .flatten()
+        };
+        if let Some(term_element) = own_term.or_else(container_term) {
+            self.show(term_element, Some(target));
         }
     }
 
     fn on_blur(self: &Rc<Self>, _: &Event) {
-        if self.by_keys.get() {
+        if self.is_keyboard_focus.get() {
             self.hide();
         }
-        if let Some(left) = self.walked.take() {
-            let _ = left.remove_attribute("tabindex");
+        if let Some(previous_term) = self.focused_term.take() {
+            let _ = previous_term.remove_attribute("tabindex");
         }
     }
 
     fn on_key(self: &Rc<Self>, event: &Event) {
         let Some(key) = event.dyn_ref::<KeyboardEvent>().map(KeyboardEvent::key) else { return };
-        let is_walking = self.walked.borrow().is_some();
-        let walk = match key.as_str() {
-            "ArrowRight" | "ArrowDown" => Some(Walk::Next),
-            "ArrowLeft" | "ArrowUp" => Some(Walk::Previous),
-            "Home" => Some(Walk::First),
-            "End" => Some(Walk::Last),
+        let is_term_focused = self.focused_term.borrow().is_some();
+        let focus_move = match key.as_str() {
+            "ArrowRight" | "ArrowDown" => Some(FocusMove::Next),
+            "ArrowLeft" | "ArrowUp" => Some(FocusMove::Previous),
+            "Home" => Some(FocusMove::First),
+            "End" => Some(FocusMove::Last),
             _ => None,
         };
-        match (key.as_str(), walk.filter(|_| is_walking)) {
-            (_, Some(walk)) => self.walk(walk),
-            ("Escape", _) if is_walking || self.tip.borrow().is_some() => {
+        match (key.as_str(), focus_move.filter(|_| is_term_focused)) {
+            (_, Some(focus_move)) => self.move_focus(focus_move),
+            ("Escape", _) if is_term_focused || self.tip.borrow().is_some() => {
                 self.hide();
-                if let Some(opener) = self.opener.take().filter(|_| is_walking) {
-                    self.by_keys.set(false);
+                if let Some(opener) = self.opener.take().filter(|_| is_term_focused) {
+                    self.is_keyboard_focus.set(false);
                     let _ = opener.focus();
                 }
             }
             ("Shift" | "Control" | "Alt" | "Meta", _) => return,
             (key, _) => {
-                self.by_keys.set(key == "Tab");
+                self.is_keyboard_focus.set(key == "Tab");
                 return self.hide();
             }
         }
@@ -266,39 +287,39 @@ impl Shown {
     }
 
     /// Moves the focus to another visible term that is not inside a control.
-    fn walk(&self, walk: Walk) {
+    fn move_focus(&self, focus_move: FocusMove) {
         let document = gloo::utils::document();
-        let Ok(found) = document.query_selector_all(TERMS) else { return };
-        let terms = (0..found.length())
-            .filter_map(|index| found.item(index)?.dyn_into::<HtmlElement>().ok());
-        let is_free = |element: &HtmlElement| {
+        let Ok(elements) = document.query_selector_all(TERM_SELECTOR) else { return };
+        let terms = (0..elements.length())
+            .filter_map(|index| elements.item(index)?.dyn_into::<HtmlElement>().ok());
+        let is_standalone = |element: &HtmlElement| {
             let is_visible = element.get_bounding_client_rect().width() > 0.0;
-            is_visible && element.closest(CONTROLS).is_ok_and(|control| control.is_none())
+            is_visible && element.closest(CONTROL_SELECTOR).is_ok_and(|control| control.is_none())
         };
-        let terms: Vec<HtmlElement> = terms.filter(is_free).collect();
-        let now = self
-            .walked
+        let terms: Vec<HtmlElement> = terms.filter(is_standalone).collect();
+        let current = self
+            .focused_term
             .borrow()
             .as_ref()
             .and_then(|focused| terms.iter().position(|other| other == focused));
         let last = terms.len().saturating_sub(1);
-        let index = match (walk, now) {
-            (Walk::Next, Some(now)) => (now + 1).min(last),
-            (Walk::Previous, Some(now)) => now.saturating_sub(1),
-            (Walk::Last, _) => last,
-            (Walk::First | Walk::Next | Walk::Previous, _) => 0,
+        let index = match (focus_move, current) {
+            (FocusMove::Next, Some(current)) => (current + 1).min(last),
+            (FocusMove::Previous, Some(current)) => current.saturating_sub(1),
+            (FocusMove::Last, _) => last,
+            (FocusMove::First | FocusMove::Next | FocusMove::Previous, _) => 0,
         };
         if let Some(next) = terms.get(index) {
             // An element needs a tab index to take the focus. A negative index keeps it out of the Tab order.
             let _ = next.set_attribute("tabindex", "-1");
-            self.by_keys.set(true);
+            self.is_keyboard_focus.set(true);
             let _ = next.focus();
-            self.walked.replace(Some(next.clone()));
+            self.focused_term.replace(Some(next.clone()));
         }
     }
 }
 
-fn target(event: &Event) -> Option<Element> {
+fn target_element(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
 

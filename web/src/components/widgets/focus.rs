@@ -37,7 +37,7 @@ pub(crate) fn use_focus_inside(
             .target_dyn_into::<Element>()
             .and_then(|element| element.closest("dialog").ok().flatten());
         if dialog.is_none()
-            && keys::within(KeyScope::Panel, &event.key()) == Some(Navigation::Leave)
+            && keys::navigation_in(KeyScope::Panel, &event.key()) == Some(Navigation::Leave)
         {
             event.stop_propagation();
             on_leave.emit(());

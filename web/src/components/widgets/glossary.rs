@@ -53,7 +53,7 @@ pub(crate) enum Term {
 
 /// A placeholder for the empty context in the texts below. The app shows it as `{}`, which the texts cannot contain
 /// because braces mark format arguments.
-const NO_WRITES: char = '\u{2205}';
+const EMPTY_CONTEXT_SIGN: char = '\u{2205}';
 
 /// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`].
 const ENTRIES: [(Term, Label, Label); 31] = [
@@ -297,7 +297,7 @@ pub(crate) struct Explanation {
     /// The meaning of the term, in one or two sentences.
     pub(crate) meaning: String,
     /// A sentence about the current settings, or `None` if no setting affects the term.
-    pub(crate) now: Option<String>,
+    pub(crate) current_settings: Option<String>,
 }
 
 impl Term {
@@ -314,23 +314,23 @@ impl Term {
     /// Explains the term, using the run's settings in `frame`.
     pub(crate) fn explain(self, frame: &Frame) -> Explanation {
         let (_, name, meaning) = ENTRIES[self as usize];
-        let meaning = meaning.text().replace(NO_WRITES, "{}");
-        Explanation { name: name.text(), meaning, now: self.now(frame) }
+        let meaning = meaning.text().replace(EMPTY_CONTEXT_SIGN, "{}");
+        Explanation { name: name.text(), meaning, current_settings: self.describe_settings(frame) }
     }
 
     /// Describes the current settings that affect the term, or returns `None` if there are none.
-    fn now(self, frame: &Frame) -> Option<String> {
+    fn describe_settings(self, frame: &Frame) -> Option<String> {
         let (n, r, w) = (frame.quorum.n(), frame.quorum.r(), frame.quorum.w());
         let settings = &frame.settings;
-        let quorum = |least: u16| {
+        let describe_quorum = |least: u16| {
             text!("Now {least} of {n}. {promise}", promise = frame.guarantee.describe())
         };
         Some(match self {
             Self::N => {
                 count!(frame.nodes.len() as u64, "Now {n}, on # node.", "Now {n}, on # nodes.")
             }
-            Self::R => quorum(r),
-            Self::W => quorum(w),
+            Self::R => describe_quorum(r),
+            Self::W => describe_quorum(w),
             Self::Overlap => {
                 let reason = frame
                     .guarantee
@@ -390,7 +390,7 @@ mod tests {
         let mut meanings = BTreeSet::new();
         for (index, (term, ..)) in ENTRIES.into_iter().enumerate() {
             assert_eq!(term as usize, index);
-            let Explanation { meaning, now, .. } = term.explain(&frame);
+            let Explanation { meaning, current_settings: now, .. } = term.explain(&frame);
             assert!(meaning.ends_with('.') && meanings.insert(meaning), "{term:?}");
             assert!(now.is_none_or(|now| now.ends_with('.')), "{term:?}");
         }
@@ -402,7 +402,7 @@ mod tests {
     fn quorum_terms_follow_the_run() {
         let mut lab = lab("healthy");
         let now = |lab: &Lab, term: Term| {
-            term.explain(&lab.frame(&Focus::default())).now.unwrap_or_default()
+            term.explain(&lab.frame(&Focus::default())).current_settings.unwrap_or_default()
         };
         assert!(now(&lab, Term::R).starts_with("Now 2 of 3. Read and write quorums always share"));
         lab.command(Command::Quorum { n: 3, r: 1, w: 1 }).expect("possible");
@@ -415,7 +415,11 @@ mod tests {
     #[test]
     fn the_manual_has_every_term() {
         let row = |(_, name, meaning): (Term, Label, Label)| {
-            format!("| {} | {} |\n", name.english(), meaning.english().replace(NO_WRITES, "{}"))
+            format!(
+                "| {} | {} |\n",
+                name.english(),
+                meaning.english().replace(EMPTY_CONTEXT_SIGN, "{}")
+            )
         };
         let mut rows = ENTRIES.map(row);
         rows.sort_by_key(|row| row.to_lowercase());
@@ -439,7 +443,7 @@ mod tests {
     }
 
     #[test]
-    fn every_term_is_on_the_page() {
+    fn every_term_is_used_in_the_app() {
         let mut components = String::new();
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/components");
         sources(&folder, &mut components).expect("the sources are there");

@@ -33,8 +33,9 @@ pub(crate) use modal::use_modal;
 pub(crate) use panel::Panel;
 pub(crate) use scale::{Scale, duration, whole};
 pub(crate) use scales::{
-    CAP, CHAOS, DELAY, DEPTH, DRIFT, KEYS_PER_SECOND, LIFETIME, LOSS, MAILBOX, MEAN, NUMBER,
-    PERIOD, PHI, QUANTILE, RATE, READ_OUT, SERVICE, SHARE, SKEW, SLOWNESS, WINDOW, WORKING_SET,
+    CHAOS, CONCURRENCY_LIMIT, DELAY, DEPTH, DRIFT, KEYS_PER_SECOND, LIFETIME, LOSS, MAILBOX,
+    MEAN_DELAY, NUMBER, PERIOD, PHI, QUANTILE, RATE, SERVICE_TIME, SHARE, SKEW, SLOWNESS,
+    TIME_AFTER_WRITE, WINDOW, WORKING_SET,
 };
 pub(crate) use segments::Segments;
 pub(crate) use select::Select;

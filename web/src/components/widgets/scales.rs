@@ -10,10 +10,10 @@ const fn scale(values: &'static [f64], unit: Unit) -> Scale {
 }
 
 const INFINITE: f64 = f64::INFINITY;
-const S: f64 = 1e3;
-const MIN: f64 = 60.0 * S;
-const H: f64 = 60.0 * MIN;
-const DAY: f64 = 24.0 * H;
+const SECOND: f64 = 1e3;
+const MINUTE: f64 = 60.0 * SECOND;
+const HOUR: f64 = 60.0 * MINUTE;
+const DAY: f64 = 24.0 * HOUR;
 
 /// Operations per second.
 pub(crate) static RATE: Scale = scale(
@@ -22,7 +22,7 @@ pub(crate) static RATE: Scale = scale(
 );
 
 /// The times after a write at which the user can read off the staleness curve.
-pub(crate) static READ_OUT: Scale = scale(&READ_OUT_MS, Unit::Time);
+pub(crate) static TIME_AFTER_WRITE: Scale = scale(&READ_OUT_MS, Unit::Time);
 
 /// A share, from 0 to 1.
 pub(crate) static SHARE: Scale =
@@ -33,7 +33,7 @@ pub(crate) static WORKING_SET: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Keys);
 
 /// A mean message delay.
-pub(crate) static MEAN: Scale = scale(
+pub(crate) static MEAN_DELAY: Scale = scale(
     &[
         0.1, 0.2, 0.5, 1.0, 2.0, 3.0, 5.0, 8.0, 10.0, 15.0, 20.0, 30.0, 50.0, 80.0, 100.0, 150.0,
         200.0, 300.0, 500.0, 1_000.0,
@@ -49,26 +49,52 @@ pub(crate) static LOSS: Scale = scale(
 
 /// The period of a repeated activity.
 pub(crate) static PERIOD: Scale = scale(
-    &[50.0, 100.0, 200.0, 500.0, S, 2.0 * S, 5.0 * S, 10.0 * S, 30.0 * S, MIN, 5.0 * MIN, H],
+    &[
+        50.0,
+        100.0,
+        200.0,
+        500.0,
+        SECOND,
+        2.0 * SECOND,
+        5.0 * SECOND,
+        10.0 * SECOND,
+        30.0 * SECOND,
+        MINUTE,
+        5.0 * MINUTE,
+        HOUR,
+    ],
     Unit::Time,
 );
 
 /// A retention time, such as how long a hint is kept.
-pub(crate) static WINDOW: Scale =
-    scale(&[S, 2.0 * S, 5.0 * S, 10.0 * S, 30.0 * S, MIN, 10.0 * MIN, H, 3.0 * H, DAY], Unit::Time);
+pub(crate) static WINDOW: Scale = scale(
+    &[
+        SECOND,
+        2.0 * SECOND,
+        5.0 * SECOND,
+        10.0 * SECOND,
+        30.0 * SECOND,
+        MINUTE,
+        10.0 * MINUTE,
+        HOUR,
+        3.0 * HOUR,
+        DAY,
+    ],
+    Unit::Time,
+);
 
 /// A lifetime, which may be unlimited.
 pub(crate) static LIFETIME: Scale = Scale {
     values: &[
-        0.5 * S,
-        S,
-        2.0 * S,
-        5.0 * S,
-        10.0 * S,
-        30.0 * S,
-        MIN,
-        10.0 * MIN,
-        H,
+        0.5 * SECOND,
+        SECOND,
+        2.0 * SECOND,
+        5.0 * SECOND,
+        10.0 * SECOND,
+        30.0 * SECOND,
+        MINUTE,
+        10.0 * MINUTE,
+        HOUR,
         DAY,
         10.0 * DAY,
         INFINITE,
@@ -90,7 +116,7 @@ pub(crate) static NUMBER: Scale = scale(
 );
 
 /// A limit on the number of operations in progress, which may be unlimited.
-pub(crate) static CAP: Scale = Scale {
+pub(crate) static CONCURRENCY_LIMIT: Scale = Scale {
     values: &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 500.0, INFINITE],
     unit: Unit::Plain,
     infinite: Some(label!("unlimited")),
@@ -107,7 +133,7 @@ pub(crate) static DEPTH: Scale =
     scale(&[0.0, 1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0, 9.0, 10.0, 11.0, 12.0], Unit::Plain);
 
 /// The time that a node needs to process a message.
-pub(crate) static SERVICE: Scale =
+pub(crate) static SERVICE_TIME: Scale =
     scale(&[0.0, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0], Unit::Time);
 
 /// The size of a mailbox.
@@ -124,12 +150,28 @@ pub(crate) static SLOWNESS: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Time);
 
 /// The additional delay of a link.
-pub(crate) static DELAY: Scale =
-    scale(&[0.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, S, 2.0 * S, 5.0 * S], Unit::Time);
+pub(crate) static DELAY: Scale = scale(
+    &[0.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, SECOND, 2.0 * SECOND, 5.0 * SECOND],
+    Unit::Time,
+);
 
 /// The skew of a clock.
 pub(crate) static SKEW: Scale = scale(
-    &[-5.0 * S, -S, -500.0, -200.0, -50.0, -10.0, 0.0, 10.0, 50.0, 200.0, 500.0, S, 5.0 * S],
+    &[
+        -5.0 * SECOND,
+        -SECOND,
+        -500.0,
+        -200.0,
+        -50.0,
+        -10.0,
+        0.0,
+        10.0,
+        50.0,
+        200.0,
+        500.0,
+        SECOND,
+        5.0 * SECOND,
+    ],
     Unit::Shift,
 );
 
@@ -149,18 +191,18 @@ mod tests {
             &RATE,
             &SHARE,
             &WORKING_SET,
-            &MEAN,
+            &MEAN_DELAY,
             &LOSS,
             &PERIOD,
             &WINDOW,
             &LIFETIME,
             &KEYS_PER_SECOND,
             &NUMBER,
-            &CAP,
+            &CONCURRENCY_LIMIT,
             &QUANTILE,
             &PHI,
             &DEPTH,
-            &SERVICE,
+            &SERVICE_TIME,
             &MAILBOX,
             &CHAOS,
             &SLOWNESS,
@@ -182,14 +224,17 @@ mod tests {
     #[test]
     fn values_are_written_with_their_unit() {
         assert_eq!(RATE.written(12.0), "12/s");
-        assert_eq!(MEAN.written(10.9), "10.9 ms");
+        assert_eq!(MEAN_DELAY.written(10.9), "10.9 ms");
         assert_eq!(LOSS.written(0.005), "0.5%");
         assert_eq!(WORKING_SET.written(1.0), "1 key");
         assert_eq!(PERIOD.written(500.0), "500 ms");
-        assert_eq!([LIFETIME.written(3.0 * H), LIFETIME.written(INFINITE)], ["3 h", "forever"]);
-        assert_eq!([SKEW.written(-500.0), SKEW.written(S)], ["\u{2212}500 ms", "+1 s"]);
+        assert_eq!([LIFETIME.written(3.0 * HOUR), LIFETIME.written(INFINITE)], ["3 h", "forever"]);
+        assert_eq!([SKEW.written(-500.0), SKEW.written(SECOND)], ["\u{2212}500 ms", "+1 s"]);
         assert_eq!([DRIFT.written(0.0), DRIFT.written(1_000.0)], ["0 ppm", "+1\u{202f}000 ppm"]);
-        assert_eq!([QUANTILE.written(0.95), CAP.written(INFINITE)], ["p95", "unlimited"]);
+        assert_eq!(
+            [QUANTILE.written(0.95), CONCURRENCY_LIMIT.written(INFINITE)],
+            ["p95", "unlimited"]
+        );
         assert_eq!([NUMBER.written(10_000.0), PHI.written(0.5)], ["10\u{202f}000", "0.5"]);
     }
 }

@@ -11,7 +11,7 @@ use ringside_viewer::format;
 use ringside_viewer::workers::forecast::Forecast;
 
 /// The minimum number of reads for which a measured point is drawn as reliable.
-const MANY: u64 = 30;
+const MIN_RELIABLE_READS: u64 = 30;
 
 /// The staleness curve, predicted and measured.
 #[derive(Clone, Copy, Debug)]
@@ -32,13 +32,15 @@ impl Freshness<'_> {
     /// forecast; `None` without a forecast or after its last time.
     pub(crate) fn predicted_at(&self, ms: f64) -> Option<f64> {
         let fresh = &self.predicted?.fresh;
-        let next = fresh.partition_point(|(at, _)| *at < ms);
-        let (at, share) = fresh.get(next)?;
-        let Some((before, earlier)) = next.checked_sub(1).and_then(|index| fresh.get(index)) else {
-            return Some(share.value);
+        let next_index = fresh.partition_point(|(at, _)| *at < ms);
+        let (next_ms, next_share) = fresh.get(next_index)?;
+        let Some((previous_ms, previous_share)) =
+            next_index.checked_sub(1).and_then(|index| fresh.get(index))
+        else {
+            return Some(next_share.value);
         };
-        let part = (ms - before) / (at - before);
-        Some(earlier.value + (share.value - earlier.value) * part)
+        let fraction = (ms - previous_ms) / (next_ms - previous_ms);
+        Some(previous_share.value + (next_share.value - previous_share.value) * fraction)
     }
 
     /// Returns the measured point whose range of times contains `ms`.
@@ -48,7 +50,7 @@ impl Freshness<'_> {
 
     /// Returns the root mean square difference between prediction and measurement over all reads, as a share.
     /// `None` if no read was measured or a point has no prediction.
-    pub(crate) fn apart(&self) -> Option<f64> {
+    pub(crate) fn rms_error(&self) -> Option<f64> {
         let mut reads = 0.0;
         let mut squares = 0.0;
         for point in self.measured {
@@ -60,7 +62,7 @@ impl Freshness<'_> {
     }
 
     /// Describes the curve at a time, in a sentence.
-    pub(crate) fn sentence(&self, ms: f64) -> String {
+    pub(crate) fn describe_at(&self, ms: f64) -> String {
         let start = if ms > 0.0 {
             text!(
                 "A read that starts {span} after a write is acknowledged",
@@ -69,8 +71,8 @@ impl Freshness<'_> {
         } else {
             text!("A read that starts as soon as a write is acknowledged").to_owned()
         };
-        let predicted = self.predicted_at(ms).map(chance);
-        match (self.measured_at(ms).map(cases), predicted) {
+        let predicted = self.predicted_at(ms).map(format_chance);
+        match (self.measured_at(ms).map(describe_fresh_reads), predicted) {
             (Some(cases), Some(predicted)) => {
                 text!("{start} saw it in {cases}; PBS predicts {predicted}.")
             }
@@ -94,25 +96,27 @@ impl Freshness<'_> {
         slowest_ms: f64,
     ) -> Plot {
         let to_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
-        let shown = |forecast: &Forecast| -> Vec<(f64, Share)> {
+        let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             forecast.fresh.iter().take_while(|(at, _)| *at <= to_ms * 1.001).copied().collect()
         };
         let line = |name, stroke, fresh: &[(f64, Share)]| {
             Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
         };
-        let predicted = self.predicted.map(shown).unwrap_or_default();
+        let predicted = self.predicted.map(visible_points).unwrap_or_default();
         let mut lines = vec![line(name, Stroke::Solid, &predicted)];
-        lines.extend(previous.map(|(name, forecast)| line(name, Stroke::Grey, &shown(forecast))));
+        lines.extend(
+            previous.map(|(name, forecast)| line(name, Stroke::Grey, &visible_points(forecast))),
+        );
         let points =
             self.measured.iter().filter(|point| point.mean_ms <= to_ms).map(|point| Point {
                 at: point.mean_ms,
                 value: 1.0 - point.fresh.value,
                 low: 1.0 - point.fresh.high,
                 high: 1.0 - point.fresh.low,
-                is_faint: point.reads < MANY,
+                is_faint: point.reads < MIN_RELIABLE_READS,
                 label: None,
             });
-        let across = Axis::from_zero(text!("time since the write"), to_ms / 10.0, to_ms);
+        let x_axis = Axis::from_zero(text!("time since the write"), to_ms / 10.0, to_ms);
         Plot {
             band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
             points: vec![PointSeries {
@@ -120,13 +124,13 @@ impl Freshness<'_> {
                 stroke: Stroke::Solid,
                 points: points.collect(),
             }],
-            ..Plot::of_lines(across, Axis::shares(text!("Stale reads"), 1.0), lines)
+            ..Plot::of_lines(x_axis, Axis::shares(text!("Stale reads"), 1.0), lines)
         }
     }
 
     /// Builds the table: one row per measured point, or one per selectable time if no point was measured.
     pub(crate) fn table(&self) -> Table {
-        let predicted = |ms: f64| self.predicted_at(ms).map_or_else(nothing, chance);
+        let predicted = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
         let heads =
             [text!("since the write"), "PBS", text!("measured"), text!("interval"), text!("reads")];
         let heads = heads.map(str::to_owned).into();
@@ -135,19 +139,19 @@ impl Freshness<'_> {
                 vec![
                     format::configured_duration_ms(*ms),
                     predicted(*ms),
-                    nothing(),
-                    nothing(),
-                    nothing(),
+                    empty_cell(),
+                    empty_cell(),
+                    empty_cell(),
                 ]
             };
             READ_OUT_MS.iter().map(row).collect()
         } else {
             let row = |point: &CurvePoint| {
-                let [low, high] = [point.fresh.low, point.fresh.high].map(chance);
+                let [low, high] = [point.fresh.low, point.fresh.high].map(format_chance);
                 vec![
                     format::measured_duration_ms(point.mean_ms),
                     predicted(point.mean_ms),
-                    chance(point.fresh.value),
+                    format_chance(point.fresh.value),
                     text!("{low} to {high}"),
                     point.reads.to_string(),
                 ]
@@ -159,24 +163,24 @@ impl Freshness<'_> {
 }
 
 /// Returns the table cell for a missing value.
-fn nothing() -> String {
+fn empty_cell() -> String {
     "\u{2013}".to_owned()
 }
 
 /// Formats a chance as a percentage with one decimal, since more would be noise.
-fn chance(share: f64) -> String {
+fn format_chance(share: f64) -> String {
     format::percent((share * 1e3).round() / 1e3)
 }
 
 /// Formats the share of fresh reads of a measured point, as a count if the reads are too few for a
 /// percentage.
-fn cases(point: &CurvePoint) -> String {
+fn describe_fresh_reads(point: &CurvePoint) -> String {
     let reads = point.reads;
-    if reads < MANY {
+    if reads < MIN_RELIABLE_READS {
         let fresh = (point.fresh.value * reads as f64).round();
         return count!(reads, "{fresh} of # case", "{fresh} of # cases");
     }
-    text!("{share} of {reads} cases", share = chance(point.fresh.value))
+    text!("{share} of {reads} cases", share = format_chance(point.fresh.value))
 }
 
 #[cfg(test)]
@@ -221,7 +225,7 @@ mod tests {
     #[test]
     fn the_sentence_describes_the_measured_and_the_predicted_chance() {
         let (forecast, measured) = (forecast(), [point(4.0, 0.7)]);
-        let sentence = |predicted, measured, ms| Freshness { predicted, measured }.sentence(ms);
+        let sentence = |predicted, measured, ms| Freshness { predicted, measured }.describe_at(ms);
         assert_eq!(
             sentence(Some(&forecast), &measured, 5.0),
             "A read that starts 5 ms after a write is acknowledged saw it in 70% of 40 cases; PBS \
@@ -245,12 +249,12 @@ mod tests {
         };
         let mut measured = [exact(1.0), exact(8.0)];
         let apart = |measured: &[CurvePoint]| {
-            Freshness { predicted: Some(&forecast), measured }.apart().expect("a difference")
+            Freshness { predicted: Some(&forecast), measured }.rms_error().expect("a difference")
         };
         assert!(apart(&measured) < 1e-12);
         measured[0].fresh.value += 0.02;
         assert!((apart(&measured) - 0.02 / 2.0_f64.sqrt()).abs() < 1e-9);
-        assert_eq!(Freshness { predicted: Some(&forecast), measured: &[] }.apart(), None);
+        assert_eq!(Freshness { predicted: Some(&forecast), measured: &[] }.rms_error(), None);
     }
 
     #[test]

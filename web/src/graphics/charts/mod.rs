@@ -13,7 +13,7 @@ mod strips;
 mod surface;
 
 pub(crate) use freshness::Freshness;
-pub(crate) use over_time::{CHARTS, ChartData, OverTime, closed};
+pub(crate) use over_time::{CHARTS, ChartData, TimeChart, closed_windows};
 pub(crate) use paint::paint;
 pub(crate) use phi::{phi_plot, phi_summary, phi_table};
 pub(crate) use ringside_lab::plot::{Plot, Table};

@@ -10,7 +10,7 @@ use ringside_viewer::format;
 
 /// Returns the windows without the last one, which is still open, so its partial counts would look like a drop. If
 /// there is only one window, it is kept.
-pub(crate) fn closed(windows: &[Window]) -> &[Window] {
+pub(crate) fn closed_windows(windows: &[Window]) -> &[Window] {
     match windows {
         [closed @ .., _] if !closed.is_empty() => closed,
         all => all,
@@ -30,13 +30,13 @@ pub(crate) struct ChartData<'a> {
 
 /// A chart over virtual time.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct OverTime {
+pub(crate) struct TimeChart {
     /// The chart's unique name.
     pub(crate) id: &'static str,
     /// The chart's title.
     pub(crate) title: Label,
     /// The hint that is shown while there is nothing to plot.
-    pub(crate) empty: Label,
+    pub(crate) empty_text: Label,
     /// Builds the plot.
     pub(crate) plot: fn(&ChartData<'_>) -> Plot,
     /// Summarises the whole run in a sentence.
@@ -54,11 +54,11 @@ const NO_OPERATIONS: Label =
     label!("No operations yet: switch on the workload, or click Write or Read.");
 
 /// All charts over virtual time, in the order in which the app shows them.
-pub(crate) static CHARTS: [OverTime; 7] = [
-    OverTime {
+pub(crate) static CHARTS: [TimeChart; 7] = [
+    TimeChart {
         id: "stale-reads",
         title: label!("Stale reads"),
-        empty: NO_READS,
+        empty_text: NO_READS,
         plot: stale_reads,
         sentence: |data| {
             let staleness = &data.measured.staleness;
@@ -70,26 +70,26 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             text!("{stale} of {reads} reads so far were stale.")
         },
     },
-    OverTime {
+    TimeChart {
         id: "staleness-age",
         title: label!("Staleness age"),
-        empty: NO_READS,
+        empty_text: NO_READS,
         plot: staleness_age,
         sentence: |data| {
             let ages = data.measured.staleness.age_ms;
             text!(
                 "So far, 95% of reads were at most {p95} stale, and 99% at most {p99}. The maximum \
                  was {max}.",
-                p95 = known(ages.p95),
-                p99 = known(ages.p99),
-                max = known(ages.max)
+                p95 = format_ms(ages.p95),
+                p99 = format_ms(ages.p99),
+                max = format_ms(ages.max)
             )
         },
     },
-    OverTime {
+    TimeChart {
         id: "convergence",
         title: label!("Convergence"),
-        empty: NO_WRITES,
+        empty_text: NO_WRITES,
         plot: convergence,
         sentence: |data| {
             let convergence = &data.measured.convergence_ms;
@@ -107,10 +107,10 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             }
         },
     },
-    OverTime {
+    TimeChart {
         id: "debt",
         title: label!("Repair backlog"),
-        empty: NO_WRITES,
+        empty_text: NO_WRITES,
         plot: backlog,
         sentence: |data| {
             let backlog = &data.measured.debt;
@@ -126,10 +126,10 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             )
         },
     },
-    OverTime {
+    TimeChart {
         id: "hints",
         title: label!("Hints"),
-        empty: label!("No hints yet: switch hinted handoff on (M) and crash a node."),
+        empty_text: label!("No hints yet: switch hinted handoff on (M) and crash a node."),
         plot: hints,
         sentence: |data| {
             let queue = &data.measured.hint_queue;
@@ -144,10 +144,10 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             }
         },
     },
-    OverTime {
+    TimeChart {
         id: "conflicts",
         title: label!("Conflicts"),
-        empty: NO_OPERATIONS,
+        empty_text: NO_OPERATIONS,
         plot: conflicts,
         sentence: |data| {
             let conflicts = &data.measured.conflicts;
@@ -160,10 +160,10 @@ pub(crate) static CHARTS: [OverTime; 7] = [
             )
         },
     },
-    OverTime {
+    TimeChart {
         id: "latency",
         title: label!("Latency"),
-        empty: NO_OPERATIONS,
+        empty_text: NO_OPERATIONS,
         plot: latency,
         sentence: |data| {
             let quorums = &data.measured.quorums;
@@ -177,106 +177,112 @@ pub(crate) static CHARTS: [OverTime; 7] = [
     },
 ];
 
-fn stale_reads(source: &ChartData<'_>) -> Plot {
-    let rate = line(source, text!("stale"), Stroke::Solid, |window| {
+fn stale_reads(data: &ChartData<'_>) -> Plot {
+    let rate = line(data, text!("stale"), Stroke::Solid, |window| {
         (window.reads > 0).then(|| window.stale as f64 / window.reads as f64)
     });
-    let alerts = |standing: &TargetStatus| alerts(standing, format::percent);
-    let limits = limits(source, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
+    let alerts = |status: &TargetStatus| alert_limits(status, format::percent);
+    let limits =
+        slo_limits(data, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
     let max_value = y_axis_max(values(std::slice::from_ref(&rate)), &limits);
-    over_time(source, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
+    time_plot(data, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
 }
 
-fn staleness_age(source: &ChartData<'_>) -> Plot {
+fn staleness_age(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, "p99", Stroke::Dashed, |window| window.age_ms.p99),
-        line(source, "p95", Stroke::Solid, |window| window.age_ms.p95),
-        line(source, "p50", Stroke::Dotted, |window| window.age_ms.p50),
-        line(source, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
+        line(data, "p99", Stroke::Dashed, |window| window.age_ms.p99),
+        line(data, "p95", Stroke::Solid, |window| window.age_ms.p95),
+        line(data, "p50", Stroke::Dotted, |window| window.age_ms.p50),
+        line(data, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
     ];
-    let target = |standing: &TargetStatus| {
-        let value = standing.objective.target;
+    let target = |status: &TargetStatus| {
+        let value = status.objective.target;
         let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
         vec![Threshold { name, value }]
     };
     let limits =
-        limits(source, |indicator| matches!(indicator, Indicator::StalenessAge { .. }), target);
+        slo_limits(data, |indicator| matches!(indicator, Indicator::StalenessAge { .. }), target);
     let max_value = y_axis_max(values(&lines[..3]), &limits);
-    over_time(source, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
+    time_plot(data, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
 }
 
-fn convergence(source: &ChartData<'_>) -> Plot {
+fn convergence(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, "p99.9", Stroke::Dashed, |window| window.convergence_ms[2]),
-        line(source, "p99", Stroke::Solid, |window| window.convergence_ms[1]),
-        line(source, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
-        line(source, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
+        line(data, "p99.9", Stroke::Dashed, |window| window.convergence_ms[2]),
+        line(data, "p99", Stroke::Solid, |window| window.convergence_ms[1]),
+        line(data, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
+        line(data, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
     ];
-    let alerts = |standing: &TargetStatus| alerts(standing, format::configured_duration_ms);
+    let alerts = |status: &TargetStatus| alert_limits(status, format::configured_duration_ms);
     let limits =
-        limits(source, |indicator| matches!(indicator, Indicator::Convergence { .. }), alerts);
-    let up = decades(text!("until all replicas have it"), &lines, &limits);
-    over_time(source, up, lines, limits)
+        slo_limits(data, |indicator| matches!(indicator, Indicator::Convergence { .. }), alerts);
+    let y_axis = log_axis(text!("until all replicas have it"), &lines, &limits);
+    time_plot(data, y_axis, lines, limits)
 }
 
-fn backlog(source: &ChartData<'_>) -> Plot {
+fn backlog(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),
-        line(source, text!("added"), Stroke::Dashed, |window| Some(window.accrued as f64)),
-        line(source, text!("repaired"), Stroke::Dotted, |window| Some(window.paid as f64)),
+        line(data, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),
+        line(data, text!("added"), Stroke::Dashed, |window| Some(window.accrued as f64)),
+        line(data, text!("repaired"), Stroke::Dotted, |window| Some(window.paid as f64)),
     ];
     let max_value = values(&lines).fold(0.0, f64::max);
-    let plot =
-        over_time(source, Axis::counts(text!("stale replicas"), max_value), lines, Vec::new());
-    only_after(plot, source.windows.iter().any(|window| window.writes > 0 || window.debt > 0))
+    let plot = time_plot(data, Axis::counts(text!("stale replicas"), max_value), lines, Vec::new());
+    clear_unless_started(
+        plot,
+        data.windows.iter().any(|window| window.writes > 0 || window.debt > 0),
+    )
 }
 
-fn hints(source: &ChartData<'_>) -> Plot {
+fn hints(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("held" in "hints"), Stroke::Solid, |window| Some(window.hints as f64)),
-        line(source, text!("bytes"), Stroke::TableOnly, |window| Some(window.hint_bytes as f64)),
+        line(data, text!("held" in "hints"), Stroke::Solid, |window| Some(window.hints as f64)),
+        line(data, text!("bytes"), Stroke::TableOnly, |window| Some(window.hint_bytes as f64)),
     ];
     let max_value = values(&lines[..1]).fold(0.0, f64::max);
-    let plot = over_time(source, Axis::counts(text!("hints held"), max_value), lines, Vec::new());
-    only_after(plot, max_value > 0.0 || source.measured.hint_queue.most > 0)
+    let plot = time_plot(data, Axis::counts(text!("hints held"), max_value), lines, Vec::new());
+    clear_unless_started(plot, max_value > 0.0 || data.measured.hint_queue.most > 0)
 }
 
-fn conflicts(source: &ChartData<'_>) -> Plot {
+fn conflicts(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("reads"), Stroke::Solid, |window| Some(window.conflicts as f64)),
-        line(source, text!("merges"), Stroke::Dashed, |window| Some(window.conflict_merges as f64)),
+        line(data, text!("reads"), Stroke::Solid, |window| Some(window.conflicts as f64)),
+        line(data, text!("merges"), Stroke::Dashed, |window| Some(window.conflict_merges as f64)),
     ];
     let max_value = values(&lines).fold(0.0, f64::max);
-    let plot = over_time(
-        source,
+    let plot = time_plot(
+        data,
         Axis::counts(text!("with siblings, in a window"), max_value),
         lines,
         Vec::new(),
     );
-    only_after(plot, source.windows.iter().any(|window| window.reads > 0 || window.writes > 0))
+    clear_unless_started(
+        plot,
+        data.windows.iter().any(|window| window.reads > 0 || window.writes > 0),
+    )
 }
 
-fn latency(source: &ChartData<'_>) -> Plot {
+fn latency(data: &ChartData<'_>) -> Plot {
     let lines = vec![
-        line(source, text!("write p99"), Stroke::Dashed, |window| window.write_ms[1]),
-        line(source, text!("read p99"), Stroke::Solid, |window| window.read_ms[1]),
-        line(source, text!("write p50"), Stroke::Dotted, |window| window.write_ms[0]),
-        line(source, text!("read p50"), Stroke::Thin, |window| window.read_ms[0]),
-        line(source, text!("write p99.9"), Stroke::TableOnly, |window| window.write_ms[2]),
-        line(source, text!("read p99.9"), Stroke::TableOnly, |window| window.read_ms[2]),
+        line(data, text!("write p99"), Stroke::Dashed, |window| window.write_ms[1]),
+        line(data, text!("read p99"), Stroke::Solid, |window| window.read_ms[1]),
+        line(data, text!("write p50"), Stroke::Dotted, |window| window.write_ms[0]),
+        line(data, text!("read p50"), Stroke::Thin, |window| window.read_ms[0]),
+        line(data, text!("write p99.9"), Stroke::TableOnly, |window| window.write_ms[2]),
+        line(data, text!("read p99.9"), Stroke::TableOnly, |window| window.read_ms[2]),
     ];
-    let up = decades(text!("client latency"), &lines[..4], &[]);
-    over_time(source, up, lines, Vec::new())
+    let y_axis = log_axis(text!("client latency"), &lines[..4], &[]);
+    time_plot(data, y_axis, lines, Vec::new())
 }
 
 /// Builds a line with one point for each window.
 fn line(
-    source: &ChartData<'_>,
+    data: &ChartData<'_>,
     name: &'static str,
     stroke: Stroke,
     value: impl Fn(&Window) -> Option<f64>,
 ) -> Line {
-    Line::new(name, stroke, source.windows.iter().map(|window| (window.to_ms, value(window))))
+    Line::new(name, stroke, data.windows.iter().map(|window| (window.to_ms, value(window))))
 }
 
 fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
@@ -284,24 +290,27 @@ fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
 }
 
 /// Returns the thresholds of the first SLO whose indicator matches, or an empty list if no SLO matches.
-fn limits(
-    source: &ChartData<'_>,
-    is_it: impl Fn(&Indicator) -> bool,
-    rules: impl Fn(&TargetStatus) -> Vec<Threshold>,
+fn slo_limits(
+    data: &ChartData<'_>,
+    matches_indicator: impl Fn(&Indicator) -> bool,
+    to_limits: impl Fn(&TargetStatus) -> Vec<Threshold>,
 ) -> Vec<Threshold> {
-    let standing =
-        source.slo_status.objectives.iter().find(|status| is_it(&status.objective.indicator));
-    standing.map(rules).unwrap_or_default()
+    let status = data
+        .slo_status
+        .objectives
+        .iter()
+        .find(|status| matches_indicator(&status.objective.indicator));
+    status.map(to_limits).unwrap_or_default()
 }
 
 /// Returns the thresholds of an SLO's paging alert and of its warning.
-fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Threshold> {
+fn alert_limits(status: &TargetStatus, format_value: fn(f64) -> String) -> Vec<Threshold> {
     let [page, warning] =
-        [&standing.objective.page, &standing.objective.warning].map(|rule| rule.above);
+        [&status.objective.page, &status.objective.warning].map(|rule| rule.above);
     vec![
-        Threshold { name: text!("page above {limit}", limit = written(page)), value: page },
+        Threshold { name: text!("page above {limit}", limit = format_value(page)), value: page },
         Threshold {
-            name: text!("warning above {limit}", limit = written(warning)),
+            name: text!("warning above {limit}", limit = format_value(warning)),
             value: warning,
         },
     ]
@@ -309,29 +318,29 @@ fn alerts(standing: &TargetStatus, written: fn(f64) -> String) -> Vec<Threshold>
 
 /// Builds a logarithmic axis that covers the lines and limits. Values below 0.1 ms, which include zero, do not extend
 /// the axis downwards.
-fn decades(name: &str, lines: &[Line], limits: &[Threshold]) -> Axis {
-    let least = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
+fn log_axis(name: &str, lines: &[Line], limits: &[Threshold]) -> Axis {
+    let min_value = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
     let max_value = values(lines).chain(limits.iter().map(|limit| limit.value)).fold(1.0, f64::max);
-    Axis::decades(name, least.clamp(0.1, max_value), max_value)
+    Axis::decades(name, min_value.clamp(0.1, max_value), max_value)
 }
 
-fn over_time(source: &ChartData<'_>, up: Axis, lines: Vec<Line>, limits: Vec<Threshold>) -> Plot {
-    let windows = source.windows;
+fn time_plot(data: &ChartData<'_>, y_axis: Axis, lines: Vec<Line>, limits: Vec<Threshold>) -> Plot {
+    let windows = data.windows;
     let from = windows.first().map_or(0.0, |window| window.from_ms);
     let to = windows.last().map_or(1.0, |window| window.to_ms);
-    let plot = Plot::of_lines(Axis::virtual_time(from, to), up, lines);
+    let plot = Plot::of_lines(Axis::virtual_time(from, to), y_axis, lines);
     Plot { thresholds: limits, ..plot }
 }
 
 /// Clears a plot's values if no relevant operation has happened yet, so that the chart shows its hint instead of zeros.
-fn only_after(mut plot: Plot, began: bool) -> Plot {
-    if !began {
+fn clear_unless_started(mut plot: Plot, has_started: bool) -> Plot {
+    if !has_started {
         plot.lines.iter_mut().for_each(|line| line.values.clear());
     }
     plot
 }
 
-fn known(ms: Option<f64>) -> String {
+fn format_ms(ms: Option<f64>) -> String {
     ms.map_or("\u{2013}".to_owned(), format::measured_duration_ms)
 }
 
@@ -352,8 +361,8 @@ mod tests {
 
     fn plots(windows: &[Window]) -> Vec<Plot> {
         let (slo_status, measured) = (SloStatus::default(), Measured::default());
-        let source = ChartData { windows, slo_status: &slo_status, measured: &measured };
-        CHARTS.iter().map(|chart| (chart.plot)(&source)).collect()
+        let data = ChartData { windows, slo_status: &slo_status, measured: &measured };
+        CHARTS.iter().map(|chart| (chart.plot)(&data)).collect()
     }
 
     #[test]
@@ -371,9 +380,9 @@ mod tests {
     #[test]
     fn an_open_window_is_not_shown() {
         let windows: Vec<Window> = (0..4).map(window).collect();
-        assert_eq!(closed(&windows), &windows[..3]);
-        assert_eq!(closed(&windows[..1]), &windows[..1]);
-        assert!(closed(&[]).is_empty());
+        assert_eq!(closed_windows(&windows), &windows[..3]);
+        assert_eq!(closed_windows(&windows[..1]), &windows[..1]);
+        assert!(closed_windows(&[]).is_empty());
     }
 
     #[test]

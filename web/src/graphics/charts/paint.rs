@@ -38,28 +38,28 @@ impl PlotPainter<'_> {
     fn paint(&self, area: &DrawingArea<CanvasBackend, Shift>) -> Painted {
         let plot = self.plot;
         let (left, right) = self.margins();
-        let line = self.text_writer.height();
+        let line_height = self.text_writer.height();
         let mut chart = ChartBuilder::on(area)
             .margin_left(left)
             .margin_right(right)
-            .margin_top((line * 1.5) as i32)
-            .margin_bottom((line * 2.7) as i32)
+            .margin_top((line_height * 1.5) as i32)
+            .margin_bottom((line_height * 2.7) as i32)
             .build_cartesian_2d(
                 range(plot.x_axis.transformed_ends()),
                 range(plot.y_axis.transformed_ends()),
             )?;
-        self.grid(&mut chart)?;
-        self.band(&mut chart)?;
-        self.limits(&mut chart)?;
+        self.draw_grid(&mut chart)?;
+        self.draw_band(&mut chart)?;
+        self.draw_limits(&mut chart)?;
         for line in &plot.lines {
-            self.line(&mut chart, line)?;
+            self.draw_line(&mut chart, line)?;
         }
         for point in self.points() {
-            self.point(&mut chart, point)?;
+            self.draw_point(&mut chart, point)?;
         }
-        self.axes(&chart);
-        self.names(&chart);
-        self.labels(&chart);
+        self.write_axis_labels(&chart);
+        self.write_line_names(&chart);
+        self.write_point_labels(&chart);
         Ok(())
     }
 
@@ -69,22 +69,22 @@ impl PlotPainter<'_> {
         let widest = |texts: &mut dyn Iterator<Item = &str>| {
             texts.map(|text| self.text_writer.width(text)).fold(0.0, f64::max)
         };
-        let ticks = widest(&mut self.plot.y_axis.ticks.iter().map(|tick| tick.text.as_str()));
-        let names = widest(&mut self.drawn().map(|line| line.name.as_str()));
-        let names =
-            names.max(widest(&mut self.points().filter_map(|point| point.label.as_deref())));
+        let ticks_width = widest(&mut self.plot.y_axis.ticks.iter().map(|tick| tick.text.as_str()));
+        let names_width = widest(&mut self.visible_lines().map(|line| line.name.as_str()));
+        let names_width =
+            names_width.max(widest(&mut self.points().filter_map(|point| point.label.as_deref())));
         let gap = 8.0 * self.density;
-        let end =
+        let last_tick_width =
             self.plot.x_axis.ticks.last().map_or(0.0, |tick| self.text_writer.width(&tick.text));
-        ((ticks + gap) as i32, (names + gap).max(end / 2.0) as i32)
+        ((ticks_width + gap) as i32, (names_width + gap).max(last_tick_width / 2.0) as i32)
     }
 
     /// Returns the lines to draw, leaving out lines that have no values or appear only in the table.
-    fn drawn(&self) -> impl Iterator<Item = &Line> {
-        let shown = |line: &&Line| {
+    fn visible_lines(&self) -> impl Iterator<Item = &Line> {
+        let is_visible = |line: &&Line| {
             line.stroke != Stroke::TableOnly && line.measured_points().next().is_some()
         };
-        self.plot.lines.iter().filter(shown)
+        self.plot.lines.iter().filter(is_visible)
     }
 
     fn points(&self) -> impl Iterator<Item = &Point> {
@@ -93,56 +93,56 @@ impl PlotPainter<'_> {
 
     /// Converts a data point to chart coordinates, clamped to the vertical axis.
     fn chart_position(&self, at: f64, value: f64) -> (f64, f64) {
-        let (least, top) = self.plot.y_axis.transformed_ends();
+        let (bottom, top) = self.plot.y_axis.transformed_ends();
         (
             self.plot.x_axis.scale.transform(at),
-            self.plot.y_axis.scale.transform(value).clamp(least, top),
+            self.plot.y_axis.scale.transform(value).clamp(bottom, top),
         )
     }
 
     /// Converts CSS pixels to device pixels. The result is at least 1.
-    fn width(&self, pixels: f64) -> u32 {
+    fn device_pixels(&self, pixels: f64) -> u32 {
         (pixels * self.density).round().max(1.0) as u32
     }
 
-    fn length(&self, pixels: f64) -> i32 {
-        self.width(pixels).cast_signed()
+    fn signed_device_pixels(&self, pixels: f64) -> i32 {
+        self.device_pixels(pixels).cast_signed()
     }
 
-    fn grid(&self, chart: &mut PlottersChart<'_>) -> Painted {
-        let (first, last) = self.plot.x_axis.transformed_ends();
-        let style = self.palette.rule.stroke_width(self.width(1.0));
-        let rules = self.plot.y_axis.ticks.iter().map(|tick| {
+    fn draw_grid(&self, chart: &mut PlottersChart<'_>) -> Painted {
+        let (x_min, x_max) = self.plot.x_axis.transformed_ends();
+        let style = self.palette.rule.stroke_width(self.device_pixels(1.0));
+        let grid_lines = self.plot.y_axis.ticks.iter().map(|tick| {
             let height = self.plot.y_axis.scale.transform(tick.value);
-            PathElement::new(vec![(first, height), (last, height)], style)
+            PathElement::new(vec![(x_min, height), (x_max, height)], style)
         });
-        chart.draw_series(rules)?;
+        chart.draw_series(grid_lines)?;
         Ok(())
     }
 
     /// Draws the confidence band around the first line.
-    fn band(&self, chart: &mut PlottersChart<'_>) -> Painted {
+    fn draw_band(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (plot, Some(line)) = (self.plot, self.plot.lines.first()) else { return Ok(()) };
         if plot.band.is_empty() {
             return Ok(());
         }
-        let ends = line.values.iter().map(|(at, _)| at).zip(&plot.band);
-        let low = ends.clone().map(|(at, (low, _))| self.chart_position(*at, *low));
-        let high = ends.rev().map(|(at, (_, high))| self.chart_position(*at, *high));
+        let intervals = line.values.iter().map(|(at, _)| at).zip(&plot.band);
+        let low = intervals.clone().map(|(at, (low, _))| self.chart_position(*at, *low));
+        let high = intervals.rev().map(|(at, (_, high))| self.chart_position(*at, *high));
         let corners: Vec<(f64, f64)> = low.chain(high).collect();
         let style = self.palette.ink.mix(0.15).filled();
         chart.draw_series([Polygon::new(corners, style)])?;
         Ok(())
     }
 
-    fn limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
-        let (first, last) = self.plot.x_axis.transformed_ends();
-        let style = self.palette.soft.stroke_width(self.width(1.25));
-        let (dash, gap) = (self.length(2.0), self.length(4.0));
+    fn draw_limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
+        let (x_min, x_max) = self.plot.x_axis.transformed_ends();
+        let style = self.palette.soft.stroke_width(self.device_pixels(1.25));
+        let (dash, gap) = (self.signed_device_pixels(2.0), self.signed_device_pixels(4.0));
         for limit in &self.plot.thresholds {
             if limit.value <= self.plot.y_axis.to {
                 let height = self.chart_position(0.0, limit.value).1;
-                let line = [(first, height), (last, height)];
+                let line = [(x_min, height), (x_max, height)];
                 chart.draw_series(DashedLineSeries::new(line, dash, gap, style))?;
             }
         }
@@ -150,22 +150,27 @@ impl PlotPainter<'_> {
     }
 
     /// Draws a line in segments, with gaps where values are missing.
-    fn line(&self, chart: &mut PlottersChart<'_>, line: &Line) -> Painted {
-        let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
-        let strength = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
-        let style = self.palette.ink.mix(strength).stroke_width(self.width(width));
-        let positions: Vec<Option<(f64, f64)>> = line
+    fn draw_line(&self, chart: &mut PlottersChart<'_>, draw_line: &Line) -> Painted {
+        let width = if draw_line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
+        let opacity = if draw_line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
+        let style = self.palette.ink.mix(opacity).stroke_width(self.device_pixels(width));
+        let positions: Vec<Option<(f64, f64)>> = draw_line
             .values
             .iter()
             .map(|(at, value)| Some(self.chart_position(*at, (*value)?)))
             .collect();
-        for piece in positions.split(Option::is_none) {
-            self.piece(chart, piece.iter().filter_map(|position| *position), line.stroke, style)?;
+        for segment in positions.split(Option::is_none) {
+            self.draw_segment(
+                chart,
+                segment.iter().filter_map(|position| *position),
+                draw_line.stroke,
+                style,
+            )?;
         }
         Ok(())
     }
 
-    fn piece(
+    fn draw_segment(
         &self,
         chart: &mut PlottersChart<'_>,
         positions: impl Iterator<Item = (f64, f64)>,
@@ -176,11 +181,11 @@ impl PlotPainter<'_> {
         let (dash, gap) = match stroke {
             Stroke::TableOnly => return Ok(()),
             Stroke::Solid | Stroke::Thin | Stroke::Grey => (0, 0),
-            Stroke::Dashed => (self.length(7.0), self.length(4.0)),
-            Stroke::Dotted => (self.length(2.0), self.length(3.0)),
+            Stroke::Dashed => (self.signed_device_pixels(7.0), self.signed_device_pixels(4.0)),
+            Stroke::Dotted => (self.signed_device_pixels(2.0), self.signed_device_pixels(3.0)),
         };
         if let [position] = positions[..] {
-            chart.draw_series([Circle::new(position, self.width(2.0), style.filled())])?;
+            chart.draw_series([Circle::new(position, self.device_pixels(2.0), style.filled())])?;
         } else if dash > 0 {
             chart.draw_series(DashedLineSeries::new(positions, dash, gap, style))?;
         } else {
@@ -191,59 +196,64 @@ impl PlotPainter<'_> {
 
     /// Draws a point with its confidence interval. A faint point is small and hollow, and has no interval. If a point
     /// lies below the axis, only its interval is drawn.
-    fn point(&self, chart: &mut PlottersChart<'_>, point: &Point) -> Painted {
-        let soft = self.palette.soft.stroke_width(self.width(1.0));
-        if !point.is_faint {
+    fn draw_point(&self, chart: &mut PlottersChart<'_>, draw_point: &Point) -> Painted {
+        let soft_style = self.palette.soft.stroke_width(self.device_pixels(1.0));
+        if !draw_point.is_faint {
             let ends = vec![
-                self.chart_position(point.at, point.low),
-                self.chart_position(point.at, point.high),
+                self.chart_position(draw_point.at, draw_point.low),
+                self.chart_position(draw_point.at, draw_point.high),
             ];
-            chart.draw_series([PathElement::new(ends, soft)])?;
+            chart.draw_series([PathElement::new(ends, soft_style)])?;
         }
-        if point.value >= self.plot.y_axis.from {
-            let (size, style) =
-                if point.is_faint { (3.0, soft) } else { (4.0, self.palette.ink.filled()) };
-            let position = self.chart_position(point.at, point.value);
-            chart.draw_series([Circle::new(position, self.width(size), style)])?;
+        if draw_point.value >= self.plot.y_axis.from {
+            let (size, style) = if draw_point.is_faint {
+                (3.0, soft_style)
+            } else {
+                (4.0, self.palette.ink.filled())
+            };
+            let position = self.chart_position(draw_point.at, draw_point.value);
+            chart.draw_series([Circle::new(position, self.device_pixels(size), style)])?;
         }
         Ok(())
     }
 
     /// Writes the labels of the points, skipping any label that would overlap an earlier label.
-    fn labels(&self, chart: &PlottersChart<'_>) {
+    fn write_point_labels(&self, chart: &PlottersChart<'_>) {
         let (gap, height) = (5.0 * self.density, self.text_writer.height());
-        let mut taken: Vec<[f64; 3]> = Vec::new();
+        let mut occupied: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
             let Some(label) = &point.label else { continue };
-            let (x, y) = pixels(chart, self.chart_position(point.at, point.value));
+            let (x, y) = to_pixels(chart, self.chart_position(point.at, point.value));
             let end = x + gap + self.text_writer.width(label);
-            if taken.iter().all(|[from, to, at]| end < *from || x > *to || (y - at).abs() > height)
+            if occupied
+                .iter()
+                .all(|[from, to, label_y]| end < *from || x > *to || (y - label_y).abs() > height)
             {
                 self.text_writer.write(label, x + gap, y - height / 2.0, Anchor::Left);
-                taken.push([x, end, y]);
+                occupied.push([x, end, y]);
             }
         }
     }
 
     /// Writes the tick labels and the names of the axes.
-    fn axes(&self, chart: &PlottersChart<'_>) {
+    fn write_axis_labels(&self, chart: &PlottersChart<'_>) {
         let (plot, text_writer) = (self.plot, self.text_writer);
-        let (first, least) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().0);
+        let (x_min, y_min) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().0);
         let gap = 5.0 * self.density;
         for tick in &plot.y_axis.ticks {
-            let (x, y) = pixels(chart, (first, plot.y_axis.scale.transform(tick.value)));
+            let (x, y) = to_pixels(chart, (x_min, plot.y_axis.scale.transform(tick.value)));
             text_writer.write(&tick.text, x - gap, y, Anchor::Right);
         }
-        let mut end = f64::NEG_INFINITY;
+        let mut previous_end = f64::NEG_INFINITY;
         for tick in &plot.x_axis.ticks {
-            let (x, y) = pixels(chart, (plot.x_axis.scale.transform(tick.value), least));
-            let half = text_writer.width(&tick.text) / 2.0;
-            if x - half > end + gap {
+            let (x, y) = to_pixels(chart, (plot.x_axis.scale.transform(tick.value), y_min));
+            let half_width = text_writer.width(&tick.text) / 2.0;
+            if x - half_width > previous_end + gap {
                 text_writer.write(&tick.text, x, y + text_writer.height() * 0.8, Anchor::Middle);
-                end = x + half;
+                previous_end = x + half_width;
             }
         }
-        let (right, bottom) = pixels(chart, (plot.x_axis.transformed_ends().1, least));
+        let (right, bottom) = to_pixels(chart, (plot.x_axis.transformed_ends().1, y_min));
         text_writer.write(
             &plot.x_axis.name,
             right,
@@ -254,16 +264,16 @@ impl PlotPainter<'_> {
     }
 
     /// Writes each line's name at the end of the line, and each threshold's name above the threshold.
-    fn names(&self, chart: &PlottersChart<'_>) {
+    fn write_line_names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
-        let (first, y_max) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().1);
+        let (x_min, y_max) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().1);
         let (mut x, mut last_y) = (0.0, f64::NEG_INFINITY);
         for limit in &plot.thresholds {
-            let shown = limit.value <= plot.y_axis.to;
-            let height = if shown { self.chart_position(0.0, limit.value).1 } else { y_max };
-            let (left, y) = pixels(chart, (first, height));
-            let (text, y) = if shown {
+            let is_in_range = limit.value <= plot.y_axis.to;
+            let height = if is_in_range { self.chart_position(0.0, limit.value).1 } else { y_max };
+            let (left, y) = to_pixels(chart, (x_min, height));
+            let (text, y) = if is_in_range {
                 (limit.name.clone(), y - self.text_writer.height() * 0.5)
             } else {
                 (format!("\u{2191} {}", limit.name), y + self.text_writer.height() * 0.6)
@@ -279,16 +289,17 @@ impl PlotPainter<'_> {
             last_y = y;
         }
         let mut names: Vec<(f64, f64, &Line)> = self
-            .drawn()
+            .visible_lines()
             .filter_map(|line| {
                 let (at, value) = line.measured_points().next_back()?;
-                let (x, y) = pixels(chart, self.chart_position(at, value));
+                let (x, y) = to_pixels(chart, self.chart_position(at, value));
                 Some((x, y, line))
             })
             .collect();
         sort_by(&mut names, |(_, one, _), (_, other, _)| one.total_cmp(other));
-        let bottom = pixels(chart, (first, plot.y_axis.transformed_ends().0)).1;
-        let heights = apart(names.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
+        let bottom = to_pixels(chart, (x_min, plot.y_axis.transformed_ends().0)).1;
+        let heights =
+            spread_apart(names.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
         for ((x, _, line), y) in names.iter().zip(heights) {
             self.text_writer.write(&line.name, x + gap, y, Anchor::Left);
         }
@@ -300,25 +311,25 @@ fn range((from, to): (f64, f64)) -> std::ops::Range<f64> {
 }
 
 /// Converts chart coordinates to device pixels on the canvas.
-fn pixels(chart: &PlottersChart<'_>, position: (f64, f64)) -> (f64, f64) {
+fn to_pixels(chart: &PlottersChart<'_>, position: (f64, f64)) -> (f64, f64) {
     let (x, y) = chart.backend_coord(&position);
     (f64::from(x), f64::from(y))
 }
 
-/// Spreads ascending y coordinates apart, so that labels of height `line` do not overlap and no label lies below
+/// Spreads ascending y coordinates apart, so that labels of height `line_height` do not overlap and no label lies below
 /// `bottom`.
-fn apart(heights: impl Iterator<Item = f64>, line: f64, bottom: f64) -> Vec<f64> {
-    let mut apart: Vec<f64> = Vec::new();
+fn spread_apart(heights: impl Iterator<Item = f64>, line_height: f64, bottom: f64) -> Vec<f64> {
+    let mut spread: Vec<f64> = Vec::new();
     for height in heights {
-        let least = apart.last().map_or(f64::NEG_INFINITY, |last| last + line);
-        apart.push(height.max(least));
+        let min_height = spread.last().map_or(f64::NEG_INFINITY, |last| last + line_height);
+        spread.push(height.max(min_height));
     }
     let mut max_height = bottom;
-    for height in apart.iter_mut().rev() {
+    for height in spread.iter_mut().rev() {
         *height = height.min(max_height);
-        max_height = *height - line;
+        max_height = *height - line_height;
     }
-    apart
+    spread
 }
 
 #[cfg(test)]
@@ -327,8 +338,8 @@ mod tests {
 
     #[test]
     fn labels_do_not_overlap() {
-        let heights = apart([10.0, 11.0, 40.0, 95.0, 96.0].into_iter(), 10.0, 100.0);
+        let heights = spread_apart([10.0, 11.0, 40.0, 95.0, 96.0].into_iter(), 10.0, 100.0);
         assert_eq!(heights, [10.0, 20.0, 40.0, 90.0, 100.0]);
-        assert!(apart([].into_iter(), 10.0, 100.0).is_empty());
+        assert!(spread_apart([].into_iter(), 10.0, 100.0).is_empty());
     }
 }

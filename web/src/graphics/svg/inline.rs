@@ -3,7 +3,7 @@
 use wasm_bindgen::JsCast;
 use web_sys::{CssStyleDeclaration, Element, XmlSerializer};
 
-use super::{read, style_of};
+use super::{computed_style, property};
 
 /// The CSS properties that affect a picture and are inherited.
 const INHERITED: [&str; 16] = [
@@ -51,13 +51,13 @@ pub(super) fn serialised(element: &Element, [x, y, width, height]: [f64; 4]) -> 
 /// Writes the computed styles of an element and its descendants into the `style` attributes of their clones. Styles
 /// that an element inherits from its `parent` are left out.
 fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration>) {
-    let style = style_of(element);
+    let style = computed_style(element);
     if let Some(style) = &style {
         let inherited = INHERITED
-            .map(|name| (name, parent.map(|parent| read(parent, name)).unwrap_or_default()));
+            .map(|name| (name, parent.map(|parent| property(parent, name)).unwrap_or_default()));
         let own = OWN.map(|(name, usual)| (name, usual.to_owned()));
         let declared = inherited.into_iter().chain(own).filter_map(|(name, usual)| {
-            let value = read(style, name);
+            let value = property(style, name);
             (!value.is_empty() && value != usual).then(|| format!("{name}:{value}"))
         });
         let declared: Vec<String> = declared.collect();

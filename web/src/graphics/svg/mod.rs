@@ -23,15 +23,16 @@ const DENSITY: f64 = 2.0;
 pub(crate) fn svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
     let (width, height) = (bounds.width().max(1.0), bounds.height().max(1.0));
-    let ground = style_of(element).map_or_else(String::new, |style| read(&style, "--page"));
-    let mut drawing = SvgBuilder { bounds, text: String::new() };
-    drawing.element(element);
+    let background =
+        computed_style(element).map_or_else(String::new, |style| property(&style, "--page"));
+    let mut builder = SvgBuilder { bounds, markup: String::new() };
+    builder.draw_element(element);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" \
          viewBox=\"0 0 {width:.2} {height:.2}\">\n<rect width=\"100%\" height=\"100%\" \
          fill=\"{}\"/>\n{}</svg>\n",
-        escaped(ground.trim()),
-        drawing.text
+        escaped(background.trim()),
+        builder.markup
     )
 }
 
@@ -68,39 +69,39 @@ struct SvgBuilder {
     /// The area on the screen that is drawn.
     bounds: DomRect,
     /// The markup of the elements drawn so far.
-    text: String,
+    markup: String,
 }
 
 impl SvgBuilder {
     /// Draws an element and its descendants, unless it is hidden or a control.
-    fn element(&mut self, element: &Element) {
-        let Some(style) = style_of(element) else { return };
-        let is_hidden = read(&style, "display") == "none"
-            || read(&style, "visibility") == "hidden"
-            || read(&style, "opacity") == "0"
+    fn draw_element(&mut self, draw_element: &Element) {
+        let Some(style) = computed_style(draw_element) else { return };
+        let is_hidden = property(&style, "display") == "none"
+            || property(&style, "visibility") == "hidden"
+            || property(&style, "opacity") == "0"
             // Also skip controls, and elements that are only for screen readers.
-            || read(&style, "clip-path").starts_with("inset(50%")
-            || element.matches("button.quiet, select, progress").unwrap_or(false);
+            || property(&style, "clip-path").starts_with("inset(50%")
+            || draw_element.matches("button.quiet, select, progress").unwrap_or(false);
         if is_hidden {
             return;
         }
-        match element.tag_name().to_ascii_lowercase().as_str() {
-            "svg" => self.drawn(element),
-            "canvas" => self.painted(element),
+        match draw_element.tag_name().to_ascii_lowercase().as_str() {
+            "svg" => self.draw_svg(draw_element),
+            "canvas" => self.draw_canvas(draw_element),
             _ => {
-                self.rectangle(element, &style);
-                self.children(element, &style);
+                self.draw_box(draw_element, &style);
+                self.draw_children(draw_element, &style);
             }
         }
     }
 
-    fn children(&mut self, element: &Element, style: &CssStyleDeclaration) {
+    fn draw_children(&mut self, element: &Element, style: &CssStyleDeclaration) {
         let nodes = element.child_nodes();
         for node in (0..nodes.length()).filter_map(|index| nodes.item(index)) {
             if let Some(child) = node.dyn_ref::<Element>() {
-                self.element(child);
+                self.draw_element(child);
             } else if node.node_type() == Node::TEXT_NODE {
-                self.letters(&node, style);
+                self.draw_text(&node, style);
             }
         }
     }
@@ -112,47 +113,47 @@ impl SvgBuilder {
     }
 
     /// Draws the background and the border of a box.
-    fn rectangle(&mut self, element: &Element, style: &CssStyleDeclaration) {
+    fn draw_box(&mut self, element: &Element, style: &CssStyleDeclaration) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
-        let border: f64 = number(&read(style, "border-top-width"));
-        let line = read(style, "border-top-style");
-        let has_border = border > 0.0 && line != "none";
-        let ground = read(style, "background-color");
-        let has_ground = !is_clear(&ground);
-        if (!has_border && !has_ground) || width <= 0.0 || height <= 0.0 {
+        let border: f64 = parse_pixels(&property(style, "border-top-width"));
+        let border_style = property(style, "border-top-style");
+        let has_border = border > 0.0 && border_style != "none";
+        let background = property(style, "background-color");
+        let has_background = !is_transparent(&background);
+        if (!has_border && !has_background) || width <= 0.0 || height <= 0.0 {
             return;
         }
-        let half = if has_border { border / 2.0 } else { 0.0 };
-        let radius = radius(&read(style, "border-top-left-radius"), width);
-        let fill = if has_ground { ground } else { "none".to_owned() };
-        let stroke = match (has_border, line.as_str()) {
+        let inset = if has_border { border / 2.0 } else { 0.0 };
+        let radius = parse_radius(&property(style, "border-top-left-radius"), width);
+        let fill = if has_background { background } else { "none".to_owned() };
+        let stroke = match (has_border, border_style.as_str()) {
             (false, _) => String::new(),
-            (true, line) => {
-                let dash = match line {
+            (true, border_style) => {
+                let dash = match border_style {
                     "dashed" => format!(" stroke-dasharray=\"{} {}\"", border * 2.0, border),
                     "dotted" => format!(" stroke-dasharray=\"{border} {border}\""),
                     _ => String::new(),
                 };
-                let colour = escaped(&read(style, "border-top-color"));
+                let colour = escaped(&property(style, "border-top-color"));
                 format!(" stroke=\"{colour}\" stroke-width=\"{border}\"{dash}")
             }
         };
         // Writing to a string can't fail.
         _ = writeln!(
-            self.text,
+            self.markup,
             "<rect x=\"{:.2}\" y=\"{:.2}\" width=\"{:.2}\" height=\"{:.2}\" rx=\"{:.2}\" \
              fill=\"{}\"{stroke}/>",
-            x + half,
-            y + half,
-            (width - 2.0 * half).max(0.0),
-            (height - 2.0 * half).max(0.0),
-            (radius - half).max(0.0),
+            x + inset,
+            y + inset,
+            (width - 2.0 * inset).max(0.0),
+            (height - 2.0 * inset).max(0.0),
+            (radius - inset).max(0.0),
             escaped(&fill)
         );
     }
 
     /// Draws a text node, line by line.
-    fn letters(&mut self, node: &Node, style: &CssStyleDeclaration) {
+    fn draw_text(&mut self, node: &Node, style: &CssStyleDeclaration) {
         let text = node.text_content().unwrap_or_default();
         let mut collapsed_text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         let range = gloo::utils::document().create_range();
@@ -165,88 +166,92 @@ impl SvgBuilder {
             return;
         }
         // Keep a leading space if something precedes this node, because the browser shows that space.
-        let parent = node.parent_node().filter(|_| read(style, "display") == "inline");
-        let before = node.previous_sibling().or_else(|| parent?.previous_sibling());
-        if text.starts_with(char::is_whitespace) && before.is_some() {
+        let parent = node.parent_node().filter(|_| property(style, "display") == "inline");
+        let previous_sibling = node.previous_sibling().or_else(|| parent?.previous_sibling());
+        if text.starts_with(char::is_whitespace) && previous_sibling.is_some() {
             collapsed_text.insert(0, ' ');
         }
-        let size = number(&read(style, "font-size")).max(1.0);
+        let size = parse_pixels(&property(style, "font-size")).max(1.0);
         // The browser wraps long text. Estimate the number of lines from the height, and wrap the text into that many
         // lines.
-        let count = ((height / (size * 1.5)).round() as usize).max(1);
-        let step = height / count as f64;
-        let lines = if count == 1 { vec![collapsed_text] } else { lines(&collapsed_text, count) };
+        let line_count = ((height / (size * 1.5)).round() as usize).max(1);
+        let line_height = height / line_count as f64;
+        let lines = if line_count == 1 {
+            vec![collapsed_text]
+        } else {
+            wrap_lines(&collapsed_text, line_count)
+        };
         for (index, line) in lines.into_iter().enumerate() {
-            let middle = y + step * (index as f64 + 0.5);
-            let long = if count == 1 {
+            let middle = y + line_height * (index as f64 + 0.5);
+            let length_attributes = if line_count == 1 {
                 format!(" textLength=\"{width:.2}\" lengthAdjust=\"spacingAndGlyphs\"")
             } else {
                 String::new()
             };
             _ = writeln!(
-                self.text,
-                "<text x=\"{x:.2}\" y=\"{middle:.2}\" dominant-baseline=\"central\"{long} \
+                self.markup,
+                "<text x=\"{x:.2}\" y=\"{middle:.2}\" dominant-baseline=\"central\"{length_attributes} \
                  xml:space=\"preserve\" font-family=\"{}\" font-size=\"{size}\" font-weight=\"{}\" fill=\"{}\">{}</text>",
-                escaped(&read(style, "font-family")),
-                escaped(&read(style, "font-weight")),
-                escaped(&read(style, "color")),
+                escaped(&property(style, "font-family")),
+                escaped(&property(style, "font-weight")),
+                escaped(&property(style, "color")),
                 escaped(&line)
             );
         }
     }
 
     /// Draws a copy of an SVG element.
-    fn drawn(&mut self, element: &Element) {
+    fn draw_svg(&mut self, element: &Element) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         if let Some(text) = inline::serialised(element, [x, y, width, height]) {
-            self.text.push_str(&text);
-            self.text.push('\n');
+            self.markup.push_str(&text);
+            self.markup.push('\n');
         }
     }
 
     /// Draws the contents of a canvas as an image.
-    fn painted(&mut self, element: &Element) {
+    fn draw_canvas(&mut self, element: &Element) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         let canvas = element.dyn_ref::<HtmlCanvasElement>();
         let Some(Ok(data)) = canvas.map(HtmlCanvasElement::to_data_url) else { return };
         _ = writeln!(
-            self.text,
+            self.markup,
             "<image x=\"{x:.2}\" y=\"{y:.2}\" width=\"{width:.2}\" height=\"{height:.2}\" \
              href=\"{data}\"/>"
         );
     }
 }
 
-fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
+fn computed_style(element: &Element) -> Option<CssStyleDeclaration> {
     gloo::utils::window().get_computed_style(element).ok().flatten()
 }
 
-fn read(style: &CssStyleDeclaration, name: &str) -> String {
+fn property(style: &CssStyleDeclaration, name: &str) -> String {
     style.get_property_value(name).unwrap_or_default()
 }
 
 /// Parses a length in pixels, such as `12.5px`. Returns zero for any other text.
-fn number(text: &str) -> f64 {
+fn parse_pixels(text: &str) -> f64 {
     text.trim_end_matches("px").parse().unwrap_or(0.0)
 }
 
 /// Parses a corner's radius, in pixels or as a percentage of the width.
-fn radius(text: &str, width: f64) -> f64 {
+fn parse_radius(text: &str, width: f64) -> f64 {
     let first = text.split(' ').next().unwrap_or_default();
     match first.strip_suffix('%') {
-        Some(part) => part.parse::<f64>().unwrap_or(0.0) / 100.0 * width,
-        None => number(first),
+        Some(percentage) => percentage.parse::<f64>().unwrap_or(0.0) / 100.0 * width,
+        None => parse_pixels(first),
     }
 }
 
 /// Whether a computed colour is fully transparent.
-fn is_clear(colour: &str) -> bool {
-    let nothing = ["", "transparent", "rgba(0, 0, 0, 0)"];
-    nothing.contains(&colour)
+fn is_transparent(colour: &str) -> bool {
+    let transparent_values = ["", "transparent", "rgba(0, 0, 0, 0)"];
+    transparent_values.contains(&colour)
 }
 
 /// Breaks a text into at most `count` lines of about the same length.
-fn lines(text: &str, count: usize) -> Vec<String> {
+fn wrap_lines(text: &str, count: usize) -> Vec<String> {
     let target_length = text.chars().count().div_ceil(count.max(1)).max(1);
     let mut lines: Vec<String> = vec![String::new()];
     for word in text.split(' ') {
@@ -271,17 +276,17 @@ mod tests {
 
     #[test]
     fn styles_are_parsed_in_the_notation_of_browsers() {
-        assert!((number("12.5px") - 12.5).abs() < 1e-9 && number("auto").abs() < 1e-9);
-        assert!((radius("50%", 40.0) - 20.0).abs() < 1e-9);
-        assert!((radius("4px 8px", 40.0) - 4.0).abs() < 1e-9);
-        assert!(is_clear("rgba(0, 0, 0, 0)") && !is_clear("rgb(0, 0, 0)"));
+        assert!((parse_pixels("12.5px") - 12.5).abs() < 1e-9 && parse_pixels("auto").abs() < 1e-9);
+        assert!((parse_radius("50%", 40.0) - 20.0).abs() < 1e-9);
+        assert!((parse_radius("4px 8px", 40.0) - 4.0).abs() < 1e-9);
+        assert!(is_transparent("rgba(0, 0, 0, 0)") && !is_transparent("rgb(0, 0, 0)"));
     }
 
     #[test]
     fn a_text_is_broken_into_at_most_count_lines_without_losing_words() {
         let text = "one two three four five six seven";
         for count in 1..9 {
-            let lines = lines(text, count);
+            let lines = wrap_lines(text, count);
             assert!(lines.len() <= count, "{lines:?}");
             assert_eq!(lines.join(" "), text);
         }

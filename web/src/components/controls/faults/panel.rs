@@ -43,7 +43,7 @@ pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
     };
     let aside = html! {
         if !chosen.is_empty() {
-            <button type="button" class="quiet" onclick={runtime.sends(SelectionMessage::ClearNodes)}>
+            <button type="button" class="quiet" onclick={runtime.send_callback(SelectionMessage::ClearNodes)}>
                 { text!("Deselect all") }
             </button>
         }
@@ -60,7 +60,7 @@ pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
             <div class="fault-buttons">
                 { common_faults(&scope) }
                 <button type="button" aria-expanded={more.to_string()} aria-controls="more-faults"
-                    onclick={runtime.sends(LayoutMessage::ToggleDisclosure(Disclosure::MoreFaults))}>
+                    onclick={runtime.send_callback(LayoutMessage::ToggleDisclosure(Disclosure::MoreFaults))}>
                     { text!("More faults") }
                 </button>
             </div>

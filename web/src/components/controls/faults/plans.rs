@@ -27,7 +27,7 @@ pub(super) fn Plans(props: &PlansProps) -> Html {
     let more = planned.saturating_sub(plans.len());
     let row = |plan: &PlanFrame| {
         let PlanFrame { number, at, description: what } = plan.clone();
-        let on_cancel = runtime.sends(Command::Cancel(number));
+        let on_cancel = runtime.send_callback(Command::Cancel(number));
         html! {
             <li key={number} class="plan">
                 <span class="plan-at" title={format::moment(at)}>{ format::seconds(at) }</span>

@@ -24,13 +24,13 @@ pub(super) struct MechanismSectionProps {
 /// A group of mechanisms: its name, its master switch and a summary; when open, also its purpose and its
 /// controls.
 #[component]
-pub(super) fn MechanismGroup(props: &MechanismSectionProps) -> Html {
+pub(super) fn MechanismSection(props: &MechanismSectionProps) -> Html {
     let MechanismSectionProps { group, handle, counters, open } = props;
     let (group, open) = (*group, *open);
     let spec = spec_of(group);
     let on_toggle = {
         let runtime = handle.runtime.clone();
-        runtime.sends(LayoutMessage::ToggleDisclosure(Disclosure::Group(group)))
+        runtime.send_callback(LayoutMessage::ToggleDisclosure(Disclosure::Group(group)))
     };
     let id = |part: &str| format!("mechanism-{}-{part}", group as u8);
     let summary = (spec.summary)(&handle.in_force);

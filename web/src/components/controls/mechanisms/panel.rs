@@ -8,7 +8,7 @@ use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGrou
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
-use super::group::MechanismGroup;
+use super::group::MechanismSection;
 use super::handle::{InForce, SettingsHandle};
 use crate::components::widgets::Panel;
 use crate::runtime::use_runtime;
@@ -31,7 +31,7 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
     let handle = SettingsHandle { runtime, in_force: Rc::new(InForce::of(frame)) };
     let group = |group: MechanismGroup| {
         html! {
-            <MechanismGroup key={group as u8} {group} handle={handle.clone()}
+            <MechanismSection key={group as u8} {group} handle={handle.clone()}
                 counters={(spec_of(group).counters)(frame).text()}
                 open={disclosures.is_open(Disclosure::Group(group))} />
         }

@@ -10,7 +10,7 @@ use super::controls::{DescribedChoice, described_slider, segments, slider, switc
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{CAP, QUANTILE, whole};
+use crate::components::widgets::{CONCURRENCY_LIMIT, QUANTILE, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Quorum rules"),
@@ -111,7 +111,7 @@ fn controls(handle: &SettingsHandle) -> Html {
             { handle.need(DependentSetting::Register) }
             { described_slider(label!("In progress"),
                 label!("A coordinator with this many operations in progress refuses new ones."),
-                &CAP, cap, handle.change(|settings, cap: f64| {
+                &CONCURRENCY_LIMIT, cap, handle.change(|settings, cap: f64| {
                     settings.quorum.most_in_progress = cap.is_finite().then(|| whole(cap));
                 })) }
         </>

@@ -10,7 +10,7 @@ use super::super::latency::{mean_ms, scaled_to};
 use super::controls::described_slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{MAILBOX, SERVICE, duration, whole};
+use crate::components::widgets::{MAILBOX, SERVICE_TIME, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Load on nodes"),
@@ -27,7 +27,7 @@ fn summary(in_force: &InForce) -> String {
         None => text!("messages take no time").to_owned(),
         Some(time) => text!(
             "{time} per message, mailboxes of {size}",
-            time = SERVICE.written(mean_ms(time)),
+            time = SERVICE_TIME.written(mean_ms(time)),
             size = service.mailbox
         ),
     }
@@ -60,7 +60,7 @@ fn controls(handle: &SettingsHandle) -> Html {
         <>
             { described_slider(label!("Per message"),
                 label!("The mean time that a node needs for each message."),
-                &SERVICE, service.time.as_ref().map_or(0.0, mean_ms), on_time) }
+                &SERVICE_TIME, service.time.as_ref().map_or(0.0, mean_ms), on_time) }
             { described_slider(label!("Mailbox"),
                 label!("A message that arrives at a full mailbox is lost. This needs a time per \
                      message above zero."),

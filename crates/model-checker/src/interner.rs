@@ -26,26 +26,26 @@ impl Hasher for Fingerprint {
 }
 
 impl Hash for Fingerprint {
-    fn hash<H: Hasher>(&self, into: &mut H) {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
         let (words, rest) = self.0.as_chunks::<8>();
-        words.iter().for_each(|word| into.write_u64(u64::from_le_bytes(*word)));
-        into.write(rest);
+        words.iter().for_each(|word| hasher.write_u64(u64::from_le_bytes(*word)));
+        hasher.write(rest);
     }
 }
 
 /// One distinct state of a node.
 #[derive(Debug)]
-struct Known {
+struct NodeState {
     node: Node,
     /// The operations that the node is coordinating, as a bit mask.
-    open: u8,
+    open_operations: u8,
     /// The ID of the disk's contents for the key: its versions and hints.
     disk_id: u32,
 }
 
 /// A message with its sender and receiver.
 #[derive(Debug)]
-pub(crate) struct Letter {
+pub(crate) struct Envelope {
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
     pub(crate) message: Message,
@@ -73,39 +73,42 @@ pub(crate) struct Effect {
     /// The operations that end, with their answers.
     pub(crate) answers: Vec<(u8, Answer)>,
     /// Whether the node wrote a version whose timestamp the store compares. The clock must then advance.
-    pub(crate) takes_time: bool,
+    pub(crate) advances_clock: bool,
 }
 
 /// The nodes and messages of all states found so far. The store's code runs once for each node state, input and time.
 #[derive(Debug, Default)]
-pub(crate) struct Parts {
-    nodes: HashTable<Fingerprint, Known>,
-    letters: HashTable<Fingerprint, Letter>,
+pub(crate) struct Interner {
+    nodes: HashTable<Fingerprint, NodeState>,
+    messages: HashTable<Fingerprint, Envelope>,
     disks: HashTable<Fingerprint, ()>,
     effects: HashTable<(u32, Input, u64), Effect>,
 }
 
-impl Parts {
+impl Interner {
     /// Interns a node's state, and returns its ID.
     pub(crate) fn add_node(&mut self, plan: &Plan, node: Node) -> u32 {
-        let mut print = Fingerprint(Vec::with_capacity(512));
-        node.fingerprint(&plan.key, &mut print);
-        if let Some(known) = self.nodes.get_index_of(&print) {
-            return known as u32;
+        let mut fingerprint = Fingerprint(Vec::with_capacity(512));
+        node.fingerprint(&plan.key, &mut fingerprint);
+        if let Some(id) = self.nodes.get_index_of(&fingerprint) {
+            return id as u32;
         }
         let coordinates = |operation: &u8| node.is_coordinating(request_of(*operation));
-        let open = (0..plan.operations.len() as u8)
+        let open_operations = (0..plan.operations.len() as u8)
             .filter(coordinates)
             .fold(0, |set, operation| set | 1 << operation);
-        let mut held = Fingerprint::default();
-        node.disk().get(&plan.key).hash(&mut held);
-        node.disk().hints().of_key(&plan.key).for_each(|(_, hint, _)| hint.hash(&mut held));
-        let disk_id = self.disks.insert_full(held, ()).0 as u32;
-        self.nodes.insert_full(print, Known { node, open, disk_id }).0 as u32
+        let mut disk_fingerprint = Fingerprint::default();
+        node.disk().get(&plan.key).hash(&mut disk_fingerprint);
+        node.disk()
+            .hints()
+            .of_key(&plan.key)
+            .for_each(|(_, hint, _)| hint.hash(&mut disk_fingerprint));
+        let disk_id = self.disks.insert_full(disk_fingerprint, ()).0 as u32;
+        self.nodes.insert_full(fingerprint, NodeState { node, open_operations, disk_id }).0 as u32
     }
 
-    pub(crate) fn letter(&self, number: u32) -> &Letter {
-        &self.letters[number as usize]
+    pub(crate) fn envelope(&self, message_id: u32) -> &Envelope {
+        &self.messages[message_id as usize]
     }
 
     /// Returns the ID of the contents of a node's disk for the key.
@@ -115,16 +118,19 @@ impl Parts {
 
     /// Whether a node coordinates any operation.
     pub(crate) fn is_busy(&self, node: u32) -> bool {
-        self.nodes[node as usize].open != 0
+        self.nodes[node as usize].open_operations != 0
     }
 
     /// Whether a message answers an operation that its receiver has already ended. `nodes` has the state ID of each
     /// node.
-    pub(crate) fn is_idle(&self, letter: u32, nodes: &[u32]) -> bool {
+    pub(crate) fn is_late_answer(&self, message_id: u32, nodes: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
-        let Letter { to, message, .. } = self.letter(letter);
+        let Envelope { to, message, .. } = self.envelope(message_id);
         matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
-            && self.nodes[nodes[to.index()] as usize].open >> operation_of(message.cause()) & 1 == 0
+            && self.nodes[nodes[to.index()] as usize].open_operations
+                >> operation_of(message.cause())
+                & 1
+                == 0
     }
 
     /// An estimate of the memory in use, in bytes.
@@ -132,22 +138,22 @@ impl Parts {
         self.nodes.len() as u64 * 4_000 + self.effects.len() as u64 * 150
     }
 
-    /// Returns the effect of an input on a node, from the cache if possible. `cause` is the node's state ID, the input,
+    /// Returns the effect of an input on a node, from the cache if possible. `cache_key` is the node's state ID, the input,
     /// and the microseconds since the plan began. `contexts` has the context of each client.
     pub(crate) fn effect(
         &mut self,
         plan: &Plan,
         contexts: &[Context],
-        cause: (u32, Input, u64),
+        cache_key: (u32, Input, u64),
     ) -> &Effect {
-        let index = self.effects.get_index_of(&cause).unwrap_or_else(|| {
-            let effect = self.run(plan, contexts, cause);
-            self.effects.insert_full(cause, effect).0
+        let index = self.effects.get_index_of(&cache_key).unwrap_or_else(|| {
+            let effect = self.compute_effect(plan, contexts, cache_key);
+            self.effects.insert_full(cache_key, effect).0
         });
         &self.effects[index]
     }
 
-    fn run(
+    fn compute_effect(
         &mut self,
         plan: &Plan,
         contexts: &[Context],
@@ -161,46 +167,47 @@ impl Parts {
                 let request = plan.request(index, &contexts[plan.operations[index].client]);
                 node.handle_request(now, request_of(operation), request);
             }
-            Input::Message(letter) => {
-                let Letter { from, message, .. } = self.letter(letter);
+            Input::Message(message_id) => {
+                let Envelope { from, message, .. } = self.envelope(message_id);
                 node.handle_message(now, *from, message.clone());
             }
             Input::Crash(is_wiped) => node = node.restarted(now, is_wiped),
             // A fingerprint omits deadlines, so this node's deadlines may come from any run. Pass all of them.
             Input::Timeout => {
-                let all = plan.patience.as_us() * (u64::from(plan.faults.timeouts) + 1);
-                node.handle_timeout(plan.now + Duration::from_us(all));
+                let all_timeouts_us = plan.timeout.as_us() * (u64::from(plan.faults.timeouts) + 1);
+                node.handle_timeout(plan.now + Duration::from_us(all_timeouts_us));
             }
         }
         // In a register, a put is assigned a dot when its read phase begins, and again when it writes.
-        let (mut effect, mut names_write, mut writes) = (Effect::default(), false, false);
+        let (mut effect, mut assigns_dot, mut writes_version) = (Effect::default(), false, false);
         while let Some(output) = node.poll_output() {
             match output {
                 Output::Send { to, message } => {
-                    writes |= matches!(message, Message::Write { .. } | Message::Hint { .. });
-                    effect.sent.extend(self.add_letter(Letter { from: node.id(), to, message }));
+                    writes_version |=
+                        matches!(message, Message::Write { .. } | Message::Hint { .. });
+                    effect.sent.extend(self.add_message(Envelope { from: node.id(), to, message }));
                 }
                 Output::Reply { id, response } => {
                     effect.answers.push((operation_of(id), Answer::from(&response)));
                 }
-                Output::Event(Event::Coordinating { dot: Some(_), .. }) => names_write = true,
-                Output::Event(Event::Stored { .. }) => writes = true,
+                Output::Event(Event::Coordinating { dot: Some(_), .. }) => assigns_dot = true,
+                Output::Event(Event::Stored { .. }) => writes_version = true,
                 Output::Event(_) => {}
             }
         }
         node.drain_changes().for_each(drop);
         node.take_hint_changes();
-        let takes_time = names_write && writes && node.compares_times();
-        Effect { node: self.add_node(plan, node), takes_time, ..effect }
+        let advances_clock = assigns_dot && writes_version && node.compares_times();
+        Effect { node: self.add_node(plan, node), advances_clock, ..effect }
     }
 
     /// Interns a message, and returns its ID. Returns `None` for a background task's message, which is never delivered.
-    fn add_letter(&mut self, letter: Letter) -> Option<u32> {
-        let mut print = Fingerprint(Vec::with_capacity(128));
-        (letter.from, letter.to).hash(&mut print);
-        letter
+    fn add_message(&mut self, envelope: Envelope) -> Option<u32> {
+        let mut fingerprint = Fingerprint(Vec::with_capacity(128));
+        (envelope.from, envelope.to).hash(&mut fingerprint);
+        envelope
             .message
-            .fingerprint(&mut print)
-            .then(|| self.letters.insert_full(print, letter).0 as u32)
+            .fingerprint(&mut fingerprint)
+            .then(|| self.messages.insert_full(fingerprint, envelope).0 as u32)
     }
 }

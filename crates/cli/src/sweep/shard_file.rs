@@ -9,12 +9,12 @@ use ringside_planning::sweep::{FinishedCells, Shard, Sweep};
 use crate::problem::Problem;
 
 /// A shard file that is being written, under a lock against other processes.
-pub(super) struct PartFile {
+pub(super) struct ShardFile {
     path: PathBuf,
     file: File,
 }
 
-impl PartFile {
+impl ShardFile {
     /// Opens or creates a shard file and reads its finished runs.
     ///
     /// A file that is not part of this sweep is left as it is.
