@@ -55,7 +55,8 @@ impl RegisterRun {
         let mut run = Self::default();
         let mut rng = Rng(operations as u64 * 31 + processes as u64);
         let mut stages = vec![Stage::Idle; processes];
-        let (mut register, mut written) = (INITIAL, INITIAL);
+        let mut register = INITIAL;
+        let mut written = INITIAL;
         while run.events.len() < 2 * operations {
             let process = (rng.bits() % processes as u64) as usize;
             stages[process] = match stages[process] {

@@ -80,7 +80,8 @@ fn update(depth: u8) -> Comparison {
     let what = format!("one key changed in a tree of 2^{depth}");
     let count = 1 << depth;
     Comparison::new(GROUP, what, ROUNDS, {
-        let (mut entries, mut rng) = (entries(depth), Rng(1));
+        let mut entries = entries(depth);
+        let mut rng = Rng(1);
         let mut tree = Tree::build(WHOLE, depth, entries.iter().copied());
         move || {
             for _ in 0..UPDATES {
@@ -94,7 +95,8 @@ fn update(depth: u8) -> Comparison {
         }
     })
     .against("rs_merkle 1.5.0, xxh3", {
-        let (mut leaves, mut rng) = (leaves(depth), Rng(1));
+        let mut leaves = leaves(depth);
+        let mut rng = Rng(1);
         move || {
             // `rs_merkle` cannot replace a leaf, so the tree is rebuilt.
             leaves[(rng.bits() % count) as usize] = rng.bits().to_le_bytes();
@@ -103,7 +105,8 @@ fn update(depth: u8) -> Comparison {
         }
     })
     .against("merkle-search-tree 0.8.0", {
-        let (entries, mut rng) = (entries(depth), Rng(1));
+        let entries = entries(depth);
+        let mut rng = Rng(1);
         let mut tree = search_tree(&entries);
         tree.root_hash();
         move || {

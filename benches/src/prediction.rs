@@ -58,7 +58,8 @@ pub(crate) fn comparisons(python: Option<&Path>) -> Vec<Comparison> {
         });
         peers.iter().fold(ours_only, |comparison, (name, peer)| {
             peer.borrow_mut().predict(&wars).assert_agrees(&ours);
-            let (peer, wars) = (Rc::clone(peer), wars.clone());
+            let peer = Rc::clone(peer);
+            let wars = wars.clone();
             comparison.against(name, move || {
                 black_box(peer.borrow_mut().predict(&wars));
                 u64::from(TRIALS)

@@ -5,7 +5,8 @@ use crate::comparison::Row;
 /// Returns the table, one line per row, with a heading for each group.
 pub(crate) fn table(rows: &[Row]) -> String {
     let width = |length: fn(&Row) -> usize| rows.iter().map(length).max().unwrap_or(0);
-    let (what, peer) = (width(|row| row.what.len()), width(|row| row.peer.len()));
+    let what = width(|row| row.what.len());
+    let peer = width(|row| row.peer.len());
     let line = |cells: [&str; 5]| {
         let [first, ours, name, theirs, ratio] = cells;
         format!("  {first:what$} {ours:>12}   {name:peer$} {theirs:>12} {ratio:>12}\n")

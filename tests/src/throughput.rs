@@ -82,7 +82,9 @@ pub fn trace(mut cluster: Cluster, seconds: u64) -> Vec<HeapStep> {
 /// keys, so that no work can be optimised away, and the number of pops.
 pub fn replay(steps: &[HeapStep]) -> (u64, u64) {
     let mut heap: BinaryHeap<Reverse<(u64, u64, u32)>> = BinaryHeap::new();
-    let (mut order, mut sum, mut pops) = (0_u64, 0_u64, 0_u64);
+    let mut order = 0_u64;
+    let mut sum = 0_u64;
+    let mut pops = 0_u64;
     for step in steps {
         match *step {
             HeapStep::Push(at) => {
@@ -107,7 +109,8 @@ pub fn replay(steps: &[HeapStep]) -> (u64, u64) {
 /// If a histogram can't be written to memory.
 pub fn interval_log(intervals: usize) -> String {
     let latency = Latency::Exponential { mean_us: 2_000.0 };
-    let (mut log, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
+    let mut log = Vec::new();
+    let mut serializer = V2DeflateSerializer::new();
     let mut writer = IntervalLogWriterBuilder::new()
         .begin_log_with(&mut log, &mut serializer)
         .expect("memory can be written");

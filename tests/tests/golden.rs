@@ -192,7 +192,8 @@ fn built_in_scenarios_have_the_digests_of_native_runs() {
         let until = Instant::ZERO + scenario.duration;
         let mut lab = Lab::open(scenario).expect("possible");
         lab.advance_to(until);
-        let (name, digest) = (built_in.name, lab.digest());
+        let name = built_in.name;
+        let digest = lab.digest();
         assert!(built_in.expected().contains(&digest.to_string()), "{name} has {digest}");
     }
 }

@@ -213,9 +213,11 @@ mod tests {
     /// Follows updates of one register: each reads one of the latest versions and writes a new one.
     fn history(choices: &[(u32, bool)]) -> (History<u8, u32>, u64, u64) {
         let mut history = History::new();
-        let (mut parents, mut acknowledged) = (Vec::new(), 0);
+        let mut parents = Vec::new();
+        let mut acknowledged = 0;
         for (process, (back, is_ok)) in choices.iter().enumerate() {
-            let (latest, process) = (process as u32, process as u64);
+            let latest = process as u32;
+            let process = process as u64;
             let found = latest.saturating_sub(*back);
             let get = history.invoke(process, 7, Call::Read(None));
             history.ok_read(get, found);

@@ -111,7 +111,8 @@ fn a_process_may_have_several_numbered_operations_open() {
     let mut history = History::new();
     let write =
         |history: &mut History<_, _>, value| history.invoke(0, Datum::Nil, Call::Write(int(value)));
-    let (first, second) = (write(&mut history, 1), write(&mut history, 2));
+    let first = write(&mut history, 1);
+    let second = write(&mut history, 2);
     history.fail(second);
     let third = write(&mut history, 3);
     history.info(third);

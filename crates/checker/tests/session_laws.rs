@@ -258,7 +258,8 @@ proptest! {
                 let [earlier, later] = witness.operations[..] else {
                     return Err(TestCaseError::fail("a pair is two operations"));
                 };
-                let (earlier, later) = (history.get(earlier).unwrap(), history.get(later).unwrap());
+                let earlier = history.get(earlier).unwrap();
+                let later = history.get(later).unwrap();
                 prop_assert!(earlier.returned() < later.invoked);
                 prop_assert_eq!(earlier.process, later.process);
                 let pair = version(earlier, from).zip(version(later, to)).unwrap();

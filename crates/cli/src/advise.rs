@@ -161,7 +161,8 @@ fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
 /// Parses a range of replica counts, such as `3` or `1..5`. Both ends are included.
 fn parse_replica_range(text: &str) -> Result<RangeInclusive<u16>, String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
-    let (from, to) = (values::replicas(from)?, values::replicas(to.trim_start_matches('='))?);
+    let from = values::replicas(from)?;
+    let to = values::replicas(to.trim_start_matches('='))?;
     if from <= to { Ok(from..=to) } else { Err(format!("{from} is above {to}")) }
 }
 

@@ -44,8 +44,9 @@ pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
     if arguments.link {
         return print_scenario_link(clocks.scenario().map_err(|error| error.to_string())?);
     }
-    let (relation, merged, lamport) =
-        (clocks.relation(), clocks.merged(), clocks.lamport_timestamps());
+    let relation = clocks.relation();
+    let merged = clocks.merged();
+    let lamport = clocks.lamport_timestamps();
     if arguments.json {
         let summary = ClockSummary { relation, merged, lamport };
         return print_json(&summary);

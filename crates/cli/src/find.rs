@@ -286,7 +286,8 @@ fn search(
     stop: &Stop,
 ) -> Result<SearchResult, ScenarioError> {
     // Seeds are identified by their offset from the first seed. The best offset is the lowest that has ended the search.
-    let (next_offset, best_offset) = (AtomicU64::new(0), AtomicU64::new(seed_count));
+    let next_offset = AtomicU64::new(0);
+    let best_offset = AtomicU64::new(seed_count);
     let search_seed = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
         let mut run = query.begin(first_seed.wrapping_add(offset))?;
         while !stop.is_requested() && offset < best_offset.load(Ordering::Relaxed) {
@@ -314,11 +315,13 @@ fn search(
         }
     };
     let bar = progress_bar(seed_count);
-    let (mut found, mut offsets_without_match) = (None, Vec::new());
+    let mut found = None;
+    let mut offsets_without_match = Vec::new();
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..threads.get().min(usize::try_from(seed_count).unwrap_or(usize::MAX)) {
-            let (work, sender) = (&run_worker, sender.clone());
+            let work = &run_worker;
+            let sender = sender.clone();
             scope.spawn(move || work(&sender));
         }
         drop(sender);

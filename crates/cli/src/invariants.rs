@@ -75,8 +75,10 @@ fn row(status: &InvariantStatus) -> InvariantRow<'_> {
         Finding::Differs { .. } => (Some(false), None, Some(status.describe_finding())),
         Finding::Unknown(_) => (None, None, Some(status.describe_finding())),
     };
-    let (id, name) = (status.invariant.id(), status.invariant.name());
-    let (guaranteed, exception) = (status.exception.is_none(), status.exception.as_deref());
+    let id = status.invariant.id();
+    let name = status.invariant.name();
+    let guaranteed = status.exception.is_none();
+    let exception = status.exception.as_deref();
     InvariantRow { id, name, guaranteed, exception, holds, broken_at_ms, why }
 }
 

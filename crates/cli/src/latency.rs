@@ -307,7 +307,8 @@ fn parse_interval(text: &str) -> Result<Interval, String> {
             seconds.map(Some).ok_or_else(|| format!("{text:?} is not a number of seconds"))
         }
     };
-    let (from_s, to_s) = (parse_seconds(from)?, parse_seconds(to)?);
+    let from_s = parse_seconds(from)?;
+    let to_s = parse_seconds(to)?;
     match (from_s, to_s) {
         (Some(from_s), Some(to_s)) if from_s >= to_s => {
             Err("the range ends before it begins".to_owned())

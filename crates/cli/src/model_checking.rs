@@ -105,8 +105,8 @@ impl From<&ModelCheckResult> for ModelCheckSummary {
         };
         let steps =
             run.map(|run| run.moves.iter().map(|(_, description)| description.clone()).collect());
-        let (link, descriptions) =
-            (run.map(|run| run.url_fragment()), steps.unwrap_or_else(|| vec![answer.describe()]));
+        let link = run.map(|run| run.url_fragment());
+        let descriptions = steps.unwrap_or_else(|| vec![answer.describe()]);
         let start = run.map(|run| run.start.clone()).unwrap_or_default();
         let shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();

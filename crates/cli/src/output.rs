@@ -194,7 +194,8 @@ pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<(), Prob
     ]);
     let messages = &report.messages;
     for (kind, sent) in messages.sent.iter().filter(|(_, sent)| **sent > 0) {
-        let (delivered, dropped) = (messages.delivered[kind], messages.dropped[kind]);
+        let delivered = messages.delivered[kind];
+        let dropped = messages.dropped[kind];
         lines.push(format!("{kind:<14} {sent:>8} {delivered:>10} {dropped:>9}"));
     }
     for (mechanism, rows) in report.mechanisms.rows() {
@@ -334,7 +335,8 @@ fn operations_line(name: &str, operations_line: &OperationReport) -> String {
     let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
     let latency = &operations_line.latency_ms;
     let [p50, p99, p99_9] = [ms(latency.p50), ms(latency.p99), ms(latency.p99_9)];
-    let (ok, failed) = (operations_line.ok, operations_line.failed);
+    let ok = operations_line.ok;
+    let failed = operations_line.failed;
     format!("{name:<12} {ok:>8} {failed:>8} {p50:>11} {p99:>11} {p99_9:>11}")
 }
 

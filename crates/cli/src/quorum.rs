@@ -87,7 +87,9 @@ struct QuorumSummary {
 
 /// Prints the guarantees and the fault tolerance of a choice of N, R and W.
 pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
-    let (n, r, w) = (arguments.n, arguments.r, arguments.w);
+    let n = arguments.n;
+    let r = arguments.r;
+    let w = arguments.w;
     let facts = QuorumFacts::new(n, r, w).map_err(|error| format!("--{error}"))?;
     arguments.cluster.check(n)?;
     if arguments.link {
@@ -106,8 +108,8 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     let answers = model_check_setting(scenario, arguments)?
         .map(|setting| arguments.model_check.answers(&setting));
     if arguments.json {
-        let (model_check, model_check_refusal) =
-            (answers.as_deref().ok().map(model_checking::summaries), answers.err());
+        let model_check = answers.as_deref().ok().map(model_checking::summaries);
+        let model_check_refusal = answers.err();
         return print_json(&QuorumSummary {
             facts,
             p_stale,

@@ -44,7 +44,8 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
     let mut history = Sink::open("--history", arguments.history.as_deref())?;
     let mut shiviz = Sink::open("--shiviz", arguments.shiviz.as_deref())?;
     let series = Sink::open("--series", arguments.series.as_deref())?;
-    let (mut transcript, mut clocks) = (Transcript::new(&lab), Shiviz::new(false));
+    let mut transcript = Transcript::new(&lab);
+    let mut clocks = Shiviz::new(false);
     if let Some(warning) = Transcript::warning(lab.scenario()).filter(|_| history.is_some()) {
         warn(warning);
     }

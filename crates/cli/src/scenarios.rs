@@ -25,7 +25,8 @@ impl ScenarioRow {
     fn new(built_in: BuiltIn, group: &str, shows: Option<String>) -> Result<Self, Problem> {
         let scenario =
             built_in.scenario().map_err(|error| format!("{}: {error}", built_in.name))?;
-        let (title, description) = (scenario.title, scenario.description);
+        let title = scenario.title;
+        let description = scenario.description;
         Ok(Self { name: built_in.name, group: group.to_owned(), title, description, shows })
     }
 }

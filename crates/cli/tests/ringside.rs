@@ -99,7 +99,8 @@ fn running_a_built_in_scenario_twice_prints_the_same_digest() {
     for row in json(&["scenarios", "--json"]).as_array().expect("an array") {
         let name = row["name"].as_str().expect("a name");
         assert!(!row["title"].as_str().expect("a title").is_empty());
-        let (first, second) = (json(&["run", name, "--json"]), json(&["run", name, "--json"]));
+        let first = json(&["run", name, "--json"]);
+        let second = json(&["run", name, "--json"]);
         assert_eq!(first, second);
         assert_eq!(first["digest"].as_str().map(str::len), Some(32));
     }
@@ -164,7 +165,8 @@ fn a_scenario_may_be_a_file() {
     let built_in = ringside_lab::BuiltIn::find("healthy").expect("built in");
     std::fs::write(&path, built_in.json()).expect("the folder can be written");
     let name = path.to_str().expect("a path of plain text");
-    let (file, named) = (json(&["run", name, "--json"]), json(&["run", "healthy", "--json"]));
+    let file = json(&["run", name, "--json"]);
+    let named = json(&["run", "healthy", "--json"]);
     std::fs::remove_file(&path).expect("it is ours");
     assert_eq!(file, named);
 }
@@ -247,7 +249,8 @@ fn scenarios_are_listed_by_group() {
     let end = list.split("\n\n").last().expect("a group");
     assert!(end.starts_with("What a quorum does not guarantee\n  not-linearizable"), "{list}");
     for row in json(&["scenarios", "--json"]).as_array().expect("an array") {
-        let (name, group) = (row["name"].as_str(), row["group"].as_str());
+        let name = row["name"].as_str();
+        let group = row["group"].as_str();
         let mut groups = list.split("\n\n").filter(|text| text.lines().next() == group);
         let text = groups.next().expect("each group is there");
         assert!(groups.next().is_none(), "a group comes once");
@@ -286,7 +289,8 @@ fn the_summary_includes_every_mechanism_and_the_ring() {
         let run = [["run", "equal-partitions", "--json"].as_slice(), more].concat();
         json(&run)["ring"]["balance"].as_f64().expect("a number")
     };
-    let (even, random) = (balance(&[]), balance(&["--set", "cluster.partitions=null"]));
+    let even = balance(&[]);
+    let random = balance(&["--set", "cluster.partitions=null"]);
     assert!(even > 0.95 && random < 0.9, "{even} {random}");
 }
 

@@ -122,7 +122,9 @@ const MISSING_VALUE: &str = "\u{2013}";
 impl Plot {
     /// Builds a plot of lines only.
     pub fn of_lines(x_axis: Axis, y_axis: Axis, lines: Vec<Line>) -> Self {
-        let (band, thresholds, points) = (Vec::new(), Vec::new(), Vec::new());
+        let band = Vec::new();
+        let thresholds = Vec::new();
+        let points = Vec::new();
         Self { x_axis, y_axis, lines, band, thresholds, points }
     }
 

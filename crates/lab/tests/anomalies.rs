@@ -147,7 +147,9 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
         "{witness:#?}"
     );
     let [mark] = marks(&late, MarkKind::NotLinearizable)[..] else { panic!("one mark") };
-    let (at, number, request) = (breach.at, breach.entry, Some(breach.request));
+    let at = breach.at;
+    let number = breach.entry;
+    let request = Some(breach.request);
     assert_eq!((mark.at, mark.number, mark.request), (at, number, request));
     assert!(late.marks().is_sorted_by_key(|mark| (mark.at, mark.number)));
 
@@ -247,7 +249,9 @@ fn an_alert_has_its_mark_in_time_where_no_client_does_anything() {
 
 #[test]
 fn there_are_as_many_marks_as_the_counters_say() {
-    let (mut stale, mut back, mut conflicts) = (0, 0, 0);
+    let mut stale = 0;
+    let mut back = 0;
+    let mut conflicts = 0;
     for name in [
         "partition",
         "lost-overlap",

@@ -19,7 +19,8 @@ fn scenario() -> Scenario {
 fn ended(mut scenario: Scenario, r: u16, until: Instant) -> BTreeMap<RequestId, bool> {
     scenario.cluster.r = r;
     let mut lab = Lab::open(scenario).expect("a run");
-    let (mut gets, mut ended) = (BTreeMap::new(), BTreeMap::new());
+    let mut gets = BTreeMap::new();
+    let mut ended = BTreeMap::new();
     lab.advance_with(until, u64::MAX, &mut |entry| match &entry.kind {
         EntryKind::Invoked { request, operation, .. } => {
             gets.insert(*request, *operation == Operation::Get);
@@ -71,7 +72,8 @@ fn the_measurements_are_those_of_the_runs_once_all_is_answered() {
     while !twin.follow(&shown) {}
     assert_eq!(twin.unpaired(), [Unpaired::default(); 2]);
     for (lab, answered) in [shown.lab(), twin.timeline().lab()].into_iter().zip(twin.answered()) {
-        let (measured, report) = (lab.measured(), lab.summary().report());
+        let measured = lab.measured();
+        let report = lab.summary().report();
         assert_eq!(answered.staleness, measured.staleness);
         assert_eq!(answered.conflicts, measured.conflicts.reads);
         assert_eq!(answered.went_back, measured.sessions.monotonic_reads);

@@ -56,7 +56,8 @@ fn a_new_latency_mechanism_or_workload_resets_all_rows() {
 #[test]
 fn a_paused_workload_keeps_its_measurements() {
     let mut lab = lab();
-    let (workload, measured) = (lab.scenario().workload.clone(), reads(&lab));
+    let workload = lab.scenario().workload.clone();
+    let measured = reads(&lab);
     lab.command(Command::Workload(Workload { on: false, ..workload.clone() }))
         .expect("the load goes off");
     assert_eq!(reads(&lab), measured);

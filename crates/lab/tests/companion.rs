@@ -66,7 +66,8 @@ fn go(timeline: &mut Timeline, step: &Move) {
         Move::Step => _ = timeline.step(),
         Move::StepBack => _ = timeline.step_back(),
         Move::Put(key) => {
-            let (key, value) = (format!("k{}", key % 7), "by hand".to_owned());
+            let key = format!("k{}", key % 7);
+            let value = "by hand".to_owned();
             timeline.command(Command::Put { key, value, through: None, ttl: None }).ok();
         }
         Move::Crash(node) => _ = timeline.command(Command::Crash(NodeId(node))),
@@ -100,7 +101,8 @@ type Ended = BTreeMap<RequestId, (Instant, String, u64)>;
 
 /// Reads a whole run from its beginning, and records the outcome of each operation.
 fn ended(mut lab: Lab, to: Instant) -> Ended {
-    let (mut asked, mut ended) = (BTreeMap::new(), BTreeMap::new());
+    let mut asked = BTreeMap::new();
+    let mut ended = BTreeMap::new();
     lab.advance_with(to, u64::MAX, &mut |entry| match &entry.kind {
         EntryKind::Invoked { request, .. } => _ = asked.insert(*request, entry.at),
         EntryKind::Returned { request, outcome } => {
@@ -216,7 +218,8 @@ fn plans_by_hand_are_in_the_exported_scenario_and_in_the_twin() {
     let mut twin = Companion::twin(&shown, TwinSetting::W(1)).expect("W = 1 is possible");
     let first = shown.lab().scenario().events.len() as u32;
     let plan = |second: u64, command: Command| {
-        let (at, command) = (Duration::from_ms(second * 1_000), Box::new(command));
+        let at = Duration::from_ms(second * 1_000);
+        let command = Box::new(command);
         Command::Plan(Planned { at, command })
     };
     shown.advance_to(ms(1_500));

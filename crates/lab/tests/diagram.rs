@@ -40,7 +40,8 @@ fn quiet() -> Lab {
 }
 
 fn put(lab: &mut Lab) {
-    let (key, value) = ("cart".to_owned(), "bread".to_owned());
+    let key = "cart".to_owned();
+    let value = "bread".to_owned();
     let put = Command::Put { key, value, through: Some(A), ttl: None };
     lab.command(put).expect("a known node");
 }

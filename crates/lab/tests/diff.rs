@@ -37,7 +37,8 @@ fn differences(commands: &[Command]) -> [Vec<String>; 2] {
     commands.iter().for_each(|command| act(&mut timeline, command.clone()));
     timeline.advance_to(ms(4_000));
     let after = frame(&timeline);
-    let (forth, back) = (after.diff_since(&before), before.diff_since(&after));
+    let forth = after.diff_since(&before);
+    let back = before.diff_since(&after);
     assert_eq!((forth.is_backward, forth.apart), (false, Duration::from_ms(3_500)));
     assert_eq!((back.is_backward, back.apart), (true, Duration::from_ms(3_500)));
     [forth.parts, back.parts]
@@ -82,7 +83,8 @@ fn operations_are_counted_and_the_selected_key_is_compared() {
     let mut timeline = open();
     let before = frame(&timeline);
     let put = |value: &str, through| {
-        let (key, value) = ("cart".to_owned(), value.to_owned());
+        let key = "cart".to_owned();
+        let value = value.to_owned();
         Command::Put { key, value, through: Some(through), ttl: None }
     };
     act(&mut timeline, Command::Quorum { n: 5, r: 1, w: 1 });
@@ -118,7 +120,8 @@ proptest! {
         let one = frame(&timeline);
         timeline.seek(ms(to));
         let other = frame(&timeline);
-        let (there, back) = (other.diff_since(&one), one.diff_since(&other));
+        let there = other.diff_since(&one);
+        let back = one.diff_since(&other);
         prop_assert_eq!(there.apart, back.apart);
         prop_assert_eq!(there.parts.len(), back.parts.len());
         prop_assert!(one.diff_since(&one).parts.is_empty());

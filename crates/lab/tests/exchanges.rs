@@ -128,7 +128,8 @@ proptest! {
             prop_assert_eq!((frame.bytes.keys, frame.bytes.measured_at), (both[0].max(both[1]), lab.now()));
             prop_assert_eq!(frame.ranges.len(), ranges.len());
             let mut copy = lab.clone();
-            let (mut entries, mut found) = (Vec::<Entry>::new(), Vec::new());
+            let mut entries = Vec::<Entry>::new();
+            let mut found = Vec::new();
             let mut seen = lab.cluster().journal().written();
             while copy.now() < lab.now() + Duration::from_ms(2_000) && copy.step() {
                 let written = copy.cluster().journal().written();
@@ -177,7 +178,8 @@ fn check_exchange(
     entries: &[Entry],
 ) -> Result<(), TestCaseError> {
     let frame = lab.exchange(exchange, None).expect("it is kept");
-    let (mut compared, mut named) = (BTreeMap::new(), Vec::new());
+    let mut compared = BTreeMap::new();
+    let mut named = Vec::new();
     let mut leaves: BTreeMap<(Instant, NodeId), [u32; 2]> = BTreeMap::new();
     for entry in entries {
         named.extend(differing(&entry.kind, exchange).iter().map(|key| key.name().to_owned()));

@@ -26,7 +26,8 @@ const B: NodeId = NodeId(1);
 const C: NodeId = NodeId(2);
 
 fn put(lab: &mut Lab, value: &str, through: NodeId) -> RequestId {
-    let (key, value) = ("cart".to_owned(), value.to_owned());
+    let key = "cart".to_owned();
+    let value = value.to_owned();
     let put = Command::Put { key, value, through: Some(through), ttl: None };
     lab.command(put).expect("a known node").expect("a put is a request")
 }

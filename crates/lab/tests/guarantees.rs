@@ -147,7 +147,8 @@ fn no_read_that_begins_under_a_kept_guarantee_is_stale() {
         r#"{ "quorum": { "sloppy": true }, "hints": { "on": true } }"#,
         r#"{ "gossip": { "on": true }, "versions": { "order": "last_write_wins" } }"#,
     ];
-    let (mut kept, mut despite_overlap) = (0, 0);
+    let mut kept = 0;
+    let mut despite_overlap = 0;
     for seed in 1..=20 {
         let quorums =
             [(3, 1, 1), (3, 2, 2), (4, 2, 3)].map(|(n, r, w)| Command::Quorum { n, r, w });
@@ -176,7 +177,8 @@ fn no_read_that_begins_under_levels_that_guarantee_it_is_stale() {
     ];
     let levels =
         levels.map(|(read, write)| Command::Levels { read: Some(read), write: Some(write) });
-    let (mut kept, mut stale) = (0, 0);
+    let mut kept = 0;
+    let mut stale = 0;
     for seed in 1..=12 {
         let run = churn(placed(seed, stores[seed as usize % stores.len()]), &levels);
         for guarantee in &run.broken {
@@ -287,7 +289,8 @@ fn a_sloppy_quorum_guarantees_nothing_as_soon_as_nodes_can_be_suspected() {
 fn answers(lab: &mut Lab, steps: &[(&str, u16)]) -> Vec<String> {
     let mut answers = Vec::new();
     for (value, node) in steps {
-        let (key, through) = ("cart".to_owned(), Some(NodeId(*node)));
+        let key = "cart".to_owned();
+        let through = Some(NodeId(*node));
         let command = match *value {
             "" => Command::Get { key, through },
             value => Command::Put { key, value: value.to_owned(), through, ttl: None },

@@ -130,7 +130,8 @@ proptest! {
     ) {
         let mut lab = open("hints", seed);
         lab.advance_to(ms(until));
-        let (all, some) = (lab.hash_ring_data(usize::MAX), lab.hash_ring_data(most));
+        let all = lab.hash_ring_data(usize::MAX);
+        let some = lab.hash_ring_data(most);
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
         prop_assert_eq!((some.key_count, some.disagreeing), (all.key_count, all.disagreeing));
         let worth = |point: &ringside_lab::hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
@@ -166,7 +167,8 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
     let mut lab = open("join-leave", 18);
     let mut running: BTreeMap<(NodeId, u64), NodeId> = BTreeMap::new();
     let mut reached: BTreeMap<(NodeId, u64), f64> = BTreeMap::new();
-    let (mut most, mut moved) = (0, false);
+    let mut most = 0;
+    let mut moved = false;
     for step in 1..400 {
         let mut take = |entry: &Entry| {
             let EntryKind::Node { node, event } = &entry.kind else { return };

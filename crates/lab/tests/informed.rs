@@ -23,7 +23,8 @@ fn replicas(lab: &Lab) -> Vec<NodeId> {
 /// Writes as the app does: the client knows what the user has read elsewhere.
 fn put(lab: &mut Lab, value: &str, through: Option<NodeId>) {
     lab.command(Command::Inform { key: KEY.into(), through }).expect("possible");
-    let (key, value) = (KEY.into(), value.into());
+    let key = KEY.into();
+    let value = value.into();
     lab.command(Command::Put { key, value, through, ttl: None }).expect("possible");
 }
 
@@ -35,7 +36,8 @@ fn values(versions: &[VersionFrame]) -> Vec<&str> {
 fn writes_on_both_sides_of_a_partition_leave_two_siblings() {
     let mut lab = healthy();
     let list = replicas(&lab);
-    let (here, there) = (list[0], list[2]);
+    let here = list[0];
+    let there = list[2];
     put(&mut lab, "blue", None);
     run_for(&mut lab, 200);
     lab.command(Command::Partition(vec![there])).expect("two sides");

@@ -95,7 +95,8 @@ fn plans_survive_links_and_time_travel() {
     timeline.advance_to(at_ms(1_000));
     timeline.command(plan(4_000, Command::Restart(NodeId(1)))).expect("ahead");
     timeline.advance_to(at_ms(6_000));
-    let (digest, link) = (timeline.lab().digest(), timeline.link().expect("short"));
+    let digest = timeline.lab().digest();
+    let link = timeline.link().expect("short");
 
     let (mut again, moment) = Lab::open_link(&link).expect("our own link");
     again.advance_to(moment);
@@ -186,7 +187,8 @@ proptest! {
             let mut flights: Vec<InFlight> = timeline.lab().in_flight().collect();
             flights.sort_by_key(|flight| flight.id);
             let message = (!flights.is_empty()).then(|| flights[which.index(flights.len())].id);
-            let (from, to) = (NodeId(0), NodeId(1 + (size % 4) as u16));
+            let from = NodeId(0);
+            let to = NodeId(1 + (size % 4) as u16);
             let by = Duration::from_ms(size);
             let later = timeline.now().as_us() / 1_000 + size;
             let command = match (what, message) {

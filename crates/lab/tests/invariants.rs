@@ -45,7 +45,8 @@ pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], context: &str) {
         mark.map(|mark| (mark.at, mark.number, mark.request))
     };
     let list = lab.invariants(None);
-    let (stale, sessions) = (measured.staleness.stale, &measured.sessions);
+    let stale = measured.staleness.stale;
+    let sessions = &measured.sessions;
     let counted = [
         (Invariant::Durable, measured.convergence_ms.lost),
         (Invariant::Overlap, stale),
@@ -177,7 +178,8 @@ fn nothing_breaks_while_it_is_guaranteed() {
         r#"{ "versions": { "order": "last_write_wins" } }"#,
         r#"{ "versions": { "order": "plain" } }"#,
     ];
-    let (mut broken, mut kept) = (0, 0);
+    let mut broken = 0;
+    let mut kept = 0;
     for seed in 1..=18 {
         let store = stores[seed as usize % stores.len()];
         let mut lab = Lab::open(churned(seed, store)).expect("a run");

@@ -36,8 +36,9 @@ fn a_run_kept_in_its_past_comes_back_with_its_future() {
     timeline.advance_to(ms(3_000));
     let last = timeline.lab().digest();
     timeline.seek(ms(1_500));
-    let (at, written, digest) =
-        (timeline.now(), timeline.lab().entries_written(), timeline.lab().digest());
+    let at = timeline.now();
+    let written = timeline.lab().entries_written();
+    let digest = timeline.lab().digest();
     let link = timeline.whole_link().expect("it is short");
     assert_eq!(timeline.lab().digest(), digest, "to keep a run does not move it");
 
@@ -57,7 +58,8 @@ fn every_step_comes_back_also_where_several_share_an_instant() {
         assert!(timeline.step(), "the load goes on");
         shared += u32::from(before == Some(timeline.now()));
         before = Some(timeline.now());
-        let (at, written) = (timeline.now(), timeline.lab().entries_written());
+        let at = timeline.now();
+        let written = timeline.lab().entries_written();
         if written % 7 == 0 || written < 40 {
             let mut again = reopen(&timeline.whole_link().expect("it is short"));
             again.restore(at, written);

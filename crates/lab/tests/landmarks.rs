@@ -29,7 +29,9 @@ struct Expected {
 /// Finds the landmarks by one pass over the entries.
 fn expected(seed: u64, until: u64, about: u64) -> Expected {
     let mut lab = open(seed);
-    let (mut begun, mut sent, mut ended) = (Vec::new(), Vec::new(), Vec::new());
+    let mut begun = Vec::new();
+    let mut sent = Vec::new();
+    let mut ended = Vec::new();
     lab.advance_with(ms(until), u64::MAX, &mut |entry| match &entry.kind {
         EntryKind::Invoked { request, .. } => begun.push((entry.at, *request)),
         EntryKind::Returned { request, .. } => {

@@ -11,7 +11,8 @@ use ringside_store::Key;
 
 /// Checks the laws on a run that is not quiescent yet. `keys` has the key of each operation.
 pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String>, context: &str) {
-    let (report, measured) = (lab.summary().report(), lab.measured());
+    let report = lab.summary().report();
+    let measured = lab.measured();
     let Measured { debt: backlog, convergence_ms: written, hint_queue: queue, .. } = &measured;
     assert_eq!(backlog.accrued, backlog.paid + backlog.written_off + backlog.pairs, "{context}");
     let never_converged = written.pending + written.lost - written.lost_later + written.given_up;
@@ -58,7 +59,9 @@ impl ByHand {
     }
 
     fn put(&mut self, value: &str, node: usize, ms: u64) {
-        let (key, value, through) = ("cart".to_owned(), value.to_owned(), Some(self.nodes[node]));
+        let key = "cart".to_owned();
+        let value = value.to_owned();
+        let through = Some(self.nodes[node]);
         self.run(Command::Put { key, value, through, ttl: None }, ms);
     }
 
@@ -74,7 +77,8 @@ impl ByHand {
     /// writes.
     fn violations(&self) -> [u64; 4] {
         let Measured { staleness, sessions, convergence_ms, .. } = self.lab.measured();
-        let (back, own) = (sessions.monotonic_reads, sessions.read_your_writes);
+        let back = sessions.monotonic_reads;
+        let own = sessions.read_your_writes;
         [staleness.stale, back, own, convergence_ms.lost]
     }
 
@@ -141,7 +145,8 @@ fn hints_for_a_node_that_is_removed_are_dropped() {
     let mut run = ByHand::new(|scenario| {
         (scenario.store.gossip.on, scenario.store.hints.on) = (true, true);
     });
-    let (away, by) = (run.nodes[2], Some(run.nodes[0]));
+    let away = run.nodes[2];
+    let by = Some(run.nodes[0]);
     run.run(Command::Crash(away), 5_000);
     run.put("milk", 0, 1_000);
     run.put("bread", 0, 1_000);

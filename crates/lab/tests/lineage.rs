@@ -33,7 +33,8 @@ fn pass(lab: &mut Lab, ms: u64) {
 }
 
 fn put(lab: &mut Lab, value: &str, through: NodeId) {
-    let (key, value) = (KEY.to_owned(), value.to_owned());
+    let key = KEY.to_owned();
+    let value = value.to_owned();
     lab.command(Command::Put { key, value, through: Some(through), ttl: None }).expect("possible");
 }
 

@@ -45,7 +45,8 @@ fn a_run_that_meets_the_assumptions_of_wars_has_the_presets_delays_and_no_caveat
         assert_eq!(caveats, [""; 0], "{preset}");
         assert_eq!((wars.n(), wars.r(), wars.w()), (3, 2, 2));
         assert_eq!((wars.reads_to(), wars.coordinator()), (ReadsTo::All, Coordinator::Replica));
-        let (legs, fit) = (wars.legs(), preset.legs());
+        let legs = wars.legs();
+        let fit = preset.legs();
         assert_eq!(legs.remote_ms.to_bits(), fit.remote_ms.to_bits());
         for (leg, fit) in
             [(&legs.w, &fit.w), (&legs.a, &fit.a), (&legs.r, &fit.r), (&legs.s, &fit.s)]

@@ -28,7 +28,8 @@ fn scenario(name: &str) -> Scenario {
 /// Follows a run up to a virtual time.
 fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
     let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
-    let (mut follower, mut stride) = (Follower::default(), TimeConverter::default());
+    let mut follower = Follower::default();
+    let mut stride = TimeConverter::default();
     let mut viewing = Viewing::default();
     while timeline.now() < Instant::ZERO + end {
         match follower.course(timeline.lab(), selection) {
@@ -59,7 +60,8 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
 fn a_run_with_a_workload_neither_crawls_nor_skips_important_events() {
     for name in ["healthy", "partition", "crash", "hints"] {
         let scenario = scenario(name);
-        let (end, plain) = (scenario.duration, scenario.clone());
+        let end = scenario.duration;
+        let plain = scenario.clone();
         let viewing = follow(scenario, end, Selection::Following);
         let seconds = viewing.length_ms / 1e3;
         assert!((30.0..=240.0).contains(&seconds), "{name} takes {seconds} s");

@@ -28,7 +28,8 @@ fn check(lab: &Lab) -> Result<(), TestCaseError> {
     let peer_views = lab.peer_views();
     let views: Vec<_> = lab.cluster().nodes().collect();
     prop_assert_eq!(peer_views.rows.len(), views.len());
-    let (mut all, mut wrong) = (0, 0);
+    let mut all = 0;
+    let mut wrong = 0;
     for (view, row) in views.iter().zip(&peer_views.rows) {
         let (Some(node), Some(row)) = (view.node, row) else {
             prop_assert_eq!(view.node.is_some(), row.is_some());

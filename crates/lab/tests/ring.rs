@@ -35,7 +35,8 @@ fn marked(ring: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
 
 /// Plays the opening until this many reads are answered or it ends, and returns the real time in milliseconds.
 fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
-    let (mut stride, mut real_ms) = (TimeConverter::default(), 0.0);
+    let mut stride = TimeConverter::default();
+    let mut real_ms = 0.0;
     while lab.reads_ended() < reads {
         match opening.cue(lab) {
             OpeningCue::Run(stretch) => {
@@ -54,7 +55,8 @@ fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
 
 #[test]
 fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
-    let (mut lab, mut opening) = (opened(), Opening::default());
+    let mut lab = opened();
+    let mut opening = Opening::default();
     play(&mut lab, &mut opening, 1);
     assert!(!ring_frame(&lab).is_forecast);
     let workload = Workload { on: true, rate: 1_000.0, ..lab.workload().clone() };
@@ -65,7 +67,8 @@ fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
 
 #[test]
 fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_it() {
-    let (mut lab, mut opening) = (opened(), Opening::default());
+    let mut lab = opened();
+    let mut opening = Opening::default();
     assert!(play(&mut lab, &mut opening, 1) < 10_000.0);
     assert_eq!(opening.cue(&lab), OpeningCue::Stop);
     let stale = ring_frame(&lab);

@@ -316,7 +316,8 @@ fn with_legs(legs: &str, regions: &str) -> Lab {
 
 #[test]
 fn legs_are_a_preset_or_models_and_wan_sets_its_regions() {
-    let (apart, of_wan) = (Duration::from_ms(75), "{\"count\": 3, \"apart\": \"75ms\"}");
+    let apart = Duration::from_ms(75);
+    let of_wan = "{\"count\": 3, \"apart\": \"75ms\"}";
     for preset in Preset::ALL {
         let lab = with_legs(&preset.name().to_lowercase(), "null");
         let frame = lab.frame(&Focus::default());
@@ -372,7 +373,8 @@ fn damaged(text: &str) -> impl Strategy<Value = String> {
     prop::collection::vec(change, 1..4).prop_map(move |changes| {
         let mut bytes = bytes.clone();
         for (a, b, byte, how) in changes {
-            let (a, b) = (a.index(bytes.len()), b.index(bytes.len()));
+            let a = a.index(bytes.len());
+            let b = b.index(bytes.len());
             match how {
                 0 => bytes[a] = byte,
                 1 => drop(bytes.drain(a.min(b)..a.max(b))),
@@ -488,7 +490,9 @@ proptest! {
     #[test]
     fn a_damaged_link_is_refused(change in any::<(prop::sample::Index, prop::sample::Index, u8)>()) {
         let link = link();
-        let (at, to, letter) = (change.0.index(link.len()), change.1.index(link.len()), change.2);
+        let at = change.0.index(link.len());
+        let to = change.1.index(link.len());
+        let letter = change.2;
         let mut cut = link.clone();
         cut.truncate(at);
         let mut changed = link.clone().into_bytes();

@@ -72,14 +72,17 @@ impl Naive {
             }
             EntryKind::Returned { request, outcome } => {
                 let Begun { key, at: began, before } = self.begun[request].clone();
-                let (client, at) = (ClientId::of(*request), entry.at);
+                let client = ClientId::of(*request);
+                let at = entry.at;
                 match outcome {
                     Outcome::Answered(Response::Found { siblings, .. }) => {
                         let answer = siblings.clone();
                         self.reads.push(Read { key, client, began, ended: at, before, answer });
                     }
                     Outcome::Answered(Response::Stored { version }) => {
-                        let (version, converged, lost) = (Arc::clone(version), None, false);
+                        let version = Arc::clone(version);
+                        let converged = None;
+                        let lost = false;
                         self.writes.push(Acknowledged {
                             key,
                             version,
@@ -327,7 +330,8 @@ proptest! {
         // Where the last write wins, a read may return to a value that its client had left; the naive record leaves that out.
         let back = count(&|read| naive.went_back(read));
         prop_assert!(sessions.monotonic_reads == back || latest_wins && sessions.monotonic_reads > back);
-        let (met, failed) = (naive.reads.len() + naive.writes.len(), naive.failed);
+        let met = naive.reads.len() + naive.writes.len();
+        let failed = naive.failed;
         prop_assert_eq!(measured.quorums.met, met as u64);
         prop_assert_eq!(measured.quorums.failed_reads + measured.quorums.failed_writes, failed);
         let hints: u32 = lab.cluster().nodes().map(|node| node.disk.hints().len()).sum();

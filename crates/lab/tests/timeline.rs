@@ -83,7 +83,8 @@ proptest! {
                     }
                 }
                 Move::Put(value) => {
-                    let (key, value) = ("k".to_owned(), value.to_string());
+                    let key = "k".to_owned();
+                    let value = value.to_string();
                     let put = Command::Put { key, value, through: None, ttl: None };
                     timeline.command(put).expect("a put is always possible");
                     prop_assert!(!timeline.is_in_the_past(), "a command discards the future");

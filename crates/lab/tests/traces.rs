@@ -138,7 +138,8 @@ impl Script {
         let mut lab = Lab::open(scenario).expect("a possible scenario");
         lab.advance_to(until);
         let mut log = lab.log(usize::MAX).into_iter().peekable();
-        let (mut keys, mut order) = (BTreeMap::new(), Vec::new());
+        let mut keys = BTreeMap::new();
+        let mut order = Vec::new();
         let mut lines: Vec<Line> = Vec::new();
         for entry in lab.journal(0..u64::MAX) {
             assert!(entry.number > 0 || lines.is_empty(), "the run is short enough to be kept");
@@ -154,7 +155,8 @@ impl Script {
                 && !self.skipped.contains(message.kind.name())
             {
                 let key = keys.get(&message.request).cloned();
-                let (from, to) = (end(message.from), end(message.to));
+                let from = end(message.from);
+                let to = end(message.to);
                 Line::send(&mut lines, entry.at, (from, to), message.kind, key);
             }
             lines.extend(
@@ -241,7 +243,8 @@ impl std::fmt::Display for Line {
 
 /// Returns the difference of two texts, line by line: missing lines, and unexpected ones.
 fn difference(expected: &str, found: &str) -> String {
-    let (old, new): (Vec<&str>, Vec<&str>) = (expected.lines().collect(), found.lines().collect());
+    let old: Vec<&str> = expected.lines().collect();
+    let new: Vec<&str> = found.lines().collect();
     // The longest common subsequence of the rests of both, for each pair of places.
     let mut common = vec![vec![0_usize; new.len() + 1]; old.len() + 1];
     for i in (0..old.len()).rev() {
@@ -250,7 +253,9 @@ fn difference(expected: &str, found: &str) -> String {
             common[i][j] = if old[i] == new[j] { common[i + 1][j + 1] + 1 } else { longest };
         }
     }
-    let (mut i, mut j, mut text) = (0, 0, String::new());
+    let mut i = 0;
+    let mut j = 0;
+    let mut text = String::new();
     while i < old.len() || j < new.len() {
         let both = i < old.len() && j < new.len();
         if both && old[i] == new[j] {

@@ -173,7 +173,8 @@ fn had(entries: &[Entry]) -> BTreeMap<String, Vec<Had>> {
                     Response::Stored { version } => (Siblings::of(version.clone()), true),
                     Response::Unavailable { .. } => continue,
                 };
-                let (client, ended) = (ClientId::of(*request), entry.number);
+                let client = ClientId::of(*request);
+                let ended = entry.number;
                 let list = had.entry(key.name().to_owned()).or_default();
                 list.push(Had { client, is_write, versions, began, ended });
             }
@@ -351,7 +352,10 @@ fn writes(run: &mut Run) -> BTreeMap<String, Writes> {
 /// A stale read after an acknowledged write contradicts the order of real time if no other write overlaps.
 #[test]
 fn keys_with_stale_reads_by_the_oracle_are_not_linearizable() {
-    let (mut stale_keys, mut fresh_keys, mut back, mut own) = (0, 0, 0, 0);
+    let mut stale_keys = 0;
+    let mut fresh_keys = 0;
+    let mut back = 0;
+    let mut own = 0;
     for seed in 0..24 {
         let mut scenario = scenario(seed, (1, 1), Kind::Dotted, false);
         (scenario.workload.rate, scenario.workload.keys) = (40.0, 8);
@@ -392,7 +396,8 @@ fn keys_with_stale_reads_by_the_oracle_are_not_linearizable() {
 /// No client ever reads a write that was refused, even by nodes that are full, stopped, or too few.
 #[test]
 fn a_failed_write_is_never_read() {
-    let (mut failed, mut unsure_and_seen) = (0, 0);
+    let mut failed = 0;
+    let mut unsure_and_seen = 0;
     let kinds = [Kind::Dotted, Kind::LastWriteWins, Kind::Register];
     for seed in 0..15 {
         let mut scenario = scenario(seed, (2, 3), kinds[seed as usize % 3], seed % 2 == 0);
@@ -479,7 +484,8 @@ fn a_write_that_completes_after_its_client_gave_up_is_linearizable() {
 /// A read that finds nothing, because the tombstone was dropped, is not older than the delete.
 #[test]
 fn dropped_tombstones_break_no_session() {
-    let (mut collected, mut nothing_after_something) = (0, 0);
+    let mut collected = 0;
+    let mut nothing_after_something = 0;
     for seed in 0..6 {
         let mut scenario = scenario(seed, (2, 2), Kind::Dotted, false);
         (scenario.workload.delete_share, scenario.workload.keys, scenario.workload.rate) =

@@ -30,7 +30,9 @@ fn pass(lab: &mut Lab, ms: u64) {
 }
 
 fn put(lab: &mut Lab, value: &str) -> RequestId {
-    let (key, value, through) = ("cart".to_owned(), value.to_owned(), Some(A));
+    let key = "cart".to_owned();
+    let value = value.to_owned();
+    let through = Some(A);
     let put = Command::Put { key, value, through, ttl: None };
     lab.command(put).expect("possible").expect("a put is a request")
 }
@@ -171,7 +173,8 @@ fn the_neighbours_of_a_workload_operation_come_from_all_clients() {
     begun.dedup();
     let middle = operation(&lab, begun[begun.len() / 2]);
     let [before, after] = middle.neighbours;
-    let (before, after) = (before.expect("there is one"), after.expect("there is one"));
+    let before = before.expect("there is one");
+    let after = after.expect("there is one");
     assert!(operation(&lab, before).invoked <= middle.invoked);
     assert!(operation(&lab, after).invoked >= middle.invoked);
     assert_eq!(operation(&lab, before).neighbours[1], Some(middle.request));

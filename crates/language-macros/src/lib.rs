@@ -70,7 +70,8 @@ impl Parse for Text {
 
 impl Text {
     fn expand(&self) -> syn::Result<TokenStream> {
-        let (key, text) = (self.entry.key(), &self.entry.english);
+        let key = self.entry.key();
+        let text = &self.entry.english;
         let placeholders = template::read(text)?;
         let translated = if self.entry.context.is_some() {
             quote!(::ringside_language::in_context(#key, #text))
@@ -85,7 +86,8 @@ impl Text {
     }
 
     fn expand_label(&self) -> syn::Result<TokenStream> {
-        let (key, text) = (self.entry.key(), &self.entry.english);
+        let key = self.entry.key();
+        let text = &self.entry.english;
         if !template::read(text)?.is_empty() {
             return Err(syn::Error::new(text.span(), "a constant text has no values"));
         }
@@ -114,7 +116,8 @@ impl Parse for Count {
 impl Count {
     fn expand(&self) -> syn::Result<TokenStream> {
         let Self { number, singular, plural: entry, arguments } = self;
-        let (key, plural) = (entry.key(), &entry.english);
+        let key = entry.key();
+        let plural = &entry.english;
         let placeholders = template::read(plural)?;
         if template::read(singular)? != placeholders {
             let problem = "the singular and the plural have the same values";

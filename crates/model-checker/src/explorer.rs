@@ -93,7 +93,8 @@ impl Explorer {
             [(initial_state, Origin { parent: 0, step: CompactStep::Timeout, sleep_set: 0 })]
                 .into_iter()
                 .collect();
-        let (outcomes, pending_outcomes) = (HashTable::default(), VecDeque::new());
+        let outcomes = HashTable::default();
+        let pending_outcomes = VecDeque::new();
         Self {
             space,
             limits,
@@ -243,7 +244,8 @@ impl Explorer {
             path.push((parent as usize, step));
             index = parent as usize;
         }
-        let (mut steps, mut history) = (Vec::new(), 0);
+        let mut steps = Vec::new();
+        let mut history = 0;
         // Every message sent so far, with its ID while it is still in flight.
         let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
         for (parent, step) in path.into_iter().rev() {
@@ -271,7 +273,8 @@ impl Explorer {
             }
             for &message_id in &self.space.sent {
                 let Envelope { from, to, message } = self.space.interner.envelope(message_id);
-                let (kind, operation) = (message.kind(), operation_of(message.cause()).into());
+                let kind = message.kind();
+                let operation = operation_of(message.cause()).into();
                 let sent = MessageRef { from: *from, to: *to, kind, operation, earlier: 0 };
                 let earlier = messages
                     .iter()

@@ -30,7 +30,8 @@ pub(crate) struct Histories(HashTable<Option<LastEvent>, Clients>);
 
 impl Histories {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let (contexts, answers) = (plan.contexts.clone(), vec![None; plan.operations.len()]);
+        let contexts = plan.contexts.clone();
+        let answers = vec![None; plan.operations.len()];
         Self([(None, Clients { begun: 0, ended: 0, contexts, answers })].into_iter().collect())
     }
 
@@ -51,7 +52,8 @@ impl Histories {
         if let Some(id) = self.0.get_index_of(&last_event) {
             return id as u32;
         }
-        let (mut clients, index) = (self.clients(previous_history).clone(), usize::from(operation));
+        let mut clients = self.clients(previous_history).clone();
+        let index = usize::from(operation);
         clients.begun |= 1 << operation;
         clients.ended |= u8::from(answer.is_some()) << operation;
         clients.answers[index] = answer.cloned();

@@ -179,7 +179,9 @@ impl Interner {
             }
         }
         // In a register, a put is assigned a dot when its read phase begins, and again when it writes.
-        let (mut effect, mut assigns_dot, mut writes_version) = (Effect::default(), false, false);
+        let mut effect = Effect::default();
+        let mut assigns_dot = false;
+        let mut writes_version = false;
         while let Some(output) = node.poll_output() {
             match output {
                 Output::Send { to, message } => {

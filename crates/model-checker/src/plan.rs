@@ -74,7 +74,8 @@ pub struct Faults {
 impl Plan {
     /// Returns the request of an operation whose client has seen `context`.
     pub fn request(&self, operation: usize, context: &Context) -> Request {
-        let (key, context) = (self.key.clone(), context.clone());
+        let key = self.key.clone();
+        let context = context.clone();
         let planned = &self.operations[operation];
         match (planned.operation, planned.value.clone()) {
             (Operation::Get, _) => Request::Get { key },

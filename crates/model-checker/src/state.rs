@@ -76,7 +76,8 @@ impl StateSpace {
 
     /// Lists the steps that can follow a state and can lead to another outcome.
     pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
-        let (plan, clients) = (&self.plan, self.histories.clients(state.history));
+        let plan = &self.plan;
+        let clients = self.histories.clients(state.history);
         let mut steps = SmallVec::new();
         if clients.ended.count_ones() as usize == plan.operations.len() && !plan.watches_disks {
             return steps;

@@ -58,8 +58,8 @@ fn plan(quorum: Quorum, settings: &Settings, operations: &[&str], faults: Faults
 
 /// Returns the explorer's outcomes, after checking that the naive explorer replays each run with the same answers.
 fn explored(plan: &Plan) -> Outcomes {
-    let (mut explorer, mut outcomes) =
-        (Explorer::new(plan.clone(), Limits::default()), BTreeMap::new());
+    let mut explorer = Explorer::new(plan.clone(), Limits::default());
+    let mut outcomes = BTreeMap::new();
     loop {
         match explorer.advance(1_000) {
             Progress::Searching => {}
@@ -143,8 +143,8 @@ fn other_mechanisms_and_faults_have_the_same_outcomes_without_any_saving() {
 
 #[test]
 fn an_operation_times_out_whether_it_began_before_or_after_another_timeout() {
-    let (quorum, faults) =
-        (Quorum::new(2, 2, 2).unwrap(), Faults { timeouts: 2, ..Faults::default() });
+    let quorum = Quorum::new(2, 2, 2).unwrap();
+    let faults = Faults { timeouts: 2, ..Faults::default() };
     agree(&plan(quorum, &Settings::default(), &TWO_GETS, faults), "two timeouts");
 }
 
@@ -153,7 +153,8 @@ fn a_search_that_reaches_its_limit_has_returned_all_outcomes_up_to_its_depth() {
     let quorum = Quorum::new(3, 2, 2).unwrap();
     let plan = plan(quorum, &Settings::default(), &TWO_GETS, Faults::default());
     let lengths = |limits: Limits| {
-        let (mut explorer, mut lengths) = (Explorer::new(plan.clone(), limits), Vec::new());
+        let mut explorer = Explorer::new(plan.clone(), limits);
+        let mut lengths = Vec::new();
         loop {
             match explorer.advance(7) {
                 Progress::Searching => {}

@@ -40,7 +40,8 @@ impl Naive {
     }
 
     fn moves(&self, plan: &Plan) -> Vec<RunStep> {
-        let (mut moves, nodes) = (Vec::new(), (0..self.nodes.len() as u16).map(NodeId));
+        let mut moves = Vec::new();
+        let nodes = (0..self.nodes.len() as u16).map(NodeId);
         for (operation, own) in plan.operations.iter().enumerate() {
             let mut earlier = plan.operations[..operation].iter().zip(&self.answers);
             let waits = earlier.any(|(other, answer)| {
@@ -118,7 +119,8 @@ impl Naive {
         while let Some(output) = node.poll_output() {
             match output {
                 Output::Send { to, message } => {
-                    let (kind, operation) = (message.kind(), message.cause().0 as usize);
+                    let kind = message.kind();
+                    let operation = message.cause().0 as usize;
                     let sent = MessageRef { from, to, kind, operation, earlier: 0 };
                     let earlier = self
                         .messages
@@ -128,7 +130,8 @@ impl Naive {
                     self.messages.push((MessageRef { earlier, ..sent }, Some(Rc::new(message))));
                 }
                 Output::Reply { id, response } => {
-                    let (operation, answer) = (id.0 as usize, Answer::from(&response));
+                    let operation = id.0 as usize;
+                    let answer = Answer::from(&response);
                     if let Answer::Versions(versions) = &answer {
                         self.contexts[plan.operations[operation].client].merge(&versions.context());
                     }
@@ -176,8 +179,10 @@ impl Naive {
 
 /// Returns the outcomes of a plan.
 pub(crate) fn outcomes(plan: &Plan) -> Outcomes {
-    let (mut outcomes, mut seen) = (Outcomes::new(), BTreeSet::new());
-    let (mut layer, mut depth) = (vec![Naive::new(plan)], 0);
+    let mut outcomes = Outcomes::new();
+    let mut seen = BTreeSet::new();
+    let mut layer = vec![Naive::new(plan)];
+    let mut depth = 0;
     while !layer.is_empty() {
         depth += 1;
         for state in std::mem::take(&mut layer) {

@@ -250,7 +250,8 @@ fn a_run_of_a_row_measures_what_the_row_predicts() {
             Ok(Preset::LnkdDisk.legs())
         );
         lab.advance_to(end);
-        let (report, staleness) = (lab.summary().report(), lab.measured().staleness);
+        let report = lab.summary().report();
+        let staleness = lab.measured().staleness;
         let measured = staleness.stale_rate.expect("reads");
         println!("{sizes:?}: {measured} stale, {:?}", row.all_up.p_stale);
         assert!((measured / row.all_up.p_stale.low - 1.0).abs() < 0.15, "{sizes:?}");

@@ -124,7 +124,8 @@ fn a_report_is_english_in_every_language() {
         let subject = Subject { run, other: Some((other, &answers)), base_url: None };
         report(&subject, ReportFormat::Markdown)
     };
-    let (german, english) = (write(), in_english(write));
+    let german = write();
+    let english = in_english(write);
     for (one, other) in german.lines().zip(english.lines()) {
         assert_eq!(one, other);
     }

@@ -57,7 +57,8 @@ fn of_two(texts: &[&str], base: Option<&str>, format: ReportFormat) -> String {
 /// Checks that a text is well-formed: every element ends, in the reverse order of the beginnings, and every ampersand
 /// begins an entity. Returns the names of the elements.
 fn elements(html: &str) -> Vec<String> {
-    let (mut open, mut all) = (Vec::new(), Vec::new());
+    let mut open = Vec::new();
+    let mut all = Vec::new();
     let html = html.strip_prefix("<!DOCTYPE html>").expect("a document type");
     for part in html.split('<').skip(1) {
         let (tag, text) = part.split_once('>').expect("a tag ends");

@@ -52,7 +52,8 @@ fn a_row_combines_the_counts_of_its_runs() {
     let table = sweep.table(cells, RowMode::Finished);
     assert_eq!(table.rows.len(), 4);
     for (row, (r, rate)) in [(1, 50), (1, 200), (2, 50), (2, 200)].into_iter().enumerate() {
-        let (mut reads, mut waited_us) = (0, Vec::new());
+        let mut reads = 0;
+        let mut waited_us = Vec::new();
         for seed in 1..=3 {
             let mut scenario = BuiltIn::find("healthy")
                 .and_then(|built_in| built_in.scenario().ok())
@@ -140,7 +141,8 @@ fn a_shard_file_says_which_program_made_which_runs() {
         let plan = SweepPlan { program: name.to_owned(), ..plan(&["cluster.r=1..2"], 2) };
         Sweep::new(plan).expect("possible")
     };
-    let (old, new) = (program("0.1.0"), program("0.2.0"));
+    let old = program("0.1.0");
+    let new = program("0.2.0");
     let mut cells = FinishedCells::default();
     cells.read(&new, &run_cells(&old, [0, 3]).text(&old)).expect("a part of it");
     for number in cells.missing(&new) {

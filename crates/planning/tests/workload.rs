@@ -227,7 +227,8 @@ fn a_profile_without_a_mix_or_with_an_unknown_query_is_refused() {
 fn count_updates(scenario: Scenario) -> [(u64, u64); 2] {
     let until = Instant::ZERO + scenario.duration;
     let mut lab = Lab::open(scenario).expect("possible");
-    let (mut transcript, mut history) = (Transcript::new(&lab), Vec::new());
+    let mut transcript = Transcript::new(&lab);
+    let mut history = Vec::new();
     lab.advance_with(until, u64::MAX, &mut |entry| {
         transcript.write_entry(entry, &mut history).expect("memory");
     });

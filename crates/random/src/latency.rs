@@ -190,7 +190,8 @@ mod tests {
             Latency::Mixture(vec![(9.0, exponential), (1.0, pareto)]),
         ];
         for model in models {
-            let (sampled, exact) = (sample_mean_us(&model, 200_000), model.mean_us());
+            let sampled = sample_mean_us(&model, 200_000);
+            let exact = model.mean_us();
             assert!((sampled / exact - 1.0).abs() < 0.01, "{model:?}: {sampled} against {exact}");
         }
     }

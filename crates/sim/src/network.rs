@@ -318,7 +318,8 @@ mod tests {
 
     #[test]
     fn a_change_of_the_loss_leaves_the_delays_as_they_were() {
-        let (calm, rough) = (fates(&network(0.0)), fates(&network(0.5)));
+        let calm = fates(&network(0.0));
+        let rough = fates(&network(0.5));
         assert!(calm.iter().zip(&rough).all(|(a, b)| a.delay == b.delay));
         assert!(calm.iter().all(|fate| !fate.lost));
         let lost = rough.iter().filter(|fate| fate.lost).count();
@@ -329,7 +330,8 @@ mod tests {
     fn an_impairment_slows_and_loses_messages_of_its_link_only() {
         let plain = network(0.1);
         let mut impaired = network(0.1);
-        let (slower, loss) = (Duration::from_ms(40), Some(0.6));
+        let slower = Duration::from_ms(40);
+        let loss = Some(0.6);
         impaired.set_impairment(NodeId(1), NodeId(2), LinkImpairment { slower, loss });
         let pairs: Vec<_> = fates(&plain).into_iter().zip(fates(&impaired)).collect();
         let by = slower.as_us();
@@ -446,7 +448,8 @@ mod tests {
 
     #[test]
     fn messages_between_regions_take_longer_and_no_draws_change() {
-        let (near, mut far) = (network(0.3), network(0.3));
+        let near = network(0.3);
+        let mut far = network(0.3);
         far.channels.regions = Some(Regions { count: 3, apart: Duration::from_ms(75) });
         let delay = |network: &Network, from, to| {
             let fate = network.fate(&message(1, MessageKind::Gossip, node(from), node(to)));

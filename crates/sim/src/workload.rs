@@ -172,7 +172,8 @@ impl Workload {
     pub(crate) fn value(ordinal: u64) -> Value {
         // Written digit by digit, which takes a tenth of the instructions of the standard formatting.
         let mut text = [0; 21];
-        let (mut start, mut remaining) = (text.len(), ordinal);
+        let mut start = text.len();
+        let mut remaining = ordinal;
         loop {
             start -= 1;
             text[start] = b'0' + (remaining % 10) as u8;
@@ -224,7 +225,8 @@ impl Arrivals {
     ///
     /// Refuses an invalid key count, exponent or hot set.
     pub(crate) fn new(workload: Workload, seed: Seed) -> Result<Self, PopularityError> {
-        let (keys, exponent) = (workload.keys, workload.exponent);
+        let keys = workload.keys;
+        let exponent = workload.exponent;
         let popularity = match workload.popular {
             PopularKeys::First if exponent == 0.0 => Popularity::uniform(keys)?,
             PopularKeys::First => Popularity::zipf(keys, exponent)?,
@@ -288,7 +290,8 @@ impl Arrivals {
     /// Returns the key with this number, from a cache. Inserted keys are numbered separately and named `n0`, `n1` and
     /// so on, so they are new even if an earlier workload had more keys.
     pub(crate) fn key(&mut self, number: u32) -> Key {
-        let (index, initial_keys) = (number as usize, self.workload.keys);
+        let index = number as usize;
+        let initial_keys = self.workload.keys;
         if index >= self.key_cache.len() {
             self.key_cache.resize(index + 1, None);
         }
@@ -385,9 +388,12 @@ mod tests {
     fn deletes_and_blind_puts_take_their_shares_and_change_no_other_draws() {
         let mut plain = arrivals(1.0, 0.5);
         let mut odd = arrivals_of(Workload { delete_share: 0.2, blind: 0.5, ..workload(1.0, 0.5) });
-        let (mut writes, mut deletes, mut blind) = (0, 0, 0);
+        let mut writes = 0;
+        let mut deletes = 0;
+        let mut blind = 0;
         for ordinal in 0..10_000 {
-            let (one, other) = (at(&mut plain, ordinal), at(&mut odd, ordinal));
+            let one = at(&mut plain, ordinal);
+            let other = at(&mut odd, ordinal);
             assert_eq!((one.client, one.key), (other.client, other.key));
             assert_eq!(one.kind == ArrivalKind::Get, other.kind == ArrivalKind::Get);
             assert!(!one.blind && one.kind != ArrivalKind::Delete);
@@ -416,7 +422,8 @@ mod tests {
 
     #[test]
     fn a_change_of_the_rate_changes_nothing_but_times() {
-        let (mut slow, mut fast) = (arrivals(1.0, 0.5), arrivals(100.0, 0.5));
+        let mut slow = arrivals(1.0, 0.5);
+        let mut fast = arrivals(100.0, 0.5);
         for ordinal in 0..100 {
             assert_eq!(at(&mut slow, ordinal), at(&mut fast, ordinal));
             let ratio = slow.gap(ordinal).as_us() as f64 / fast.gap(ordinal).as_us().max(1) as f64;
@@ -432,7 +439,8 @@ mod tests {
         let inserted = InsertedKeys::default();
         let mut counts = [0; 5];
         for ordinal in 0..20_000 {
-            let (one, other) = (at(&mut plain, ordinal), mixed.arrival(ordinal, &inserted));
+            let one = at(&mut plain, ordinal);
+            let other = mixed.arrival(ordinal, &inserted);
             assert_eq!(one.client, other.client);
             if one.kind != ArrivalKind::Put {
                 assert_eq!(one, other);
@@ -457,10 +465,11 @@ mod tests {
             Workload { insert_share: 1.0, popular: PopularKeys::Newest, ..workload(1.0, 0.8) };
         let mut arrivals = arrivals_of(workload);
         let mut inserted = InsertedKeys::default();
-        let (mut open, mut known): (Vec<(u64, RequestId, u32)>, Vec<u32>) =
-            (vec![], (0..10).collect());
+        let mut open: Vec<(u64, RequestId, u32)> = vec![];
+        let mut known: Vec<u32> = (0..10).collect();
         let mut by_age = [0_u32; 10];
-        let (mut reads, mut expected) = (0_u32, [0.0; 10]);
+        let mut reads = 0_u32;
+        let mut expected = [0.0; 10];
         for ordinal in 0..6_000 {
             open.retain(|(until, request, key)| {
                 let is_open = ordinal < *until;

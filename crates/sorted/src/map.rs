@@ -329,7 +329,8 @@ mod tests {
     proptest! {
         #[test]
         fn it_does_what_a_tree_does(steps in prop::collection::vec((0_u8..6, 0_u8..12, 0_u8..99), 0..60)) {
-            let (mut map, mut tree) = (SortedMap::new(), BTreeMap::new());
+            let mut map = SortedMap::new();
+            let mut tree = BTreeMap::new();
             for (step, key, value) in steps {
                 match step {
                     0 | 1 => prop_assert_eq!(map.insert(key, value), tree.insert(key, value)),

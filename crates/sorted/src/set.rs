@@ -191,7 +191,8 @@ mod tests {
     proptest! {
         #[test]
         fn it_does_what_a_tree_does(steps in prop::collection::vec((0_u8..3, 0_u8..12), 0..60)) {
-            let (mut set, mut tree) = (SortedSet::new(), BTreeSet::new());
+            let mut set = SortedSet::new();
+            let mut tree = BTreeSet::new();
             for (step, item) in steps {
                 match step {
                     0 | 1 => prop_assert_eq!(set.insert(item), tree.insert(item)),

@@ -59,7 +59,8 @@ impl<S: StoreModel> Monitor<S> {
 
     /// Returns everything measured so far.
     pub fn measured(&self, now: u64) -> Measured {
-        let (gauges, sessions) = (self.oracle.gauges(), self.oracle.sessions());
+        let gauges = self.oracle.gauges();
+        let sessions = self.oracle.sessions();
         self.meters.measured(now, gauges, sessions, self.oracle.given_up())
     }
 

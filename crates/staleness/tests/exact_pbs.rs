@@ -83,7 +83,8 @@ fn exceeds(delay: &Delay, x: f64) -> f64 {
 fn slices(delay: &Delay, count: u32) -> Vec<f64> {
     let slice = |index| {
         let chance = 1.0 - (f64::from(index) + 0.5) / f64::from(count);
-        let (mut low, mut high) = (0.0, 1e9);
+        let mut low = 0.0;
+        let mut high = 1e9;
         for _ in 0..80 {
             let middle = f64::midpoint(low, high);
             if exceeds(delay, middle) > chance { low = middle } else { high = middle }
@@ -107,7 +108,8 @@ impl Grid {
             let sum: f64 = first.iter().map(|first_ms| exceeds(second, x - first_ms)).sum();
             sum / first.len() as f64
         };
-        let (ways, writes) = (slices(&legs.r, count), slices(&legs.w, count));
+        let ways = slices(&legs.r, count);
+        let writes = slices(&legs.w, count);
         // M exceeds x when all of the others do: the chance at each step, and between the steps.
         let steps: Vec<f64> =
             (0..=900).map(|index| 0.1 * libm::exp2(f64::from(index) / 60.0)).collect();
@@ -137,7 +139,8 @@ impl Grid {
     }
 
     fn t_visibility_ms(&self, share: f64) -> f64 {
-        let (mut low, mut high) = (0.0, 1e4);
+        let mut low = 0.0;
+        let mut high = 1e4;
         for _ in 0..40 {
             let middle = f64::midpoint(low, high);
             if self.stale(middle) > 1.0 - share { low = middle } else { high = middle }
@@ -159,7 +162,8 @@ fn the_papers_fits_agree_with_a_numerical_convolution() {
             println!("{preset} t={}: sampled {:.5} grid {exact:.5}", point.t_ms, point.share.value);
             assert!((point.share.value - exact).abs() < 0.003, "{preset}: {point:?} {exact}");
         }
-        let (sampled, grid_ms) = (prediction.t_visibility(0.999), grid.t_visibility_ms(0.999));
+        let sampled = prediction.t_visibility(0.999);
+        let grid_ms = grid.t_visibility_ms(0.999);
         let sampled = sampled.expect("trials");
         println!("{preset}: {sampled:?} grid {grid_ms}");
         assert!((sampled.value_ms / grid_ms - 1.0).abs() < 0.03, "{preset}: {sampled:?} {grid_ms}");
@@ -305,7 +309,8 @@ fn check_naive(
     remote_ms: f64,
     layouts: &[&[u16]],
 ) {
-    let (trials, mean_ms) = (40_000, 4.0);
+    let trials = 40_000;
+    let mean_ms = 4.0;
     let times_ms = [0.0, 1.0, 5.0, 20.0];
     let layout = |regions: &&[u16]| Layout { weight: 2.5, regions: regions.to_vec() };
     let of_legs = layouts.iter().map(layout).collect();
@@ -321,7 +326,9 @@ fn check_naive(
         remote_ms,
         layouts: layouts.iter().map(|regions| regions.to_vec()).collect(),
     };
-    let (mut fresh, mut reads, mut writes) = ([0_u32; 4], Vec::new(), Vec::new());
+    let mut fresh = [0_u32; 4];
+    let mut reads = Vec::new();
+    let mut writes = Vec::new();
     for ordinal in 0..trials {
         let mut draws = Seed::new(77).child(ordinal).draws();
         let (is_fresh, read_ms, write_ms) = naive.trial(&mut draws, &times_ms);
@@ -339,7 +346,8 @@ fn check_naive(
         [(&mut reads, prediction.read_latency(0.9)), (&mut writes, prediction.write_latency(0.9))];
     for (times, predicted) in pairs {
         times.sort_by(f64::total_cmp);
-        let (naive_ms, ms) = (times[times.len() * 9 / 10], predicted.expect("trials").value_ms);
+        let naive_ms = times[times.len() * 9 / 10];
+        let ms = predicted.expect("trials").value_ms;
         assert!((ms - naive_ms).abs() <= 0.03 * naive_ms, "{wars:?}: {ms} against {naive_ms}");
     }
 }

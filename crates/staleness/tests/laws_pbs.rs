@@ -54,7 +54,8 @@ proptest! {
         if w < n {
             let more = run_prediction((n, r, w + 1), reads_to, preset.legs());
             prop_assert!(is_nowhere_below(&shares(&more), &shares(&here)), "W");
-            let (slow, quick) = (more.write_latency(0.5), here.write_latency(0.5));
+            let slow = more.write_latency(0.5);
+            let quick = here.write_latency(0.5);
             prop_assert!(slow.map(|quantile| quantile.value_ms) >= quick.map(|quantile| quantile.value_ms));
         }
         if r < n {
@@ -137,7 +138,8 @@ fn a_trial_is_counted_once() {
     prediction.run(100..300);
     prediction.run(0..200);
     assert_eq!(prediction.trials(), 300);
-    let (mut other, before) = (new(), prediction.report());
+    let mut other = new();
+    let before = prediction.report();
     other.run(299..301);
     assert_eq!(prediction.merge(&other), Err(MergeError::Overlapping));
     let different = run_prediction((3, 2, 1), ReadsTo::All, Preset::LnkdSsd.legs());

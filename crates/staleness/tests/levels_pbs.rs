@@ -66,7 +66,8 @@ proptest! {
         reads_to in prop::sample::select(vec![ReadsTo::All, ReadsTo::Quorum]),
     ) {
         let levels = [(Level::One, 1), (Level::Quorum, n / 2 + 1), (Level::All, n)];
-        let ((read, r), (write, w)) = (levels[read], levels[write]);
+        let (read, r) = levels[read];
+        let (write, w) = levels[write];
         let report = |r, w, set: &dyn Fn(Wars) -> Wars| {
             let wars = Wars::new(n, r, w, reads_to, preset.legs()).expect("possible settings");
             run(set(wars.with_coordinator(coordinator)), &[0.0, 1.0, 10.0], 1_000).report()

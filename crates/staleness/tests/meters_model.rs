@@ -77,7 +77,8 @@ fn next() -> impl Strategy<Value = Next> {
 /// A run: its events in the order of time, and the time at which results are read.
 fn run() -> impl Strategy<Value = (Events, u64)> {
     (prop::collection::vec((gap_us(), next()), 0..90), gap_us()).prop_map(|(nexts, rest_us)| {
-        let (mut events, mut now_us) = (Vec::new(), 0);
+        let mut events = Vec::new();
+        let mut now_us = 0;
         for (gap_us, next) in nexts {
             now_us += gap_us;
             match next {
@@ -146,7 +147,8 @@ fn metered(slo: &Slo, events: &Events, now_us: u64, cuts: &[u64]) -> Meters {
         assert!(!meters.is_due(*at_us));
         meters.record(*at_us, finding);
     }
-    let (now, pending) = (gauges(events), by_second(&naive::pending(events)));
+    let now = gauges(events);
+    let pending = by_second(&naive::pending(events));
     for cut_us in cuts.copied().chain([now_us]).filter(|cut_us| *cut_us <= now_us) {
         meters.advance_to(cut_us, now, &pending);
     }
@@ -187,7 +189,8 @@ fn check_measured(measured: &Measured, events: &Events, now_us: u64) {
 
     let now = gauges(events);
     let since = |at_us: Option<u64>| at_us.map(|at_us| ms(now_us - at_us));
-    let (seen, took) = (&measured.convergence_ms, convergence(events));
+    let seen = &measured.convergence_ms;
+    let took = convergence(events);
     let exact = |per_mille| quantile(&took, per_mille).map(ms);
     for (seen, exact) in [(seen.p50, exact(500)), (seen.p99, exact(990)), (seen.p99_9, exact(999))]
     {
@@ -252,7 +255,8 @@ fn check_gauged(measured: &Measured, events: &Events, now_us: u64) {
     let mean = (writes > 0).then(|| lag as f64 / writes as f64);
     assert_eq!(measured.replica_lag.mean, mean);
 
-    let (now, seconds) = (gauges(events), now_us / SECOND_US);
+    let now = gauges(events);
+    let seconds = now_us / SECOND_US;
     // These meters get the gauges at the ends of seconds and now. Gauges change only at events: the ends of
     // their seconds are enough.
     let ends: Vec<u64> = events.iter().map(|(at_us, _)| at_us / SECOND_US + 1).collect();
@@ -335,7 +339,8 @@ fn check_curve(meters: &Meters, events: &Events) {
     for point in points {
         let inside = |us: u64| point.from_ms <= ms(us) && ms(us) < point.to_ms;
         let inside: Vec<_> = all.iter().filter(|(us, _)| inside(*us)).collect();
-        let (reads, sum) = (inside.len() as f64, inside.iter().map(|(us, _)| us).sum::<u64>());
+        let reads = inside.len() as f64;
+        let sum = inside.iter().map(|(us, _)| us).sum::<u64>();
         assert_eq!(point.reads, inside.len() as u64);
         assert!(is_near(point.mean_ms, sum as f64 / reads / 1_000.0, 1e-12));
         let fresh = inside.iter().filter(|(_, is_fresh)| *is_fresh).count() as f64;
@@ -368,7 +373,8 @@ proptest! {
         prop_assert_eq!(tallies.convergence_us.count(), measured.convergence_ms.writes);
         prop_assert_eq!((tallies.given_up, tallies.monotonic_reads), (5, 2));
 
-        let (seen, exact) = (meters.series(now_us, now), naive::series(&events, now_us));
+        let seen = meters.series(now_us, now);
+        let exact = naive::series(&events, now_us);
         prop_assert_eq!(seen.len(), exact.len());
         prop_assert!(seen.len() <= 600);
         seen.iter().zip(&exact).for_each(|(seen, exact)| check_window(seen, exact));
@@ -393,8 +399,8 @@ proptest! {
         cuts.sort_unstable();
         cuts.retain(|cut_us| *cut_us < now_us);
         cuts.extend((0..idle_s).map(|second| now_us + second * SECOND_US));
-        let (whole, cut) =
-            (metered(&slo, &events, later_us, &[]), metered(&slo, &events, later_us, &cuts));
+        let whole = metered(&slo, &events, later_us, &[]);
+        let cut = metered(&slo, &events, later_us, &cuts);
         let now = gauges(&events);
         prop_assert_eq!(
             whole.measured(later_us, now, sessions(), 5),
@@ -412,7 +418,8 @@ fn ten_thousand_idle_hours_are_handled() {
     let mut meters = Meters::new(Slo::default(), 60.0);
     meters.record(0, &Finding::Write(Write::default()));
     let events: Events = vec![(0, Finding::Write(Write::default()))];
-    let (pending, hours) = (naive::pending(&events), 10_000);
+    let pending = naive::pending(&events);
+    let hours = 10_000;
     meters.advance_to(hours * 3_600 * SECOND_US, gauges(&events), &by_second(&pending));
     for timescale in [Timescale::Full, Timescale::Compressed] {
         let slo_status = meters.slo_status(timescale);
@@ -446,7 +453,8 @@ fn the_alert_of_a_lost_write_ends() {
     whole.record(0, &write[0].1);
     whole.advance_to(40 * SECOND_US, gauges(&write), &by_second(&[0]));
     whole.record(40 * SECOND_US, &Finding::Lost { request: 7, had_converged: false });
-    let (mut cut, nothing) = (whole.clone(), by_second(&[]));
+    let mut cut = whole.clone();
+    let nothing = by_second(&[]);
     whole.advance_to(10_000 * SECOND_US, gauges(&[]), &nothing);
     (41..=10_000).for_each(|second| cut.advance_to(second * SECOND_US, gauges(&[]), &nothing));
 
@@ -466,7 +474,8 @@ fn times_beyond_the_last_bin_count_as_the_longest_of_them() {
     let slo_targets = vec![slo_target(indicator, 1_000.0, rule, rule)];
     let mut meters = Meters::new(Slo { window_ms: 3_600_000.0, objectives: slo_targets }, 60.0);
     let hour_us = 3_600 * SECOND_US;
-    let (empty, nothing) = (gauges(&[]), by_second(&[]));
+    let empty = gauges(&[]);
+    let nothing = by_second(&[]);
     meters.record(0, &Finding::Converged { took_us: 50 * hour_us });
     meters.advance_to(SECOND_US, empty, &nothing);
     meters.record(SECOND_US, &Finding::Converged { took_us: 40 * hour_us });

@@ -19,7 +19,8 @@ proptest! {
     fn results_do_not_depend_on_when_they_are_read(
         run in runs(300), stretch in 1..20_000_u64, looks in prop::collection::vec(any::<u16>(), 300),
     ) {
-        let (mut quiet, mut watched) = (monitor(), monitor());
+        let mut quiet = monitor();
+        let mut watched = monitor();
         let mut before = 0;
         for ((at, call), look) in run.calls().iter().zip(&looks) {
             let at = at * stretch;
@@ -41,7 +42,8 @@ proptest! {
 
     #[test]
     fn results_agree_with_the_oracles_findings(run in runs(300)) {
-        let (mut monitor, mut oracle) = (monitor(), Oracle::<Toy>::new(first_ring(), OracleLimits::default()));
+        let mut monitor = monitor();
+        let mut oracle = Oracle::<Toy>::new(first_ring(), OracleLimits::default());
         for (at, call) in run.calls() {
             call.observe_by(at, &mut monitor);
             call.make(at, &mut oracle);
@@ -64,7 +66,9 @@ proptest! {
     /// A maximum covers every moment, not only the ends of seconds: it is never below the present value.
     #[test]
     fn maxima_are_those_of_all_moments(run in runs(200)) {
-        let (mut monitor, mut hints, mut backlog) = (monitor(), 0, 0);
+        let mut monitor = monitor();
+        let mut hints = 0;
+        let mut backlog = 0;
         for (at, call) in run.calls() {
             call.observe_by(at, &mut monitor);
             let gauges = monitor.gauges();

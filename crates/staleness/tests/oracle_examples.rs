@@ -107,7 +107,8 @@ fn nothing() -> Versions {
 
 #[test]
 fn a_read_that_returns_the_newest_write_is_fresh() {
-    let (mut scenario, v) = (Scenario::new(), chain(2));
+    let mut scenario = Scenario::new();
+    let v = chain(2);
     scenario.write(10, 1, &v[0], &[A, B]);
     let read = scenario.read(50, 2, &v[0]);
     assert_eq!(read, Read { branches: 1, since_commit_us: Some(40), ..Read::default() });
@@ -118,7 +119,8 @@ fn a_read_that_returns_the_newest_write_is_fresh() {
 
 #[test]
 fn a_write_that_is_acknowledged_during_a_read_is_not_missed() {
-    let (mut scenario, v) = (Scenario::new(), chain(2));
+    let mut scenario = Scenario::new();
+    let v = chain(2);
     scenario.write(10, 1, &v[0], &[A, B]);
     let request = scenario.invoke(20, 2, OperationKind::Read);
     scenario.write(25, 1, &v[1], &[A, B]);
@@ -128,7 +130,8 @@ fn a_write_that_is_acknowledged_during_a_read_is_not_missed() {
 
 #[test]
 fn staleness_counts_from_the_oldest_write_that_was_missed() {
-    let (mut scenario, v) = (Scenario::new(), chain(3));
+    let mut scenario = Scenario::new();
+    let v = chain(3);
     for (at, version) in [10, 100, 250].into_iter().zip(&v) {
         scenario.write(at, 1, version, &[A, B]);
     }
@@ -138,7 +141,8 @@ fn staleness_counts_from_the_oldest_write_that_was_missed() {
 
 #[test]
 fn time_since_commit_is_measured_at_the_coordinators() {
-    let (mut scenario, v) = (Scenario::new(), chain(1));
+    let mut scenario = Scenario::new();
+    let v = chain(1);
     let request = scenario.invoke(0, 1, OperationKind::Write);
     scenario.oracle.coordinated(5, request, None);
     scenario.oracle.committed(30, request, 2, 3);
@@ -152,7 +156,8 @@ fn time_since_commit_is_measured_at_the_coordinators() {
 
 #[test]
 fn a_wiped_replica_misses_all_writes() {
-    let (mut scenario, v) = (Scenario::new(), chain(3));
+    let mut scenario = Scenario::new();
+    let v = chain(3);
     for (at, version) in [10, 100, 250].into_iter().zip(&v) {
         scenario.write(at, 1, version, &[A, B, C]);
     }
@@ -167,7 +172,8 @@ fn a_wiped_replica_misses_all_writes() {
 
 #[test]
 fn a_collected_tombstone_is_not_missed() {
-    let (mut scenario, v) = (Scenario::new(), chain(3));
+    let mut scenario = Scenario::new();
+    let v = chain(3);
     let tombstone = Versions::of(DELETES, [0]);
     scenario.write(10, 1, &v[0], &[A, B, C]);
     scenario.read(11, 1, &v[0]);
@@ -185,7 +191,8 @@ fn a_collected_tombstone_is_not_missed() {
 
 #[test]
 fn a_value_vanishes_when_it_expires() {
-    let (mut scenario, v) = (Scenario::new(), chain(1));
+    let mut scenario = Scenario::new();
+    let v = chain(1);
     scenario.vanishing(10, 1, &v[0], &[A, B], Some(700));
     // A node whose clock is ahead may find that it has expired, and the client cannot know better.
     assert_eq!(scenario.read(600, 2, &nothing()).lag, 0);
@@ -199,7 +206,8 @@ fn a_value_vanishes_when_it_expires() {
 #[test]
 fn concurrent_writes_are_siblings_and_all_count_as_backlog() {
     let mut scenario = Scenario::new();
-    let (left, right) = (Versions::of(0, []), Versions::of(1, []));
+    let left = Versions::of(0, []);
+    let right = Versions::of(1, []);
     let both = left.merged(&right);
     scenario.write(10, 1, &left, &[A]);
     scenario.write(20, 2, &right, &[B]);
@@ -221,7 +229,8 @@ fn concurrent_writes_are_siblings_and_all_count_as_backlog() {
 #[test]
 fn the_last_write_wins_and_the_other_is_lost() {
     let mut scenario = Scenario::new();
-    let (early, late) = (Versions::of(0, []), Versions::of(1, []));
+    let early = Versions::of(0, []);
+    let late = Versions::of(1, []);
     scenario.write(10, 1, &early, &[A]);
     for node in [B, C] {
         scenario.hold(20, node, &late);
@@ -248,7 +257,8 @@ fn a_write_with_a_slow_clock_is_lost_at_once() {
 
 #[test]
 fn a_write_that_a_fallback_holds_is_late_and_not_lost() {
-    let (mut scenario, v) = (Scenario::new(), chain(2));
+    let mut scenario = Scenario::new();
+    let v = chain(2);
     scenario.write(10, 1, &v[0], &[A, B, C]);
     scenario.oracle.hinted(19, D, &KEY, &v[1]);
     let found = scenario.write(20, 1, &v[1], &[]);
@@ -270,7 +280,8 @@ fn a_write_that_a_fallback_holds_is_late_and_not_lost() {
 
 #[test]
 fn all_writes_converge_at_once_when_a_partition_heals() {
-    let (mut scenario, v) = (Scenario::new(), chain(1_000));
+    let mut scenario = Scenario::new();
+    let v = chain(1_000);
     for (at, version) in (0..).step_by(1_000).zip(&v) {
         scenario.write(at, 1, version, &[A, B]);
     }
@@ -288,7 +299,8 @@ fn all_writes_converge_at_once_when_a_partition_heals() {
 
 #[test]
 fn a_joining_node_adds_backlog_for_the_keys_it_takes_over() {
-    let (mut scenario, v) = (Scenario::new(), chain(1));
+    let mut scenario = Scenario::new();
+    let v = chain(1);
     let converged = Finding::Converged { took_us: 0 };
     assert!(scenario.write(10, 1, &v[0], &[A, B, C]).contains(&converged));
     scenario.oracle.assigned(20, Ring { nodes: vec![A, D, B, C], n: 3 });
@@ -308,7 +320,8 @@ fn a_joining_node_adds_backlog_for_the_keys_it_takes_over() {
 
 #[test]
 fn a_read_goes_back_only_behind_answers_from_before_it_began() {
-    let (mut scenario, v) = (Scenario::new(), chain(2));
+    let mut scenario = Scenario::new();
+    let v = chain(2);
     scenario.write(10, 9, &v[0], &[A, B, C]);
     scenario.write(20, 9, &v[1], &[A]);
     let first = scenario.invoke(30, 1, OperationKind::Read);
@@ -328,7 +341,8 @@ fn a_read_goes_back_only_behind_answers_from_before_it_began() {
 #[test]
 fn an_answer_older_than_all_remembered_writes_is_behind_by_those_since_its_first_read() {
     let limits = OracleLimits { writes: 10, pending: 4, sessions: 1 };
-    let (mut scenario, v) = (Scenario::within(limits), chain(102));
+    let mut scenario = Scenario::within(limits);
+    let v = chain(102);
     for (at, version) in (10..).step_by(10).zip(&v[..100]) {
         scenario.write(at, 1, version, &[A, B]);
     }
@@ -352,7 +366,8 @@ fn an_answer_older_than_all_remembered_writes_is_behind_by_those_since_its_first
 
 #[test]
 fn a_repeated_answer_far_behind_has_the_right_lag() {
-    let (mut scenario, v) = (Scenario::new(), chain(300));
+    let mut scenario = Scenario::new();
+    let v = chain(300);
     for (at, version) in (0..).zip(&v) {
         scenario.write(at, 1, version, &[A, B]);
         if [99, 100, 179, 299].contains(&at) {
@@ -365,7 +380,8 @@ fn a_repeated_answer_far_behind_has_the_right_lag() {
 
 #[test]
 fn the_oldest_of_too_many_concurrent_writes_is_given_up() {
-    let (mut scenario, mut held) = (Scenario::new(), nothing());
+    let mut scenario = Scenario::new();
+    let mut held = nothing();
     for write in 0..100 {
         let version = Versions::of(write, []);
         held = held.merged(&version);
@@ -385,8 +401,8 @@ fn the_oldest_of_too_many_concurrent_writes_is_given_up() {
 
 #[test]
 fn an_unused_session_is_evicted_before_a_used_one() {
-    let (mut scenario, v) =
-        (Scenario::within(OracleLimits { sessions: 2, ..OracleLimits::default() }), chain(2));
+    let mut scenario = Scenario::within(OracleLimits { sessions: 2, ..OracleLimits::default() });
+    let v = chain(2);
     scenario.write(10, 9, &v[0], &[A, B, C]);
     scenario.read(20, 1, &v[1]);
     for (at, client) in [(30, 2), (40, 3), (50, 4)] {
@@ -398,7 +414,8 @@ fn an_unused_session_is_evicted_before_a_used_one() {
 
 #[test]
 fn a_value_of_a_failed_write_cannot_be_gone_by_an_earlier_delete() {
-    let (mut scenario, v) = (Scenario::new(), chain(1));
+    let mut scenario = Scenario::new();
+    let v = chain(1);
     scenario.delete(10, 1, &Versions::of(DELETES, []), &[A, B]);
     let request = scenario.invoke(20, 1, OperationKind::Write);
     scenario.oracle.coordinated(21, request, Some(0));

@@ -24,7 +24,8 @@ fn sorted(findings: impl IntoIterator<Item = Finding>) -> Vec<String> {
 fn compare(run: &Run) -> Result<Vec<Finding>, TestCaseError> {
     let mut naive = Naive::new(first_ring());
     let mut oracle = Oracle::<Toy>::new(first_ring(), OracleLimits::default());
-    let (mut all, mut violations) = (Vec::new(), BTreeMap::new());
+    let mut all = Vec::new();
+    let mut violations = BTreeMap::new();
     for (index, (at, call)) in run.calls().iter().enumerate() {
         call.make(*at, &mut oracle);
         let found: Vec<Finding> = oracle.drain().collect();
@@ -179,8 +180,10 @@ fn compare_within(limits: OracleLimits, run: &Run) -> Result<(), TestCaseError> 
             prop_assert!(
                 measured.went_back <= exact.went_back && measured.missed_own <= exact.missed_own
             );
-            let (lag, age_us) = (exact.lag, exact.age_us);
-            let (went_back, missed_own) = (exact.went_back, exact.missed_own);
+            let lag = exact.lag;
+            let age_us = exact.age_us;
+            let went_back = exact.went_back;
+            let missed_own = exact.missed_own;
             prop_assert_eq!(Read { lag, age_us, went_back, missed_own, ..measured }, exact);
         }
         wrote += found.iter().filter(|finding| matches!(finding, Finding::Write(_))).count() as u64;

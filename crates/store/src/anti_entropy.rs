@@ -118,7 +118,8 @@ impl Node {
             return;
         }
         let ranges: Vec<Range> = self.find_shared_ranges();
-        let (storage, order) = (&self.replica.disk.storage, self.replica.order);
+        let storage = &self.replica.disk.storage;
+        let order = self.replica.order;
         match &mut self.replica.forest {
             Some(forest) if forest.depth() == settings.depth => {
                 forest.change_ranges(&ranges, storage, order);
@@ -254,7 +255,8 @@ impl Node {
             return;
         }
         let mut compared = Vec::new();
-        let (mut children, mut buckets) = (Trees::new(), Buckets::new());
+        let mut children = Trees::new();
+        let mut buckets = Buckets::new();
         for (range, nodes) in their_trees {
             let ad_hoc;
             let stored_tree = self.replica.forest.as_ref().and_then(|forest| forest.tree(*range));
@@ -323,7 +325,8 @@ impl Node {
         if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
         }
-        let (mut to_send, mut wanted) = (Vec::new(), Vec::new());
+        let mut to_send = Vec::new();
+        let mut wanted = Vec::new();
         for (bucket, theirs) in buckets {
             let mine: SortedMap<Key, u64> = self.keys_in(*bucket).into_iter().collect();
             let theirs: SortedMap<&Key, u64> =
@@ -336,7 +339,8 @@ impl Node {
             differing.extend(to_request.iter().filter(|key| !mine.contains_key(key)).cloned());
             wanted.extend(to_request);
             let same_count = mine.keys().filter(|key| !differs(key)).count() as u32;
-            let (peer, bucket) = (from, *bucket);
+            let peer = from;
+            let bucket = *bucket;
             self.replica.emit(Event::KeysCompared {
                 exchange,
                 peer,
@@ -369,11 +373,13 @@ impl Node {
         self.refresh_exchange(now, exchange);
         for (key, siblings) in items {
             let Change { changed, siblings } = self.replica.merge(now, key, siblings);
-            let (key, peer) = (key.clone(), from);
+            let key = key.clone();
+            let peer = from;
             self.replica.emit(Event::Exchanged { exchange, peer, key, changed, siblings });
         }
         if !wanted.is_empty() {
-            let (items, step) = (self.throttled_versions(now, exchange, wanted.to_vec()), step + 1);
+            let items = self.throttled_versions(now, exchange, wanted.to_vec());
+            let step = step + 1;
             let wanted = Vec::new();
             self.replica.send(from, Message::TreeVersions { exchange, step, items, wanted });
         }

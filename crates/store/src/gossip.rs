@@ -88,7 +88,8 @@ impl Node {
         let detection = self.config.settings.gossip.detection;
         for (&peer, heartbeats) in &self.cluster_view.peers {
             if heartbeats.suspects(detection, now) && self.cluster_view.suspects.insert(peer) {
-                let (silent, phi) = (now.since(heartbeats.last_heard()), heartbeats.phi(now));
+                let silent = now.since(heartbeats.last_heard());
+                let phi = heartbeats.phi(now);
                 self.replica.emit(Event::Suspected { peer, silent, phi });
             }
         }
@@ -179,7 +180,8 @@ impl Node {
             let change = self.replica.disk.membership.merge(&entry);
             if change.status_changed {
                 changed = true;
-                let (member, status) = (entry.node, entry.status);
+                let member = entry.node;
+                let status = entry.status;
                 self.replica.emit(Event::MemberChanged { member, status });
             }
             if change.new_heartbeat && entry.node != self.replica.id {
@@ -187,7 +189,8 @@ impl Node {
                     heartbeats.record_heartbeat(now);
                 }
                 if self.cluster_view.suspects.remove(&entry.node) {
-                    let (peer, refuted) = (entry.node, change.new_incarnation);
+                    let peer = entry.node;
+                    let refuted = change.new_incarnation;
                     self.replica.emit(Event::Recovered { peer, refuted });
                 }
             }

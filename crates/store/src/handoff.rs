@@ -87,7 +87,9 @@ impl Node {
         let max_hints = self.config.settings.hints.most_per_target;
         let hints = &mut self.replica.disk.hints;
         let is_kept = hints.keep(target, key, siblings, now, max_hints, self.replica.order);
-        let (held, bytes, key) = (hints.len(), hints.bytes(), key.clone());
+        let held = hints.len();
+        let bytes = hints.bytes();
+        let key = key.clone();
         self.replica.emit(if is_kept {
             Event::HintKept { request, key, target, held, bytes }
         } else {
@@ -187,7 +189,8 @@ impl Node {
     /// Hands over keys that other nodes own now, as fast as the throttle permits. A key is dropped here only after
     /// one of its owners has acknowledged it.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
-        let (n, own_id) = (self.config.quorum.n(), self.replica.id);
+        let n = self.config.quorum.n();
+        let own_id = self.replica.id;
         if self.streams.own_positions.is_none() {
             // The rings have never changed, but the read repair of a sloppy quorum may have left keys on a fallback.
             let arcs = self.cluster_view.ring().arcs_of(own_id, n);

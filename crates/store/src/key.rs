@@ -170,7 +170,8 @@ mod tests {
         let written = |text: &str| format!("put {} = {}", Key::new("k"), Value::new(text));
         assert_eq!(written("blue 1"), "put k = blue 1");
         assert_eq!(written(""), "put k = \"\"");
-        let (arabic, hebrew) = ("\u{642}\u{64a}\u{645}\u{629}", "\u{5de}\u{5e4}\u{5ea}\u{5d7}");
+        let arabic = "\u{642}\u{64a}\u{645}\u{629}";
+        let hebrew = "\u{5de}\u{5e4}\u{5ea}\u{5d7}";
         assert_eq!(written(arabic), format!("put k = \u{2068}{arabic}\u{2069}"));
         assert_eq!(Key::new(hebrew).to_string(), format!("\u{2068}{hebrew}\u{2069}"));
         assert_eq!((Key::new(hebrew).name(), Value::new("").as_str()), (hebrew, ""));

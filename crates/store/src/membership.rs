@@ -255,7 +255,8 @@ mod tests {
                 members.iter().for_each(|member| _ = view.merge(member));
                 view
             };
-            let (mut mine, mut theirs) = (view(&a), view(&b));
+            let mut mine = view(&a);
+            let mut theirs = view(&b);
             let sent: Vec<Member> = mine.iter().copied().collect();
             let answer = theirs.newer_than(&sent);
             sent.iter().for_each(|member| _ = theirs.merge(member));

@@ -256,7 +256,8 @@ mod tests {
                 let buckets = buckets(&tree, &entries);
                 (tree, buckets)
             };
-            let ((ours, our_buckets), (theirs, their_buckets)) = (side(&ours), side(&theirs));
+            let (ours, our_buckets) = side(&ours);
+            let (theirs, their_buckets) = side(&theirs);
             let expected = differing(&our_buckets, &their_buckets, depth);
             let leaves = (1 << depth..2 << depth).filter(|&leaf| ours.hash(leaf) != theirs.hash(leaf));
             prop_assert_eq!(&leaves.collect::<BTreeSet<u32>>(), &expected);

@@ -138,7 +138,8 @@ mod tests {
 
     fn set(counter: u64) -> Siblings {
         let dot = Dot { actor: Actor { node: NodeId(9), generation: 0 }, counter };
-        let (past, value) = (Context::new(), Some(Value::new("v")));
+        let past = Context::new();
+        let value = Some(Value::new("v"));
         Siblings::of(Arc::new(Version::for_test(dot, past, value)))
     }
 

@@ -253,9 +253,11 @@ mod tests {
     /// conversation.
     #[test]
     fn a_step_distinguishes_the_messages_of_a_conversation() {
-        let (request, key) = (RequestId(7), Key::new("k"));
+        let request = RequestId(7);
+        let key = Key::new("k");
         let hint = |target| {
-            let (key, siblings) = (key.clone(), Siblings::new());
+            let key = key.clone();
+            let siblings = Siblings::new();
             Message::Hint { request, key, target: NodeId(target), siblings, ack: false }
         };
         assert_ne!(hint(1).step(), hint(2).step(), "one holder may keep a write for two");

@@ -159,7 +159,8 @@ impl Node {
                 self.begin_put(now, id, WriteRequest { key, value, context, ttl }, options);
             }
             Request::Delete { key, context } => {
-                let (value, ttl) = (None, None);
+                let value = None;
+                let ttl = None;
                 self.begin_put(now, id, WriteRequest { key, value, context, ttl }, options);
             }
             Request::Update { key, update } => self.begin_update(now, id, key, update, options),

@@ -62,7 +62,8 @@ mod tests {
             let ring = |nodes: &std::collections::BTreeSet<u16>| {
                 Ring::new(nodes.iter().copied().map(NodeId), tokens)
             };
-            let (before, after) = (ring(&before), ring(&after));
+            let before = ring(&before);
+            let after = ring(&after);
             let changes = OwnershipChange::between(&before, &after, n);
             let ends = changes.iter().flat_map(|change| [change.range.end, change.range.end.wrapping_add(1)]);
             for position in positions.into_iter().chain(ends) {

@@ -272,7 +272,8 @@ mod tests {
                 prop_assert_eq!(token.ordinal, *count);
                 *count += 1;
             }
-            let (most, least) = (counts.values().max(), counts.values().min());
+            let most = counts.values().max();
+            let least = counts.values().min();
             prop_assert!(most.zip(least).is_some_and(|(most, least)| most - least <= 1));
         }
 

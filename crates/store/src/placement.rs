@@ -65,7 +65,8 @@ impl Placement {
     /// Returns the vacancies at the beginning of a walk over these nodes.
     pub(crate) fn vacancies(&self, nodes: &[NodeId]) -> Vacancies {
         let vacancy = |(centre, &wanted): (u16, &u16)| {
-            let (mut own, mut racks) = (SmallVec::<[NodeId; 16]>::new(), 0);
+            let mut own = SmallVec::<[NodeId; 16]>::new();
+            let mut racks = 0;
             for &node in nodes.iter().filter(|node| self.centre(**node) == centre) {
                 racks += u16::from(!own.iter().any(|&other| self.share_rack(node, other)));
                 own.push(node);

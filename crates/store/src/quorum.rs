@@ -412,7 +412,8 @@ mod tests {
             any: bool,
         ) {
             prop_assume!(one.iter().sum::<u16>() > 0 && other.iter().sum::<u16>() > 0);
-            let (one, other) = (Needed::of_centres(one), Needed::of_centres(other));
+            let one = Needed::of_centres(one);
+            let other = Needed::of_centres(other);
             let one = if any { Needed::Any(one.total()) } else { one };
             let placed = (0..).zip(&replicas).flat_map(|(centre, &count)| (0..count).map(move |index| 2 * index + centre));
             let nodes: Vec<NodeId> = placed.map(NodeId).collect();
@@ -422,7 +423,8 @@ mod tests {
                 };
                 (0..1 << nodes.len()).filter(|set| needed.is_met_by(&chosen(*set))).collect()
             };
-            let (ones, others) = (sets(&one), sets(&other));
+            let ones = sets(&one);
+            let others = sets(&other);
             let shared = ones.iter().flat_map(|one| others.iter().map(move |other| (one & other).count_ones()));
             prop_assert_eq!(Some(one.overlap(&other, &replicas).max(0) as u32), shared.min());
         }

@@ -65,7 +65,8 @@ impl Range {
         }
         // With at least two slices, all widths fit in 64 bits, and 64-bit division is fast on every target.
         let (narrow_width, wide_count) = self.division(depth);
-        let (offset, narrow_width) = (self.offset(position), narrow_width as u64);
+        let offset = self.offset(position);
+        let narrow_width = narrow_width as u64;
         let boundary = wide_count * (narrow_width + 1);
         if offset < boundary {
             (offset / (narrow_width + 1)) as u32
@@ -221,7 +222,8 @@ mod tests {
 
         #[test]
         fn slice_indices_rise_along_the_range(range in ranges(), depth in 0..=DEPTH_MAX, a: u64, b: u64) {
-            let (near, far) = (position_in(range, a.min(b)), position_in(range, a.max(b)));
+            let near = position_in(range, a.min(b));
+            let far = position_in(range, a.max(b));
             prop_assert!(range.slice_of(near, depth) <= range.slice_of(far, depth));
         }
     }

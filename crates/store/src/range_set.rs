@@ -79,9 +79,11 @@ impl RangeSet {
     /// Returns the positions that are in both sets.
     pub(crate) fn intersection(&self, other: &Self) -> Self {
         let mut intervals = Vec::new();
-        let (mut a, mut b) = (0, 0);
+        let mut a = 0;
+        let mut b = 0;
         while let (Some(&mine), Some(&theirs)) = (self.intervals.get(a), other.intervals.get(b)) {
-            let (low, high) = (mine.0.max(theirs.0), mine.1.min(theirs.1));
+            let low = mine.0.max(theirs.0);
+            let high = mine.1.min(theirs.1);
             if low <= high {
                 intervals.push((low, high));
             }
@@ -123,7 +125,8 @@ mod tests {
         #[test]
         fn a_range_set_is_a_set_of_positions(a in ranges(), b in ranges(), probe in ranges()) {
             let within = |ranges: &[Range], position| ranges.iter().any(|range| range.contains(position));
-            let (mine, theirs) = (RangeSet::of(a.clone()), RangeSet::of(b.clone()));
+            let mine = RangeSet::of(a.clone());
+            let theirs = RangeSet::of(b.clone());
             let both = mine.intersection(&theirs);
             let mut grown = mine.clone();
             b.iter().for_each(|&range| grown.insert(range));

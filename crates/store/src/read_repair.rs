@@ -37,7 +37,8 @@ mod tests {
 
     fn version(node: u16, counter: u64, past: &Siblings) -> Arc<Version> {
         let dot = Dot { actor: Actor { node: NodeId(node), generation: 0 }, counter };
-        let (past, value) = (past.context(), Some(Value::new("v")));
+        let past = past.context();
+        let value = Some(Value::new("v"));
         Arc::new(Version::for_test(dot, past, value))
     }
 

@@ -29,7 +29,9 @@ pub(crate) struct Replica {
 
 impl Replica {
     pub(crate) fn new(disk: Disk, order: Order, settings: Arc<Settings>) -> Self {
-        let (id, outputs, clock) = (disk.node(), VecDeque::new(), Clock::default());
+        let id = disk.node();
+        let outputs = VecDeque::new();
+        let clock = Clock::default();
         Self { id, disk, outputs, order, settings, clock, forest: None, recorded_changes: None }
     }
 
@@ -99,7 +101,9 @@ impl Replica {
     /// Stores the versions of a write.
     pub(crate) fn store(&mut self, now: Instant, write: &Write) {
         let Change { changed, siblings } = self.merge(now, &write.key, &write.siblings);
-        let (request, key, dot) = (write.request, write.key.clone(), write.dot);
+        let request = write.request;
+        let key = write.key.clone();
+        let dot = write.dot;
         self.emit(Event::Stored { request, key, dot, changed, siblings });
     }
 

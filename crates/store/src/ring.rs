@@ -220,7 +220,8 @@ impl Ring {
     /// Returns the preference list for a walk that starts at a token's index.
     fn preference_list_from(&self, start: usize, n: u16) -> PreferenceList {
         if let Some(RingPlacement { placement, vacancies }) = &self.placed {
-            let (nodes, vacancies) = (&self.nodes, vacancies.clone());
+            let nodes = &self.nodes;
+            let vacancies = vacancies.clone();
             return self.place_replicas(start, placement, nodes, vacancies, usize::from(n));
         }
         let count = self.nodes.len().min(usize::from(n));
@@ -380,7 +381,8 @@ mod tests {
         #[test]
         fn a_longer_list_begins_with_the_shorter(nodes in 2..10_u16, n in 1..9_u16, position: u64) {
             let ring = ring(nodes, 8);
-            let (short, long) = (ring.preference_list(position, n), ring.preference_list(position, n + 1));
+            let short = ring.preference_list(position, n);
+            let long = ring.preference_list(position, n + 1);
             prop_assert!(long.starts_with(&short));
         }
 
@@ -437,7 +439,8 @@ mod tests {
         /// Consistent hashing guarantees that a new node takes keys and that no other key moves.
         #[test]
         fn a_join_moves_keys_to_the_new_node_only(nodes in 1..10_u16, position: u64) {
-            let (before, after) = (ring(nodes, 8), ring(nodes + 1, 8));
+            let before = ring(nodes, 8);
+            let after = ring(nodes + 1, 8);
             let owner = |ring: &Ring| ring.preference_list(position, 1)[0];
             prop_assert!(owner(&after) == owner(&before) || owner(&after) == NodeId(nodes));
         }

@@ -52,7 +52,8 @@ impl Node {
 
     /// Plans which ranges to fetch. Call it when the transitions or the ring have changed.
     pub(crate) fn plan_streams(&mut self, now: Instant, ring_changed: bool) {
-        let (id, n) = (self.replica.id, self.config.quorum.n());
+        let id = self.replica.id;
+        let n = self.config.quorum.n();
         let current = RangeSet::of(self.cluster_view.ring().arcs_of(id, n));
         let transitions = self.cluster_view.transitions().iter();
         let own_positions = transitions.fold(current.clone(), |own_positions, (_, after)| {
@@ -133,7 +134,8 @@ impl Node {
         let fetched: Vec<Range> =
             RangeSet::of(fetched.map(|change| change.range)).ranges().collect();
         for range in fetched {
-            let (stream, after) = (self.replica.begin_task(), None);
+            let stream = self.replica.begin_task();
+            let after = None;
             let notice = Message::StreamRequest { stream, step: 0, range, after, done: true };
             self.replica.send(leaver, notice);
         }

@@ -138,10 +138,12 @@ impl Storage {
             self.keys.insert(key.clone());
             Record::default()
         });
-        let (was_live, was_stored) = (record.siblings.is_live(), !record.siblings.is_empty());
+        let was_live = record.siblings.is_live();
+        let was_stored = !record.siblings.is_empty();
         let indexed_versions = record.indexed.then(|| record.siblings.clone());
         let changed = change(&mut record.siblings);
-        let (is_live, is_stored) = (record.siblings.is_live(), !record.siblings.is_empty());
+        let is_live = record.siblings.is_live();
+        let is_stored = !record.siblings.is_empty();
         self.live_count = self.live_count + u32::from(is_live) - u32::from(was_live);
         self.dead_count =
             self.dead_count + u32::from(is_stored && !is_live) - u32::from(was_stored && !was_live);
@@ -176,7 +178,8 @@ impl Storage {
     pub(crate) fn note_write_times(&mut self, key: &Key, versions: &Siblings) {
         let write_times = &mut self.record(key).write_times;
         for version in versions.iter() {
-            let (actor, written) = (version.dot.actor, version.written);
+            let actor = version.dot.actor;
+            let written = version.written;
             match write_times.iter_mut().find(|(writer, _)| *writer == actor) {
                 Some((_, latest)) => *latest = written.max(*latest),
                 None => write_times.push((actor, written)),
@@ -257,7 +260,8 @@ impl Storage {
         &self,
         positions: RangeInclusive<Position>,
     ) -> impl Iterator<Item = (&Key, &Siblings)> {
-        let (low, high) = (Key::at(*positions.start()), *positions.end());
+        let low = Key::at(*positions.start());
+        let high = *positions.end();
         let keys = self.keys.range(low..).take_while(move |key| key.position() <= high);
         keys.filter_map(|key| Some((key, self.get(key)?)))
     }
@@ -386,7 +390,8 @@ mod tests {
                 prop_assert!(storage.next_expiry().is_none_or(|at| at > wall));
                 assert_indexed(&storage)?;
             }
-            let (mut last, mut popped) = (Instant::ZERO, BTreeSet::new());
+            let mut last = Instant::ZERO;
+            let mut popped = BTreeSet::new();
             while let Some(since) = storage.oldest_tombstone() {
                 prop_assert!(since >= last);
                 prop_assert_eq!(storage.pop_tombstone(Instant::ZERO).is_some(), since == Instant::ZERO);

@@ -173,7 +173,9 @@ impl Node {
                 continue;
             }
             (running.step, running.deadline) = (running.step + 1, deadline);
-            let (stream, step, source) = (running.stream, running.step, running.source);
+            let stream = running.stream;
+            let step = running.step;
+            let source = running.source;
             let after = self.replica.disk.progress.get(&range).cloned();
             let request = Message::StreamRequest { stream, step, range, after, done: false };
             self.replica.send(source, request);
@@ -250,7 +252,8 @@ impl Node {
         for (key, siblings) in items {
             changed += u32::from(self.replica.merge(now, key, siblings).changed);
         }
-        let (keys, source) = (items.len() as u32, from);
+        let keys = items.len() as u32;
+        let source = from;
         self.replica.emit(Event::Streamed { stream, range, source, keys, changed });
         if let Some((key, _)) = items.last() {
             self.replica.disk.progress.insert(range, key.clone());
@@ -321,7 +324,9 @@ impl Node {
                 last &= granted >= items.len();
                 items.truncate(granted);
             }
-            let (to, stream, step) = (request.from, request.stream, request.step);
+            let to = request.from;
+            let stream = request.stream;
+            let step = request.step;
             self.streams.requests.remove(index);
             self.replica.send(to, Message::StreamPart { stream, step, items, last });
         }
@@ -331,7 +336,8 @@ impl Node {
     /// request waits while this node is still fetching that range. A request from a node that is already a replica of
     /// the range never waits, because two replicas that both lack the range would wait for each other.
     fn is_ready(&self, request: &PartRequest) -> bool {
-        let (range, n) = (request.range, self.config.quorum.n());
+        let range = request.range;
+        let n = self.config.quorum.n();
         let owned = self.replica.disk.owned.as_ref();
         owned.is_none_or(|owned| owned.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)

@@ -97,7 +97,8 @@ mod tests {
                 1..20,
             ),
         ) {
-            let (mut now, mut rate) = (0, rate);
+            let mut now = 0;
+            let mut rate = rate;
             let mut throttle = Throttle::new(rate, at(now));
             let mut level = u64::from(rate) * 1_000_000;
             for (passes, wanted, new_rate) in steps {
@@ -121,7 +122,8 @@ mod tests {
             rate in 1..2_000_u32,
             asked in prop::collection::vec((0..700_000_u64, 0..3_000_u32), 1..30),
         ) {
-            let (mut now, mut throttle) = (7, Throttle::new(rate, at(7)));
+            let mut now = 7;
+            let mut throttle = Throttle::new(rate, at(7));
             let given: Vec<(u64, u64)> = asked
                 .into_iter()
                 .map(|(passes, wanted)| {

@@ -137,7 +137,8 @@ impl Clock {
             return Instant(u64::try_from(now.max(0)).unwrap_or(u64::MAX));
         }
         // The clock never runs backwards, unless it loses more than a second per second.
-        let (mut low, mut high) = (0, u64::MAX);
+        let mut low = 0;
+        let mut high = u64::MAX;
         while low < high {
             let middle = low + (high - low) / 2;
             if self.wall(Instant(middle)) >= wall { high = middle } else { low = middle + 1 }
@@ -299,40 +300,41 @@ mod tests {
     }
 
     proptest! {
-        /// The first instant is verified: at the one before it the clock shows less.
-        #[test]
-        fn a_clock_reaches_a_time_when_it_first_shows_it(
-            skew_us in -5_000_i64..5_000,
-            drift_ppm in -900_000..900_000,
-            since in 0..10_000_u64,
-            wall in 0..20_000_u64,
-        ) {
-            let clock = Clock { skew_us, drift_ppm, since: Instant::from_us(since) };
-            let (wall, first) = (Instant::from_us(wall), clock.reaches(Instant::from_us(wall)));
-            prop_assert!(clock.wall(first) >= wall);
-            let before = first.as_us().checked_sub(1).map(Instant::from_us);
-            prop_assert!(before.is_none_or(|before| clock.wall(before) < wall));
-        }
-
-        #[test]
-        fn display_and_parse_are_inverse(us: u64) {
-            let duration = Duration::from_us(us);
-            prop_assert_eq!(duration.to_string().parse(), Ok(duration));
-        }
-
-        #[test]
-        fn a_number_of_any_length_is_a_duration_or_too_long(number in "[1-9][0-9]{0,30}") {
-            match format!("{number}us").parse::<Duration>() {
-                Ok(duration) => prop_assert_eq!(duration.as_us().to_string(), number.as_str()),
-                Err(error) => prop_assert!(error.to_string().ends_with("is too long"), "{error}"),
+            /// The first instant is verified: at the one before it the clock shows less.
+            #[test]
+            fn a_clock_reaches_a_time_when_it_first_shows_it(
+                skew_us in -5_000_i64..5_000,
+                drift_ppm in -900_000..900_000,
+                since in 0..10_000_u64,
+                wall in 0..20_000_u64,
+            ) {
+                let clock = Clock { skew_us, drift_ppm, since: Instant::from_us(since) };
+                let wall = Instant::from_us(wall);
+    let first = clock.reaches(wall);
+                prop_assert!(clock.wall(first) >= wall);
+                let before = first.as_us().checked_sub(1).map(Instant::from_us);
+                prop_assert!(before.is_none_or(|before| clock.wall(before) < wall));
             }
-            let error = format!("-{number}us").parse::<Duration>().expect_err("is negative");
-            prop_assert!(error.to_string().contains("is negative"), "{error}");
-        }
 
-        #[test]
-        fn parsing_any_text_never_panics(text: String) {
-            let _ = text.parse::<Duration>();
+            #[test]
+            fn display_and_parse_are_inverse(us: u64) {
+                let duration = Duration::from_us(us);
+                prop_assert_eq!(duration.to_string().parse(), Ok(duration));
+            }
+
+            #[test]
+            fn a_number_of_any_length_is_a_duration_or_too_long(number in "[1-9][0-9]{0,30}") {
+                match format!("{number}us").parse::<Duration>() {
+                    Ok(duration) => prop_assert_eq!(duration.as_us().to_string(), number.as_str()),
+                    Err(error) => prop_assert!(error.to_string().ends_with("is too long"), "{error}"),
+                }
+                let error = format!("-{number}us").parse::<Duration>().expect_err("is negative");
+                prop_assert!(error.to_string().contains("is negative"), "{error}");
+            }
+
+            #[test]
+            fn parsing_any_text_never_panics(text: String) {
+                let _ = text.parse::<Duration>();
+            }
         }
-    }
 }

@@ -174,7 +174,8 @@ mod tests {
 
     #[test]
     fn the_size_of_a_message_is_the_sum_of_its_parts() {
-        let (exchange, step) = (RequestId(1), 3);
+        let exchange = RequestId(1);
+        let step = 3;
         let range = Range { start: 0, end: 9 };
         let trees = vec![(range, vec![(2, 7), (3, 8)]), (range, vec![(1, 7)])];
         let hashes = Message::TreeHashes { exchange, step, trees }.payload_size();
@@ -186,7 +187,8 @@ mod tests {
         let expected =
             PayloadSize { keys: 2, bytes: 13 + 16 + (6 + 8) + (1 + 8), ..PayloadSize::default() };
         assert_eq!(keys, Some(expected));
-        let (items, wanted) = (vec![(Key::new("ab"), set("blue", 2))], vec![Key::new("xyz")]);
+        let items = vec![(Key::new("ab"), set("blue", 2))];
+        let wanted = vec![Key::new("xyz")];
         let versions = Message::TreeVersions { exchange, step, items, wanted }.payload_size();
         let item = 2 + 3 * 12 + 8 + 16 + 4;
         let expected =
@@ -197,7 +199,9 @@ mod tests {
 
     #[test]
     fn reads_and_writes_carry_a_key_and_its_versions() {
-        let (request, key, siblings) = (RequestId(1), Key::new("colour"), set("blue", 1));
+        let request = RequestId(1);
+        let key = Key::new("colour");
+        let siblings = set("blue", 1);
         let version = 2 * 12 + 8 + 16 + 4;
         let read = Message::Read { request, key: key.clone(), digest: false };
         assert_eq!(read.operation_bytes(), Some(13 + 6 + 1));
@@ -211,37 +215,39 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn bucket_sizes_count_exactly_the_keys_of_each_bucket(
-            keys in prop::collection::btree_set(0..400_u32, 0..60),
-            start: u64,
-            end: u64,
-            depth in 0..=6_u8,
-        ) {
-            let mut disk = Disk::new(NodeId(0), 0, [NodeId(0)]);
-            for key in &keys {
-                let (key, value) = (Key::new(&key.to_string()), "v".repeat(*key as usize % 7));
-                disk.storage.merge(&key, &set(&value, u64::from(depth)), Order::Dotted);
-            }
-            let range = Range { start, end };
-            let sizes = disk.bucket_sizes(range, depth);
-            let tree = Tree::new(range, depth);
-            for leaf in 1 << depth..2_u32 << depth {
-                let bucket = tree.leaf_range(leaf);
-                let inside = |key: &&Key| bucket.is_some_and(|bucket| bucket.contains(key.position()));
-                let of_it: Vec<&Key> = disk.iter().map(|(key, _)| key).filter(inside).collect();
-                let found = sizes.iter().filter(|size| size.leaf == leaf);
-                let found = found.copied().collect::<Vec<_>>();
-                if of_it.is_empty() {
-                    prop_assert_eq!(found, []);
-                    continue;
+            #[test]
+            fn bucket_sizes_count_exactly_the_keys_of_each_bucket(
+                keys in prop::collection::btree_set(0..400_u32, 0..60),
+                start: u64,
+                end: u64,
+                depth in 0..=6_u8,
+            ) {
+                let mut disk = Disk::new(NodeId(0), 0, [NodeId(0)]);
+                for key in &keys {
+                    let value = "v".repeat(*key as usize % 7);
+    let key = Key::new(&key.to_string());
+                    disk.storage.merge(&key, &set(&value, u64::from(depth)), Order::Dotted);
                 }
-                let bytes = of_it.iter().map(|key| disk.get(key).map_or(0, |siblings| item_size(key, siblings)));
-                let (keys, bytes) = (of_it.len() as u32, bytes.sum());
-                let listed_bytes = of_it.iter().map(|key| key.name().len() as u64 + 8).sum();
-                prop_assert_eq!(found, [BucketSize { leaf, keys, listed_bytes, bytes }]);
+                let range = Range { start, end };
+                let sizes = disk.bucket_sizes(range, depth);
+                let tree = Tree::new(range, depth);
+                for leaf in 1 << depth..2_u32 << depth {
+                    let bucket = tree.leaf_range(leaf);
+                    let inside = |key: &&Key| bucket.is_some_and(|bucket| bucket.contains(key.position()));
+                    let of_it: Vec<&Key> = disk.iter().map(|(key, _)| key).filter(inside).collect();
+                    let found = sizes.iter().filter(|size| size.leaf == leaf);
+                    let found = found.copied().collect::<Vec<_>>();
+                    if of_it.is_empty() {
+                        prop_assert_eq!(found, []);
+                        continue;
+                    }
+                    let bytes = of_it.iter().map(|key| disk.get(key).map_or(0, |siblings| item_size(key, siblings)));
+                    let keys = of_it.len() as u32;
+                    let bytes = bytes.sum();
+                    let listed_bytes = of_it.iter().map(|key| key.name().len() as u64 + 8).sum();
+                    prop_assert_eq!(found, [BucketSize { leaf, keys, listed_bytes, bytes }]);
+                }
+                prop_assert!(sizes.is_sorted_by_key(|size| size.leaf));
             }
-            prop_assert!(sizes.is_sorted_by_key(|size| size.leaf));
         }
-    }
 }

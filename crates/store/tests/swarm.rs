@@ -184,7 +184,8 @@ impl Swarm {
         let down = self.cluster.disks.keys().next().copied();
         match self.rng.below(if self.faults.harsh { 12 } else { 7 }) {
             0 | 1 => {
-                let (a, b) = (self.rng.below(7) as u16, self.rng.below(7) as u16);
+                let a = self.rng.below(7) as u16;
+                let b = self.rng.below(7) as u16;
                 if a != b {
                     self.cluster.cut_one_way(a, b);
                 }
@@ -249,7 +250,8 @@ impl Swarm {
     }
 
     fn assert_honest(&self, id: RequestId, operation: Operation) {
-        let (mut answered, mut stored) = (BTreeSet::new(), BTreeSet::new());
+        let mut answered = BTreeSet::new();
+        let mut stored = BTreeSet::new();
         for (_, event) in &self.cluster.events {
             match event {
                 Event::Answered { request, from, .. }

@@ -271,7 +271,8 @@ impl ScheduleBuilder {
         let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
         let coordinators = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
         for (write_number, node) in (1..).zip(coordinators) {
-            let (key, through) = (KEY.to_owned(), Some(node));
+            let key = KEY.to_owned();
+            let through = Some(node);
             self.push(Command::Get { key: key.clone(), through });
             let final_value = last_value.filter(|_| write_number == total).map(ToOwned::to_owned);
             let value = final_value.unwrap_or_else(|| {

@@ -56,8 +56,8 @@ fn slices_do_not_change_the_answer() {
 
 #[test]
 fn an_earlier_end_shortens_the_search_and_not_the_run() {
-    let (condition, until) =
-        (parse(&["changed cut"]).expect("a condition"), Duration::from_ms(500));
+    let condition = parse(&["changed cut"]).expect("a condition");
+    let until = Duration::from_ms(500);
     let scenario = scenario("partition");
     let short = Query::new(&scenario, condition.clone(), Some(until)).expect("a scenario");
     assert_eq!(scan(short, 1, 2, u64::MAX), (None, 2));

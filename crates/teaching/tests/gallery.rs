@@ -54,7 +54,8 @@ fn the_manual_lists_each_card_with_its_picture() {
     for theme in themes().unwrap() {
         write!(text, "\n## {}\n\n| Picture | Scenario |\n|---|---|\n", theme.name).unwrap();
         for card in &theme.cards {
-            let (name, shows) = (&card.scenario, &card.shows);
+            let name = &card.scenario;
+            let shows = &card.shows;
             let title = card.built_in().unwrap().scenario().unwrap().title;
             writeln!(
                 text,

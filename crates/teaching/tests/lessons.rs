@@ -62,7 +62,8 @@ fn a_challenge_that_asks_for_nothing_is_a_flaw() {
 
 #[test]
 fn a_link_is_graded_only_by_the_lesson_that_it_was_made_for() {
-    let (stale, keys) = (Arc::new(lesson("stale")), Arc::new(lesson("keys")));
+    let stale = Arc::new(lesson("stale"));
+    let keys = Arc::new(lesson("keys"));
     let link = stale.attempt_link(&[]).expect("a run");
     assert!(!grade(&stale, &link).expect("it is graded").passed());
     let error = grade(&keys, &link).expect_err("another lesson");

@@ -88,7 +88,8 @@ fn plain(text: &str) -> String {
 /// The bar of all builds together.
 fn line(builds: &[Build]) -> String {
     let sum = |of: fn(&Build) -> u32| builds.iter().map(of).sum::<u32>();
-    let (done, all) = (sum(|build| build.done), sum(|build| build.all).max(1));
+    let done = sum(|build| build.done);
+    let all = sum(|build| build.all).max(1);
     let names: BTreeSet<&str> =
         builds.iter().flat_map(|build| &build.names).map(String::as_str).collect();
     let names = names.into_iter().collect::<Vec<_>>().join(", ");

@@ -69,7 +69,8 @@ impl Report {
             Err(error) if error.is::<Unavailable>() => CheckOutcome::Skipped(error.to_string()),
             Err(error) => CheckOutcome::Failed(error.to_string()),
         };
-        let (took, compiling) = (start.elapsed(), times.take_compiling());
+        let took = start.elapsed();
+        let compiling = times.take_compiling();
         match &outcome {
             CheckOutcome::Passed => println!("-- {name}: passed, {}", seconds(took)),
             CheckOutcome::Failed(why) => println!("-- {name}: FAILED, {}. {why}", seconds(took)),

@@ -44,7 +44,8 @@ impl Times {
     ///
     /// If one fails, and if there is none, because a test that did not run did not pass.
     pub(crate) fn test(&self, command: Invocation, advice: &str) -> Result<()> {
-        let (mut program, mut passed) = (String::new(), 0);
+        let mut program = String::new();
+        let mut passed = 0;
         let mut tests = self.tests.borrow_mut();
         command.run_and_watch(advice, |line| {
             if let Some(name) = line.trim_start().strip_prefix("Running ") {

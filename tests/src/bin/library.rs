@@ -100,7 +100,8 @@ mod work {
         let history_path = folder.join(HISTORY_FILE).display().to_string();
         fs::write(folder.join(LOG_FILE), interval_log(INTERVALS)).expect("the log can be written");
         let log_path = folder.join(LOG_FILE).display().to_string();
-        let (trials, seeds) = (TRIALS.to_string(), SEEDS.to_string());
+        let trials = TRIALS.to_string();
+        let seeds = SEEDS.to_string();
         let sweep_trials = SWEEP_TRIALS.to_string();
         let mut sweep: Vec<String> = run(CELL_S, None);
         "sweep".clone_into(&mut sweep[0]);
@@ -136,7 +137,8 @@ mod work {
         let scenario = Scenario::from_value(scenario()).expect("it is possible");
         let mut lab = Lab::open(scenario).expect("it is possible");
         let until = Instant::ZERO + Duration::from_ms(RUN_S * 1_000);
-        let (mut transcript, mut lines) = (Transcript::new(&lab), Vec::new());
+        let mut transcript = Transcript::new(&lab);
+        let mut lines = Vec::new();
         lab.advance_with(until, u64::MAX, &mut |entry| {
             if history {
                 transcript.write_entry(entry, &mut lines).expect("memory can be written");

@@ -172,7 +172,8 @@ mod sweep {
     }
 
     fn print_summary(arguments: &Arguments, results: &SweepResults, seconds: f64) -> ExitCode {
-        let (seeds, from) = (results.seeds, arguments.from);
+        let seeds = results.seeds;
+        let from = arguments.from;
         let millions = results.handled_events as f64 / 1e6;
         println!(
             "{seeds} seeds from {from} in {seconds:.0} s, {millions:.1} million queue events\n"

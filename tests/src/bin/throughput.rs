@@ -29,9 +29,15 @@ const LOG: &str = "HdrHistogram log, bytes";
 /// Returns the measurements as JSON; `now` reads a clock in seconds.
 fn measure(now: impl Fn() -> f64) -> String {
     let steps = trace(cluster(RATE), SECONDS);
-    let (mut heap, mut handled, mut entries) = (0.0_f64, 0.0_f64, 0.0_f64);
-    let (mut trials, mut bytes) = (0.0_f64, 0.0_f64);
-    let (mut sum, mut digest, mut prediction, mut median) = (0, String::new(), 0, 0);
+    let mut heap = 0.0_f64;
+    let mut handled = 0.0_f64;
+    let mut entries = 0.0_f64;
+    let mut trials = 0.0_f64;
+    let mut bytes = 0.0_f64;
+    let mut sum = 0;
+    let mut digest = String::new();
+    let mut prediction = 0;
+    let mut median = 0;
     let log = interval_log(INTERVALS);
     let timed = |work: &mut dyn FnMut() -> u64| {
         let start = now();

@@ -106,7 +106,8 @@ mod table {
 
     fn measure_all(arguments: &Arguments, setups: &[Setup]) -> Vec<Row> {
         let threads = thread::available_parallelism().map_or(1, NonZero::get);
-        let (next, rows) = (AtomicUsize::new(0), Mutex::new(BTreeMap::new()));
+        let next = AtomicUsize::new(0);
+        let rows = Mutex::new(BTreeMap::new());
         thread::scope(|scope| {
             for _ in 0..threads {
                 scope.spawn(|| {

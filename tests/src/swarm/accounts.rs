@@ -33,16 +33,21 @@ impl Accounts {
     ///
     /// If one is broken; the text names it and its numbers.
     pub fn check(&mut self, lab: &mut Lab) -> Result<(), String> {
-        let (report, measured) = (lab.summary().report(), lab.measured());
+        let report = lab.summary().report();
+        let measured = lab.measured();
         balance(&self.books(lab, &report, &measured))?;
         self.check_violations(lab)
     }
 
     /// Lists what was counted in, and what became of it.
     fn books(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Book; 8] {
-        let (hints, queue) = (&report.mechanisms.hints, &measured.hint_queue);
-        let (backlog, written) = (&measured.debt, &measured.convergence_ms);
-        let (reads, writes, quorums) = (&report.reads, &report.writes, &measured.quorums);
+        let hints = &report.mechanisms.hints;
+        let queue = &measured.hint_queue;
+        let backlog = &measured.debt;
+        let written = &measured.convergence_ms;
+        let reads = &report.reads;
+        let writes = &report.writes;
+        let quorums = &measured.quorums;
         let messages = &report.messages;
         let sum = |counts: &SortedMap<&str, u64>| counts.values().sum::<u64>();
         let in_flight = lab.in_flight().count() as u64;

@@ -166,7 +166,9 @@ fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(),
         }
     }
     unexcused.first().map_or(Ok(()), |(invariant, evidence)| {
-        let (name, at, why) = (invariant.name(), evidence.at, &evidence.why);
+        let name = invariant.name();
+        let at = evidence.at;
+        let why = &evidence.why;
         Err(format!("{name}: it was promised until it broke at {at}: {why}"))
     })
 }

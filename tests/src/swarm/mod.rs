@@ -84,7 +84,8 @@ fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Ent
     };
     run.checkers = runs_slow_checks.then(|| Checkers::new(&run.lab));
     let failure = run.play(&plan).err();
-    let (digest, handled) = (run.lab.digest(), run.lab.cluster().handled());
+    let digest = run.lab.digest();
+    let handled = run.lab.cluster().handled();
     SeedReport { failure, case_counts: run.case_counts, digest, handled }
 }
 

@@ -138,8 +138,8 @@ impl Latency {
             let predicted_ms = predicted(share).map_or(f64::NAN, |quantile| quantile.value_ms);
             let share_of = |count: usize| count as f64 / sorted_us.len() as f64;
             let slack_ms = 0.001 + predicted_ms * PRECISION;
-            let (from_us, to_us) =
-                ((predicted_ms - slack_ms) * 1e3, (predicted_ms + slack_ms) * 1e3);
+            let from_us = (predicted_ms - slack_ms) * 1e3;
+            let to_us = (predicted_ms + slack_ms) * 1e3;
             let count_below = sorted_us.partition_point(|us| (*us as f64) < from_us);
             let count_up_to = sorted_us.partition_point(|us| (*us as f64) <= to_us);
             Percentile {

@@ -80,7 +80,8 @@ pub fn measure_with(
     sink: &mut dyn FnMut(u32, &Entry),
 ) -> Measured {
     let fresh = vec![0; times_us.len()];
-    let (reads_us, writes_us) = (Vec::new(), Vec::new());
+    let reads_us = Vec::new();
+    let writes_us = Vec::new();
     let mut measured = Measured { trials, fresh, reads_us, writes_us, handled: 0 };
     for (batch, first) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
         let seed = Seed::new(seed).child(u64::from(batch));

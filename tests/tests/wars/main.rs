@@ -22,7 +22,9 @@ const FEWEST: u32 = 2_000;
 /// messages.
 #[test]
 fn each_trial_agrees_with_wars_on_its_delays() {
-    let (mut stale, mut ties, mut reads) = (0, 0, 0);
+    let mut stale = 0;
+    let mut ties = 0;
+    let mut reads = 0;
     for preset in Preset::ALL {
         for sizes in SIZES {
             if preset == Preset::Wan && sizes.0 > 3 {

@@ -26,7 +26,8 @@ pub(crate) struct ProofProps {
 /// The answer to a question, with the way to the shortest run if there is one.
 #[component]
 pub(crate) fn Proof(ProofProps { answer, question, is_brief, is_excepted }: &ProofProps) -> Html {
-    let (runtime, question) = (use_runtime(), *question);
+    let runtime = use_runtime();
+    let question = *question;
     let operations = question.describe_operations();
     match answer.as_deref() {
         Some(ModelCheckResult::Never { .. }) if *is_brief && *is_excepted => Html::default(),

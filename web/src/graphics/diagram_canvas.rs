@@ -27,7 +27,9 @@ impl DiagramCanvas {
     /// Prepares a canvas, or returns `None` if the browser offers no 2D context.
     pub(crate) fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-        let (palette, room, density) = (read_palette(&canvas), Room::default(), 1.0);
+        let palette = read_palette(&canvas);
+        let room = Room::default();
+        let density = 1.0;
         let mut screen = Self { canvas, context, palette, room, density };
         screen.fit(0.0);
         Some(screen)
@@ -36,7 +38,8 @@ impl DiagramCanvas {
     /// Fits the canvas to its displayed size and to the device's pixels, with the lanes scrolled down by
     /// `scrolled` CSS pixels.
     pub(crate) fn fit(&mut self, scrolled: f64) {
-        let (width, height) = (self.canvas.client_width(), self.canvas.client_height());
+        let width = self.canvas.client_width();
+        let height = self.canvas.client_height();
         self.room = Room { width: f64::from(width), height: f64::from(height), scrolled };
         self.density = gloo::utils::window().device_pixel_ratio().max(1.0);
         let pixels = |side: i32| (f64::from(side) * self.density).round() as u32;

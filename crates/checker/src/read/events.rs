@@ -182,7 +182,8 @@ impl HistoryBuilder {
         value: Option<Datum>,
     ) -> Result<(), String> {
         let EventFields { line, process, function, id, modifies, time, .. } = fields;
-        let (process, key) = (self.process_number(process), key.unwrap_or_default());
+        let process = self.process_number(process);
+        let key = key.unwrap_or_default();
         let call = function.into_call(value)?;
         let open_calls = self.open_calls.entry(process).or_default();
         let is_same_operation =
@@ -246,7 +247,8 @@ impl HistoryBuilder {
         let process = self.process_number(process);
         let index = self.find_open_call(process, phase, id.as_ref(), key)?;
         let open_call = self.open_calls.entry(process).or_default().swap_remove(index);
-        let (operation, line) = (open_call.operation, open_call.line);
+        let operation = open_call.operation;
+        let line = open_call.line;
         self.last_ended_lines.insert(process, (line, result_line));
         self.check_times(open_call, time.as_ref())?;
         let invoked = &self.history.operations()[operation.0 as usize].call;
@@ -257,7 +259,8 @@ impl HistoryBuilder {
             Function::Cas => matches!(invoked, Call::Cas { .. }),
         };
         if !is_same_function {
-            let (name, invoked) = (format!("{function:?}").to_lowercase(), invoked.name());
+            let name = format!("{function:?}").to_lowercase();
+            let invoked = invoked.name();
             return Err(format!(
                 "this is the result of a {name}, but line {line} invoked a {invoked}"
             ));

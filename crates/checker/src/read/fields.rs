@@ -140,7 +140,8 @@ impl EventFields {
         let time = ["time", "timestamp", "ts"].into_iter().find_map(|name| fields.take(name));
         let modifies = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
         let mut take_flag = |name: &str| fields.take(name) == Some(Datum::Bool(true));
-        let (is_partial, is_unordered) = (take_flag("partial"), take_flag("unordered"));
+        let is_partial = take_flag("partial");
+        let is_unordered = take_flag("unordered");
         let is_name = |datum: &Datum| matches!(datum, Datum::Text(_) | Datum::Word(_));
         let function_name = fields.take("f").or_else(|| id.take_if(|id| is_name(id)));
         let function_name = parse_name(function_name, "f");

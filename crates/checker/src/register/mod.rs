@@ -213,7 +213,8 @@ fn shortest_prefix(
         let end = ops.get(length).map_or(u32::MAX, |op| op.invoked);
         with_source_updates(ops, |op| op.invoked < end)
     };
-    let (mut valid_length, mut violating_length) = (0, ops.len());
+    let mut valid_length = 0;
+    let mut violating_length = ops.len();
     while valid_length + 1 < violating_length {
         let middle = valid_length.midpoint(violating_length);
         if is_broken(&prefix(middle)) {

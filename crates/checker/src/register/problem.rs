@@ -88,7 +88,8 @@ pub(super) fn register_ops<K, V: Ord>(
             Call::Write(value) => Effect::Write(value_id(value)),
             Call::Cas { from, to } => Effect::Cas(value_id(from), value_id(to)),
         };
-        let (invoked, returned) = (operation.invoked, operation.returned());
+        let invoked = operation.invoked;
+        let returned = operation.returned();
         ops.push(RegisterOp { id, effect, invoked, returned });
     }
     ops

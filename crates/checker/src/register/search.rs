@@ -160,8 +160,8 @@ impl<'ops> Search<'ops> {
             *count += 1;
         }
         sort_by(&mut events, Ord::cmp);
-        let (mut next, mut previous) =
-            (vec![HEAD; 2 * ops.len() + 1], vec![HEAD; 2 * ops.len() + 1]);
+        let mut next = vec![HEAD; 2 * ops.len() + 1];
+        let mut previous = vec![HEAD; 2 * ops.len() + 1];
         let mut last = HEAD;
         for (_, entry) in events {
             next[last] = entry;
@@ -337,7 +337,8 @@ impl<'ops> Search<'ops> {
         self.unlink(call_entry(op));
         self.remaining.take(op);
         self.taken.push(op);
-        let (word, mask) = (self.bit_index[op] / 64, 1 << (self.bit_index[op] % 64));
+        let word = self.bit_index[op] / 64;
+        let mask = 1 << (self.bit_index[op] % 64);
         if self.ops[op].is_certain() {
             self.unlink(return_entry(op));
             self.certain_remaining -= 1;
@@ -354,7 +355,8 @@ impl<'ops> Search<'ops> {
     fn undo(&mut self, choice: &Choice) {
         while self.taken.len() > choice.taken_count {
             let Some(op) = self.taken.pop() else { break };
-            let (word, mask) = (self.bit_index[op] / 64, 1 << (self.bit_index[op] % 64));
+            let word = self.bit_index[op] / 64;
+            let mask = 1 << (self.bit_index[op] % 64);
             if self.ops[op].is_certain() {
                 self.relink(return_entry(op));
                 self.certain_remaining += 1;
@@ -370,13 +372,15 @@ impl<'ops> Search<'ops> {
     }
 
     fn unlink(&mut self, entry: usize) {
-        let (previous, next) = (self.previous[entry], self.next[entry]);
+        let previous = self.previous[entry];
+        let next = self.next[entry];
         self.next[previous] = next;
         self.previous[next] = previous;
     }
 
     fn relink(&mut self, entry: usize) {
-        let (previous, next) = (self.previous[entry], self.next[entry]);
+        let previous = self.previous[entry];
+        let next = self.next[entry];
         self.next[previous] = entry;
         self.previous[next] = entry;
     }

@@ -161,9 +161,12 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
     }
 
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
-        let (first, then) = (pair.first.map(|op| op.id), pair.then.id);
-        let (second, again) = (pair.second.id, pair.again.id);
-        let (value_a, value_b) = (self.value_text(again), self.value_text(then));
+        let first = pair.first.map(|op| op.id);
+        let then = pair.then.id;
+        let second = pair.second.id;
+        let again = pair.again.id;
+        let value_a = self.value_text(again);
+        let value_b = self.value_text(then);
         let beginning = first.map_or_else(
             || format!("the register began with {value_a}"),
             |first| format!("{} ended before {} began", self.describe(first), self.describe(then)),

@@ -204,7 +204,8 @@ pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
     sort_by_key(&mut order, |&value| clusters[value as usize].first_end());
     for &a in &order {
         for &b in &order {
-            let (cluster_a, cluster_b) = (&clusters[a as usize], &clusters[b as usize]);
+            let cluster_a = &clusters[a as usize];
+            let cluster_b = &clusters[b as usize];
             if a == b
                 || cluster_a.first_end() >= cluster_b.last_begin()
                 || cluster_b.first_end() >= cluster_a.last_begin()

@@ -63,7 +63,8 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
                 let Some(write) = version.and_then(|version| writers[index].get(&version)) else {
                     continue;
                 };
-                let (began, returned) = (write.invoked, op.returned);
+                let began = write.invoked;
+                let returned = op.returned;
                 let earlier_op = EarlierOp { returned, began, id: op.id, write: write.id };
                 earlier.entry((op.process, index)).or_default().push(earlier_op);
             }
@@ -144,7 +145,8 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         earlier: EarlierOp,
         seen: SeenWrite,
     ) -> SessionWitness<K> {
-        let (key, other) = (self.keys[index].0, self.keys[seen.key].0);
+        let key = self.keys[index].0;
+        let other = self.keys[seen.key].0;
         let name = |id: OperationId| history.describe(id);
         let value = |id: OperationId| {
             let call = &history.operations()[id.0 as usize].call;

@@ -50,7 +50,8 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
         |version: VersionId| names.get(&version).map_or_else(String::new, ToString::to_string);
     let describe = |id: OperationId| history.describe(id);
     let sentence = |edge: &Constraint| {
-        let (older, newer) = (name(edge.older), name(edge.newer));
+        let older = name(edge.older);
+        let newer = name(edge.newer);
         match edge.why {
             Reason::Beginning if key.differ(edge.older, edge.newer) => {
                 format!("the register began with {older}, so {newer} is newer")

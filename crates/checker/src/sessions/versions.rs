@@ -272,7 +272,8 @@ fn possible_sources<'writes>(
     writes: &'writes [Write],
     op: &SessionOp,
 ) -> impl Iterator<Item = &'writes Write> {
-    let (returned, own_version) = (op.returned, op.written);
+    let returned = op.returned;
+    let own_version = op.written;
     writes
         .iter()
         .filter(move |write| write.span.begin < returned && Some(write.version) != own_version)

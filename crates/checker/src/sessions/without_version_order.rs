@@ -128,7 +128,8 @@ pub(super) fn find_cycle(
 /// real writes.
 pub(super) fn placeholder_write(op: &SessionOp) -> Option<SessionOp> {
     let span = op.source_span?;
-    let (invoked, returned) = (span.begin, span.end);
+    let invoked = span.begin;
+    let returned = span.end;
     Some(SessionOp { read: None, written: op.read, invoked, returned, source_span: None, ..*op })
 }
 
@@ -227,9 +228,11 @@ fn violating_components(
 fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     const NONE: u32 = u32::MAX;
     let count = edges.len();
-    let (mut index, mut low_link) = (vec![NONE; count], vec![0; count]);
+    let mut index = vec![NONE; count];
+    let mut low_link = vec![0; count];
     let mut component = vec![NONE; count];
-    let (mut next_index, mut next_component) = (0, 0);
+    let mut next_index = 0;
+    let mut next_component = 0;
     let mut path: Vec<usize> = Vec::new();
     for root in 0..count {
         if index[root] != NONE {

@@ -11,7 +11,8 @@ use super::{CheckResult, initial, verdict};
 pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
     let report = sessions::check_with_siblings(&record.history, initial, Datum::as_list);
     let holds = report.all_hold();
-    let (mut rows, mut text) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut text = Vec::new();
     let mut reason = String::new();
     for (guarantee, verdict) in &report.judgements {
         let name = guarantee.name();

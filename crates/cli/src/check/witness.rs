@@ -15,7 +15,8 @@ pub(super) fn to_json(
             let operation = record.history.get(id)?;
             let process = record.history.process_name(operation.process);
             let process = process.parse::<u64>().map_or_else(|_| process.into(), Value::from);
-            let (line, f) = (record.line(id), operation.call.name());
+            let line = record.line(id);
+            let f = operation.call.name();
             let description = record.history.describe(id);
             Some(json!({ "line": line, "process": process, "f": f, "words": description }))
         })

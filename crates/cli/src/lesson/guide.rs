@@ -125,7 +125,8 @@ pub(super) fn answers<'a>(
 }
 
 fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
-    let (text, question) = (&lesson.text, answered.question);
+    let text = &lesson.text;
+    let question = answered.question;
     let mut lines = vec![format!("**{}**", markdown_text(text.get(&question.id))), String::new()];
     for (index, choice) in question.choices.iter().enumerate() {
         let explanation = markdown_text(text.get(&format!("{}.why", choice.id)));

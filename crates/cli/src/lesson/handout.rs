@@ -16,7 +16,9 @@ section{break-inside:avoid;margin-top:1.6em}.key{break-before:page}";
 /// Returns the handout as a web page in one file.
 pub(super) fn handout(lesson: &Lesson) -> Result<String, Problem> {
     let text = |key: &str| escaped(lesson.text.get(key));
-    let (mut questions, mut key, mut number) = (String::new(), String::new(), 0);
+    let mut questions = String::new();
+    let mut key = String::new();
+    let mut number = 0;
     for run in &lesson.runs {
         for answered in answers(lesson, run)? {
             number += 1;

@@ -96,7 +96,8 @@ struct LessonRow {
 pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
     let row = |name: &&str| {
         let lesson = open(name)?;
-        let (title, questions) = (lesson.text.get("title").to_owned(), lesson.questions());
+        let title = lesson.text.get("title").to_owned();
+        let questions = lesson.questions();
         Ok(LessonRow {
             title,
             questions,

@@ -88,8 +88,12 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
     };
     let chosen_latencies = latency::read(&arguments.latency)?;
     chosen_latencies.print_notes();
-    let (latency, reads_to) = (chosen_latencies.name.as_str(), chosen_latencies.models.reads_to);
-    let (r, w, seed, centres) = (arguments.r, arguments.w, arguments.seed, &arguments.centres);
+    let latency = chosen_latencies.name.as_str();
+    let reads_to = chosen_latencies.models.reads_to;
+    let r = arguments.r;
+    let w = arguments.w;
+    let seed = arguments.seed;
+    let centres = &arguments.centres;
     let n = centres.n(arguments.n);
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let run_prediction = |legs: Legs, times_ms: &[f64]| {
@@ -185,7 +189,8 @@ pub(crate) fn run_trials<T: Trials>(
         let (sender, receiver) = mpsc::channel();
         let workers: Vec<_> = (0..threads.get().min(batch_count as usize))
             .map(|_| {
-                let (prediction, sender) = (empty_prediction.clone(), sender.clone());
+                let prediction = empty_prediction.clone();
+                let sender = sender.clone();
                 scope.spawn(move || run_worker(prediction, &sender))
             })
             .collect();

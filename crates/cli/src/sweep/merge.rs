@@ -86,6 +86,7 @@ fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
     if missing.len() > NAMED {
         named.push(format!("and {} more", missing.len() - NAMED));
     }
-    let (count, all) = (missing.len(), sweep.cells());
+    let count = missing.len();
+    let all = sweep.cells();
     Some(format!("{count} of {all} runs are missing{of}: {}", named.join(", ")))
 }

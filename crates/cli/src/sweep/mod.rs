@@ -84,8 +84,9 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
         return Err("a sweep needs a scenario, but a link is a single run".to_owned());
     }
     if let Some(out) = &arguments.out {
-        let (out, part) = (out.path(), out.shard_path());
-        let part = (part != out).then_some(&*part);
+        let shard_path = out.shard_path();
+        let out = out.path();
+        let part = (shard_path != out).then_some(&*shard_path);
         check_apart(&[("--out", Some(out)), ("--out", part)], &[Path::new(name)])?;
     }
     let scenario = source.scenario_json()?;

@@ -40,7 +40,8 @@ pub(super) fn run(
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..jobs.get().min(cells.len()) {
-            let (work, sender) = (&work, sender.clone());
+            let work = &work;
+            let sender = sender.clone();
             scope.spawn(move || work(&sender));
         }
         drop(sender);

@@ -17,7 +17,8 @@ fn the_choices_are_printed_best_first() {
     let summary = json(&[&FEW[..], &slo, &["--json"]].concat());
     let rows = summary["rows"].as_array().expect("rows");
     assert_eq!((rows.len(), &summary["latency"]), (13, &Value::from(vec!["LNKD-SSD"])));
-    let (first, last) = (&rows[0], &rows[12]);
+    let first = &rows[0];
+    let last = &rows[12];
     assert_eq!((&first["meets"], &last["meets"]), (&Value::from(true), &Value::from(false)));
     assert_eq!(first["n"], 2);
     let (status, table) = text(&slo);

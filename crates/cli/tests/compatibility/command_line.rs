@@ -14,7 +14,9 @@ pub(crate) struct CommandLine {
 impl CommandLine {
     /// Splits a line. `{out}` stands for a folder, and `{homework:NAME}` for a link of `homework.txt`.
     pub(crate) fn read(line: &str, out: &str) -> Self {
-        let (mut arguments, mut input, mut output) = (Vec::new(), None, None);
+        let mut arguments = Vec::new();
+        let mut input = None;
+        let mut output = None;
         let mut words = split(line).into_iter().map(|word| filled(&word, out));
         while let Some(word) = words.next() {
             match word.as_str() {
@@ -34,7 +36,8 @@ impl CommandLine {
 
 /// Splits a line at the spaces that are not between single quotes.
 fn split(line: &str) -> Vec<String> {
-    let (mut words, mut is_quoted) = (vec![String::new()], false);
+    let mut words = vec![String::new()];
+    let mut is_quoted = false;
     for letter in line.chars() {
         match letter {
             '\'' => is_quoted = !is_quoted,

@@ -97,7 +97,8 @@ pub(crate) fn compare_fields(expected: &Value, found: &Value) -> Compared {
         };
         let describe =
             |types: &BTreeSet<&str>| types.iter().copied().collect::<Vec<_>>().join(" or ");
-        let (before, now) = (types(before), types(now));
+        let before = types(before);
+        let now = types(now);
         if before.is_empty() {
             // It was always null, so that no program can have read more.
         } else if now.is_empty() {

@@ -57,7 +57,8 @@ pub(crate) fn check_against_records(
         );
         recorded::replace(RESULTS, found().map(|(name, found)| (name.clone(), found.may.clone())));
     }
-    let (expected, results) = (recorded::rows(EXPECTED), recorded::rows(RESULTS));
+    let expected = recorded::rows(EXPECTED);
+    let results = recorded::rows(RESULTS);
     let mut broken = recorded::untried(&expected, tried.iter().map(|(name, _)| name.as_str()));
     for (name, found) in tried {
         let found = match found {
@@ -92,7 +93,8 @@ pub(crate) fn check_against_records(
 
 /// Fails if any guarantee is broken, and names all broken guarantees.
 pub(crate) fn report(broken: &[String]) {
-    let (count, lines) = (broken.len(), broken.join("\n  "));
+    let count = broken.len();
+    let lines = broken.join("\n  ");
     assert!(broken.is_empty(), "promises that are broken: {count}\n  {lines}\n");
 }
 
@@ -105,7 +107,8 @@ fn first(reasons: &[String]) -> String {
 
 /// Does the same with each item, on as many threads as there are processors. The results have the order of the items.
 pub(crate) fn in_threads<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    let (next, done) = (AtomicUsize::new(0), Mutex::new(Vec::new()));
+    let next = AtomicUsize::new(0);
+    let done = Mutex::new(Vec::new());
     let work_on = || {
         while let Some((index, item)) =
             items.iter().enumerate().nth(next.fetch_add(1, Ordering::Relaxed))

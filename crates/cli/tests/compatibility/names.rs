@@ -8,7 +8,8 @@ const LABELS: [&str; 2] = ["alert: ", " name: "];
 
 /// Returns the names in the text of a rule file.
 pub(crate) fn names(rules: &str) -> Vec<&str> {
-    let (mut names, mut at) = (Vec::new(), 0);
+    let mut names = Vec::new();
+    let mut at = 0;
     while let Some(letter) = rules[at..].chars().next() {
         let length = length_at(rules, at);
         names.extend(length.map(|length| &rules[at..at + length]));

@@ -58,7 +58,8 @@ pub(crate) fn add_lines(fields: &mut Fields, output: &str) -> Result<(), String>
 
 /// Tries the outputs of one kind. Calls with the same name have their fields together.
 fn keeps(kind: &str, add: Add) {
-    let (calls, scratch) = (calls(kind), Scratch::new(kind));
+    let calls = calls(kind);
+    let scratch = Scratch::new(kind);
     let outputs = in_threads(&calls, |call| {
         let mut fields = Fields::default();
         output(&call.line, &scratch)

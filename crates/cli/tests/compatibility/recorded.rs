@@ -37,7 +37,8 @@ pub(crate) fn replace(file: &str, new: impl Iterator<Item = (String, Value)>) {
     // Tests run at the same time, each with its own kinds of guarantees.
     let mut file = open(file, File::options().read(true).write(true));
     file.lock().expect("the file can be locked");
-    let (mut rows, kinds) = (read(&file), kinds(new.keys().map(String::as_str)));
+    let mut rows = read(&file);
+    let kinds = kinds(new.keys().map(String::as_str));
     rows.retain(|name, _| !kinds.contains(kind(name)));
     rows.extend(new.into_iter().filter(|(_, row)| !row.is_null()));
     let lines: Vec<String> =

@@ -161,7 +161,8 @@ fn every_reference_in_openslo_leads_to_an_object() {
     assert_eq!(objects[0]["metadata"]["displayName"], "A \"quoted\": title #1\\");
     for object in &objects {
         assert_eq!(object["apiVersion"], "openslo/v1");
-        let (kind, name) = (object["kind"].as_str().expect("a kind"), &object["metadata"]["name"]);
+        let kind = object["kind"].as_str().expect("a kind");
+        let name = &object["metadata"]["name"];
         assert_eq!(named(kind, name), 1, "{name} is the name of one {kind}");
         assert!(name.as_str().is_some_and(|name| name.len() <= 63), "{name}");
         if kind == "SLO" {

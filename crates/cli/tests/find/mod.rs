@@ -27,7 +27,8 @@ fn search_like_the_app(name: &str, condition: &str, seeds: u32) -> Option<Found>
 #[test]
 fn any_number_of_threads_finds_the_run_that_the_app_finds() {
     // The first seeds have none, so that higher ones are searched at the same time.
-    let (name, condition) = ("healthy", "conflict");
+    let name = "healthy";
+    let condition = "conflict";
     let found = search_like_the_app(name, condition, 200).expect("some seed has siblings");
     let find = |threads: &str| {
         json(&["find", name, condition, "--seeds", "200", "--threads", threads, "--json"])

@@ -103,7 +103,8 @@ fn operations_in_progress_at_the_end_stay_open() {
 
 #[test]
 fn a_journal_may_be_written_as_well_and_a_bad_path_is_named() {
-    let (journal, history) = (Scratch::new("both-journal", ""), Scratch::new("both-history", ""));
+    let journal = Scratch::new("both-journal", "");
+    let history = Scratch::new("both-history", "");
     let arguments =
         ["run", "crash", "--json", "--journal", journal.name(), "--history", history.name()];
     let with = json(&arguments);

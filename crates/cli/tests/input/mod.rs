@@ -97,8 +97,8 @@ fn a_link_is_read_as_people_pass_it_on() {
 
 #[test]
 fn outputs_never_share_a_file() {
-    let (one, other) =
-        (Scratch::new("one", "precious"), Scratch::new("scenario.json", &scenario().to_string()));
+    let one = Scratch::new("one", "precious");
+    let other = Scratch::new("scenario.json", &scenario().to_string());
     let (folder, file) = one.name().rsplit_once('/').expect("a path");
     let again = format!("{folder}/./{file}");
     let new = format!("{folder}/ringside-never-made-{}", std::process::id());
@@ -134,7 +134,8 @@ fn outputs_never_share_a_file() {
 #[test]
 fn a_file_that_was_cut_short_ends_at_the_end_of_a_line() {
     // One journal is stopped by a signal, the other by a limit on the size of files.
-    let (stopped, full) = (Scratch::new("stopped.jsonl", ""), Scratch::new("full.jsonl", ""));
+    let stopped = Scratch::new("stopped.jsonl", "");
+    let full = Scratch::new("full.jsonl", "");
     let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
     command.args(["run", "healthy", "--until", "900d", "--journal", stopped.name()]);
     let child = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("it starts");

@@ -30,7 +30,8 @@ fn answers([r, w]: [&str; 2], settings: &[&str]) -> Value {
 fn quorum_answers_each_question_with_a_proof_or_a_link() {
     let answers = &json(&["quorum", "--r", "1", "--w", "1", "--json"])["orders"];
     assert_eq!(answers.as_object().unwrap().len(), 5);
-    let (stale, lost) = (&answers["stale_read"], &answers["lost_write"]);
+    let stale = &answers["stale_read"];
+    let lost = &answers["lost_write"];
     assert_eq!((&stale["possible"], &stale["moves"]), (&true.into(), &2.into()));
     assert!(
         lost["possible"] == false && lost["link"].is_null() && lost["states"].as_u64() > Some(100)

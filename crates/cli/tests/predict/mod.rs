@@ -164,7 +164,8 @@ fn the_reads_and_the_writes_of_ycsb_may_be_in_two_files() {
         let row = |at: u32| format!("{operation},1700000000000,{}\n", us + at);
         Scratch::new(&format!("{operation}.csv"), &(0..2_000).map(row).collect::<String>())
     };
-    let (reads, writes) = (raw("READ", 1_000), raw("UPDATE", 5_000));
+    let reads = raw("READ", 1_000);
+    let writes = raw("UPDATE", 5_000);
     let both = ["--latency", reads.name(), "--latency", writes.name()];
     let summary = predict(&[&both[..], &["--rtt", "1ms"]].concat());
     let median = |kind: &str| number(&summary["splittings"][0], &format!("/{kind}/0/value_ms"));

@@ -119,7 +119,8 @@ impl Transcript {
                     (_, Some(value)) => Call::Write(Datum::Value(value)),
                 };
                 let process = u64::from(ClientId::of(*request).0);
-                let (key, end) = (key.clone(), Completion::Info(None));
+                let key = key.clone();
+                let end = Completion::Info(None);
                 let read = ClientId::modified_by(*request);
                 let read = self.last_read.filter(|(request, _)| Some(*request) == read);
                 let modifies = read.map(|(_, id)| id);
@@ -292,7 +293,8 @@ impl Transcript {
 
 /// Returns the write by which the store expires the value of a put.
 fn expiry_operation(put: &RegisterOperation<Key, Datum>) -> RegisterOperation<Key, Datum> {
-    let (key, call) = (put.key.clone(), Call::Write(Datum::Nothing));
+    let key = put.key.clone();
+    let call = Call::Write(Datum::Nothing);
     let end = Completion::Info(None);
     RegisterOperation {
         process: EXPIRY_PROCESS,

@@ -104,7 +104,9 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
         }
         Intervention::Chaos(_) => text!("chaos is off, and its faults end").to_owned(),
         Intervention::Quorum(quorum) => {
-            let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
+            let n = quorum.n();
+            let r = quorum.r();
+            let w = quorum.w();
             text!("N, R, W are now {n}, {r}, {w}")
         }
         Intervention::Levels { levels, .. } => {

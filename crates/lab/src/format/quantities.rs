@@ -94,7 +94,8 @@ pub fn shortened(text: &str, max_chars: usize) -> String {
     if char_count <= max_chars {
         return text.to_owned();
     }
-    let (head, tail) = (max_chars / 2, max_chars.saturating_sub(1) / 2);
+    let head = max_chars / 2;
+    let tail = max_chars.saturating_sub(1) / 2;
     text.chars()
         .take(head)
         .chain(['\u{2026}'])

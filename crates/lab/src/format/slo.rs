@@ -102,7 +102,8 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
     let limit = indicator_value(indicator, rule.above);
     match (rule.lasting, value) {
         (Lasting::Within { ms }, _) => {
-            let (phrase, needed) = (indicator_phrase(indicator), format_duration(ms / compression));
+            let phrase = indicator_phrase(indicator);
+            let needed = format_duration(ms / compression);
             let lasted = format_duration(above_ms);
             text!(
                 "{phrase} was above {limit} for {lasted} within the window, which is less than \
@@ -113,7 +114,8 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
             text!("the window has too few reads for a rate").to_owned()
         }
         (_, Some(value)) => {
-            let (phrase, value) = (indicator_phrase(indicator), indicator_value(indicator, value));
+            let phrase = indicator_phrase(indicator);
+            let value = indicator_value(indicator, value);
             if value == limit {
                 text!("{phrase} fell to {value}, which is not above {limit}")
             } else {
@@ -137,7 +139,8 @@ fn format_percentile(quantile: f64) -> String {
 /// Formats a share as a percentage, with two significant digits below 1%.
 fn format_share(value: f64) -> String {
     let percent = value * 100.0;
-    let (mut decimals, mut scaled) = (1, percent.abs());
+    let mut decimals = 1;
+    let mut scaled = percent.abs();
     while scaled > 0.0 && scaled < 1.0 && decimals < 7 {
         (decimals, scaled) = (decimals + 1, scaled * 10.0);
     }

@@ -47,9 +47,9 @@ impl Question {
 
     /// Returns its operations.
     pub fn script(self) -> Script {
-        let (none, two) = (Script::default, || {
-            Script::default().put(Person::FIRST).put(Person::SECOND).then_get(Person::FIRST)
-        });
+        let none = Script::default;
+        let two =
+            || Script::default().put(Person::FIRST).put(Person::SECOND).then_get(Person::FIRST);
         match self {
             Self::StaleRead => {
                 none().put(Person::SECOND).then_get(Person::FIRST).through_another_node()

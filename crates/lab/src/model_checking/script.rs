@@ -142,7 +142,8 @@ impl Script {
         value: Option<&str>,
         waits_for_others: bool,
     ) -> Self {
-        let (client, value) = (person.client(), value.map(str::to_owned));
+        let client = person.client();
+        let value = value.map(str::to_owned);
         self.operations.push(ScriptedOperation {
             client,
             operation,
@@ -161,7 +162,9 @@ impl Script {
         value: Option<&str>,
         node: NodeId,
     ) -> Command {
-        let (key, through, value) = (self.key.clone(), Some(node), value.map(str::to_owned));
+        let key = self.key.clone();
+        let through = Some(node);
+        let value = value.map(str::to_owned);
         let person = Person::of(client);
         match (person, value) {
             (Some(person), value) => {

@@ -177,8 +177,10 @@ mod tests {
     fn marks_that_nobody_takes_are_bounded() {
         let mut log = MarkLog::default();
         for number in 0..5 * MAX_MARKS as u64 {
-            let (request, outcome) = (ClientId(1).request(number), Outcome::Silence);
-            let (at, kind) = (Instant::from_us(number), EntryKind::Returned { request, outcome });
+            let request = ClientId(1).request(number);
+            let outcome = Outcome::Silence;
+            let at = Instant::from_us(number);
+            let kind = EntryKind::Returned { request, outcome };
             log.observe(&Entry { number, at, kind });
             assert!(log.0.len() <= 2 * MAX_MARKS);
         }

@@ -19,7 +19,8 @@ pub(crate) struct Shares {
 impl Shares {
     /// Calculates the shares of a ring with `n` replicas of each key.
     pub(crate) fn of(ring: &Arc<Ring>, n: u16) -> Self {
-        let (replicas, primaries) = (ring.shares(n).into(), ring.shares(1).into());
+        let replicas = ring.shares(n).into();
+        let primaries = ring.shares(1).into();
         let balance = ring.load_balance_efficiency(n);
         Self { ring: Arc::clone(ring), n, replicas, primaries, balance }
     }

@@ -23,9 +23,11 @@ pub(crate) struct RunChecker {
 impl RunChecker {
     /// Creates the checker for a run at time zero, which is measured against `slo`.
     pub(crate) fn begin(cluster: &Cluster, slo: Slo) -> Self {
-        let (ring, quorum) = (Arc::clone(cluster.ring()), cluster.quorum());
+        let ring = Arc::clone(cluster.ring());
+        let quorum = cluster.quorum();
         let replicas = Replicas { ring, n: quorum.n() };
-        let (workload, settings) = (cluster.workload().cloned(), cluster.settings());
+        let workload = cluster.workload().cloned();
+        let settings = cluster.settings();
         Self {
             summary: Summary::default(),
             metrics: Box::new(MetricsObserver::new(slo, replicas, quorum, workload, settings)),

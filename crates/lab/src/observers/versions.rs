@@ -157,7 +157,8 @@ impl Observer for Lineages {
                 self.push_event(observation.at, key, VersionEvent::Held(*node, siblings.clone()));
             }
             ObservationKind::Wiped(node) => {
-                let (at, kind) = (observation.at, VersionEvent::Wiped(*node));
+                let at = observation.at;
+                let kind = VersionEvent::Wiped(*node);
                 for (_, log) in &mut self.user_logs {
                     log.push(
                         TimedEvent { key: None, at, kind: kind.clone() },

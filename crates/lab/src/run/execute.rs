@@ -185,7 +185,8 @@ impl Run {
     ///
     /// Fails if the time has already passed, or if the schedule is full.
     fn plan(&mut self, planned: &Planned) -> Result<(), CommandError> {
-        let (at, now) = (Instant::ZERO + planned.at, self.now());
+        let at = Instant::ZERO + planned.at;
+        let now = self.now();
         if at <= now {
             return Err(CommandError::PlanInThePast { at, now });
         }

@@ -286,7 +286,10 @@ mod tests {
         assert_eq!(packed(&Streaming { on: false, ..on }), [number(0), numbers].concat());
         let workload =
             Workload { distribution: Distribution::Zipf { exponent: 0.5 }, ..Workload::default() };
-        let (rate, share, zipf, none) = (20.0, 0.8, (1_u32, 0.5), None::<u8>);
+        let rate = 20.0;
+        let share = 0.8;
+        let zipf = (1_u32, 0.5);
+        let none = None::<u8>;
         let before = (false, rate, share, 50_u32, zipf, 3_u16, 0.0, 0.0, false, none);
         assert_eq!(packed(&workload), postcard::to_allocvec(&before).expect("numbers"));
         packed(&Workload { modify_share: 0.5, ..workload.clone() });

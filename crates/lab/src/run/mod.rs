@@ -126,14 +126,16 @@ impl Run {
     /// Returns the content of a link to the run up to now. If the run was stopped between two events of one instant,
     /// the link opens at the end of that instant.
     pub(crate) fn link(&self) -> LinkContent {
-        let (scenario, commands) = (self.scenario.clone(), self.commands().to_vec());
+        let scenario = self.scenario.clone();
+        let commands = self.commands().to_vec();
         LinkContent { scenario, commands, moment: self.now() }
     }
 
     /// Like [`Run::link`], but includes future commands. The link opens at `furthest`, or at the last command if that
     /// is later.
     pub(crate) fn whole_link(&self, furthest: Instant) -> LinkContent {
-        let (scenario, commands) = (self.scenario.clone(), self.commands.clone());
+        let scenario = self.scenario.clone();
+        let commands = self.commands.clone();
         let moment = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
         LinkContent { scenario, commands, moment }
     }
@@ -147,8 +149,8 @@ impl Run {
             .iter()
             .map(|(at, command)| Event { at: at.since(Instant::ZERO), command: command.clone() });
         // Commands at the same instant keep their order: scheduled commands come first, as they did in the run.
-        let (scheduled_count, user_count) =
-            (scenario.events.len() as u32, user_events.len() as u32);
+        let scheduled_count = scenario.events.len() as u32;
+        let user_count = user_events.len() as u32;
         scenario.events.extend(user_events);
         for event in &mut scenario.events {
             // Planned commands are numbered after the scenario's events, so adding events shifts their numbers.
@@ -233,7 +235,8 @@ impl Run {
     fn record_refusal(&mut self, command: &Command, error: &CommandError) {
         self.cluster.note_refusal(&self.journal_translations.record(|| error.to_string()));
         let reason = error.to_string();
-        let (at, command) = (self.now(), command.describe());
+        let at = self.now();
+        let command = command.describe();
         self.schedule.note_refusal(Refusal { at, command, reason });
     }
 }

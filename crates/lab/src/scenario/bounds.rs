@@ -27,7 +27,8 @@ pub fn check_range<T: PartialOrd + Display + Copy>(
     if bounds.contains(&value) {
         return Ok(());
     }
-    let (low, high) = (bounds.start(), bounds.end());
+    let low = bounds.start();
+    let high = bounds.end();
     Err(ScenarioError::new(path, text!("{value} is out of bounds: use {low} to {high}")))
 }
 

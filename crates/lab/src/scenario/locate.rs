@@ -208,7 +208,8 @@ pub fn replace_value(text: &str, path: &str, value: &str, as_text: bool) -> Opti
         serde_json::from_str::<Value>(value).ok().filter(|parsed| is_scalar(parsed) && !as_text);
     let json = scalar
         .map_or_else(|| Value::String(value.to_owned()).to_string(), |scalar| scalar.to_string());
-    let (before, after) = (text.get(..range.start)?, text.get(range.end..)?);
+    let before = text.get(..range.start)?;
+    let after = text.get(range.end..)?;
     Some(format!("{before}{json}{after}"))
 }
 

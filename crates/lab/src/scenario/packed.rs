@@ -155,7 +155,9 @@ impl<'de> Visitor<'de> for ClusterVisitor {
     fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Cluster, A::Error> {
         let sequence = &mut sequence;
         let mut nodes = next_field(sequence)?;
-        let (mut placement, mut read_level, mut write_level) = (None, None, None);
+        let mut placement = None;
+        let mut read_level = None;
+        let mut write_level = None;
         if nodes == HAS_PLACEMENT_MARKER {
             placement = next_field(sequence)?;
             read_level = next_field(sequence)?;

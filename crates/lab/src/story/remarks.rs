@@ -8,7 +8,8 @@ use crate::scenario::Scenario;
 impl Scenario {
     /// Lists what readers of the scenario and viewers of its story may find too short or too long.
     pub fn remarks(&self, rehearsal: &Rehearsal) -> Vec<&'static str> {
-        let (title, description) = (self.title.chars().count(), self.description.chars().count());
+        let title = self.title.chars().count();
+        let description = self.description.chars().count();
         let seconds = rehearsal.length_ms / 1e3;
         let mut remarks = vec![
             (

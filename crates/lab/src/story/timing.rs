@@ -59,7 +59,8 @@ pub struct UnreachedStep {
 
 impl fmt::Display for UnreachedStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (step, condition) = (self.step + 1, self.condition);
+        let step = self.step + 1;
+        let condition = self.condition;
         f.write_str(&text!("step {step} ({condition}) did not happen before the scenario ended"))
     }
 }
@@ -108,7 +109,8 @@ impl StepSearch {
 
     /// Continues the search for about `max_entries` journal entries. Returns whether the search is over.
     pub fn advance(&mut self, max_entries: u64) -> bool {
-        let (end, entry_limit) = (self.end, self.lab.entries_written().saturating_add(max_entries));
+        let end = self.end;
+        let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         while self.steps.len() < self.story.steps.len() {
             let mut entries = Vec::new();
             let arrived = self

@@ -202,8 +202,8 @@ impl FrameDiff {
 
     fn compare_key(&mut self, from: &Frame, to: &Frame) {
         let Some((from_key, to_key)) = from.key.as_ref().zip(to.key.as_ref()) else { return };
-        let (key, differs) =
-            (&to_key.key, from_key.key == to_key.key && from_key.agreed != to_key.agreed);
+        let key = &to_key.key;
+        let differs = from_key.key == to_key.key && from_key.agreed != to_key.agreed;
         if to_key.agreed {
             self.add(
                 differs,
@@ -221,7 +221,8 @@ impl FrameDiff {
 
     fn compare_operations(&mut self, from: &Frame, to: &Frame) {
         let (earlier, later) = if self.is_backward { (to, from) } else { (from, to) };
-        let (earlier, later) = (&earlier.totals, &later.totals);
+        let earlier = &earlier.totals;
+        let later = &later.totals;
         let stale = later.stale.saturating_sub(earlier.stale);
         let reads = EndedOperations::between(&earlier.reads, &later.reads);
         let writes = EndedOperations::between(&earlier.writes, &later.writes);

@@ -146,7 +146,8 @@ impl Timeline {
         }
         let checkpoint = self.checkpoints.last(|lab| lab.entries_written() < searched_to);
         let checkpoint_entry = checkpoint.entries_written();
-        let (mut last_match, mut reached_boundary) = (None, checkpoint_entry == 0);
+        let mut last_match = None;
+        let mut reached_boundary = checkpoint_entry == 0;
         let mut lab = checkpoint.clone().with_commands_of(&self.lab);
         lab.advance_with(self.furthest, searched_to - checkpoint_entry, &mut |entry| {
             if entry.number < searched_to && landmark.matches(entry) {
@@ -175,7 +176,8 @@ impl Timeline {
                 .journal(written_before..written_after)
                 .find(|entry| landmark.matches(entry))
             {
-                let (number, request) = (entry.number, entry.kind.request());
+                let number = entry.number;
+                let request = entry.kind.request();
                 let at = self.now();
                 self.last_seek = Some(EntrySeek {
                     at,

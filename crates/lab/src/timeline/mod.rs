@@ -83,7 +83,8 @@ impl Timeline {
     pub fn new(lab: Lab) -> Self {
         let furthest = lab.now();
         let checkpoints = Checkpoints::new(lab.at_start());
-        let (marks, breaches) = (VecDeque::new(), SortedMap::new());
+        let marks = VecDeque::new();
+        let breaches = SortedMap::new();
         Self {
             lab,
             checkpoints,
@@ -195,7 +196,8 @@ impl Timeline {
 
     /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
     pub fn next_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
-        let (now, written) = (self.now(), self.lab.entries_written());
+        let now = self.now();
+        let written = self.lab.entries_written();
         let mut future_marks = self.marks.iter().filter(|mark| mark.is_ahead_of(now, written));
         future_marks.find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
@@ -217,7 +219,8 @@ impl Timeline {
     /// Returns the operation to show if none is selected: the operation of the latest mark after `since`, or else the
     /// latest client operation. Returns `None` if the kept journal has no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
-        let (now, written) = (self.now(), self.lab.entries_written());
+        let now = self.now();
+        let written = self.lab.entries_written();
         let mut marks = self.marks.iter().rev().skip_while(|mark| mark.is_ahead_of(now, written));
         let marked_request =
             marks.by_ref().take_while(|mark| mark.at > since).find_map(|mark| mark.request);
@@ -319,7 +322,8 @@ impl Timeline {
                 return false;
             }
         }
-        let (at, written) = (self.now(), self.lab.entries_written());
+        let at = self.now();
+        let written = self.lab.entries_written();
         self.last_seek = Some(EntrySeek { at, number, first_entry, written });
         true
     }

@@ -97,7 +97,8 @@ impl Meter {
 
     /// Returns the measurements so far.
     pub(super) fn read(&self) -> Answered {
-        let (gauges, sessions) = (Gauges::default(), Sessions::default());
+        let gauges = Gauges::default();
+        let sessions = Sessions::default();
         let Tallies { reads, writes, conflicts, .. } = self.meters.tallies(gauges, &sessions, 0);
         let operations = |ok, failed, latency_us: &Histogram| {
             let quantile = |share| latency_us.quantile(share).map(|us| us as f64 / 1e3);

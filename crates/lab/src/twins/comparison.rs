@@ -129,7 +129,8 @@ impl Comparison {
         let finding = self.checkers[side].check_entry(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
-                let (at, operation) = (entry.at, *operation);
+                let at = entry.at;
+                let operation = *operation;
                 let client_request =
                     ClientRequest { at, operation, key: key.clone(), value: value.clone() };
                 self.open_requests[side].insert(*request, client_request);
@@ -137,7 +138,8 @@ impl Comparison {
             EntryKind::Returned { request, outcome } => {
                 let Some(client_request) = self.open_requests[side].remove(request) else { return };
                 let took_us = entry.at.since(client_request.at).as_us();
-                let (answer, outcome) = (answer_of(outcome), outcome.clone());
+                let answer = answer_of(outcome);
+                let outcome = outcome.clone();
                 self.pair_with_other_run(
                     side,
                     *request,
@@ -187,7 +189,8 @@ impl Comparison {
     /// Counts, for each run, the operations that have ended only in that run.
     pub(super) fn unpaired(&self) -> [Unpaired; 2] {
         [0, 1].map(|side| {
-            let (ended, other) = (self.unpaired_ends[side].keys(), &self.open_requests[1 - side]);
+            let ended = self.unpaired_ends[side].keys();
+            let other = &self.open_requests[1 - side];
             let open = ended.filter(|request| other.contains_key(request)).count() as u64;
             Unpaired { open, alone: self.unpaired_ends[side].len() as u64 - open }
         })
@@ -294,7 +297,8 @@ mod tests {
     /// An operation that is requested and gets no answer within its timeout.
     fn silent(key: &str, us: u64) -> [Entry; 2] {
         let request = ClientId::USER.request(0);
-        let (operation, key) = (Operation::Get, Key::new(key));
+        let operation = Operation::Get;
+        let key = Key::new(key);
         let asked = EntryKind::Invoked { request, operation, key, value: None, ttl: None };
         let ended = EntryKind::Returned { request, outcome: Outcome::Silence };
         let entry =

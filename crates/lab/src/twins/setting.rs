@@ -89,7 +89,8 @@ impl TwinSetting {
     /// Returns the same setting with its current value in a run, or `None` if that value can't be selected.
     pub fn current(self, lab: &Lab) -> Option<Self> {
         let cluster = lab.cluster();
-        let (quorum, settings) = (cluster.quorum(), cluster.settings());
+        let quorum = cluster.quorum();
+        let settings = cluster.settings();
         Some(match self {
             Self::N(_) => Self::N(quorum.n()),
             Self::R(_) => Self::R(quorum.r()),

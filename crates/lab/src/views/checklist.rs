@@ -82,7 +82,8 @@ impl ActionPlanner<'_> {
             return Err(text!("This needs two replicas: raise N."));
         }
         let set_quorum = (quorum.w() < quorum.n()).then(|| {
-            let (n, r) = (quorum.n(), quorum.r());
+            let n = quorum.n();
+            let r = quorum.r();
             TaskAction {
                 label: text!("Set W to {n}"),
                 commands: vec![Command::Quorum { n, r, w: n }],
@@ -108,7 +109,8 @@ impl ActionPlanner<'_> {
             ));
         }
         let mut actions: Vec<TaskAction> = self.heal_if_cut().into_iter().collect();
-        let (one, other) = (self.unused_value(0), self.unused_value(1));
+        let one = self.unused_value(0);
+        let other = self.unused_value(1);
         let [first, second] = [0, 1].map(|index| self.coordinator(index));
         let puts = [(Person::FIRST, one, first), (Person::SECOND, other, second)];
         actions.push(TaskAction {
@@ -212,7 +214,8 @@ impl ActionPlanner<'_> {
         through: Option<NodeId>,
     ) -> Command {
         let operation = if value.is_some() { Operation::Put } else { Operation::Get };
-        let (key, value) = (self.key.key.clone(), value.map(str::to_owned));
+        let key = self.key.key.clone();
+        let value = value.map(str::to_owned);
         Command::Ask { person, operation, key, value, through, ttl: None }
     }
 }

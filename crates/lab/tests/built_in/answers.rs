@@ -177,7 +177,8 @@ fn a_write_that_no_replica_holds_any_more_is_counted_as_lost() {
 #[test]
 fn the_runs_of_the_two_deletes_differ_in_one_act() {
     let open = |name| Timeline::new(Lab::open(scenario_with(name, &[])).expect(name));
-    let (mut stays, mut returns) = (open("deleted-stays"), open("deleted-returns"));
+    let mut stays = open("deleted-stays");
+    let mut returns = open("deleted-returns");
     let events = |run: &Timeline| run.lab().scenario().events.clone();
     let [less, more] = [&stays, &returns].map(events);
     let added: Vec<_> = more.iter().filter(|event| !less.contains(event)).collect();

@@ -97,7 +97,9 @@ fn siblings_are_few_with_dots_more_with_truncated_clocks_and_many_with_plain_vec
         let run = run_until(scenario_with("sibling-explosion", &[]), until);
         (run.counter("/siblings/widest"), run.counter("/siblings/truncated"))
     };
-    let ((dotted, none), (cut, truncated), (plain, _)) = (widest(15), widest(30), widest(45));
+    let (dotted, none) = widest(15);
+    let (cut, truncated) = widest(30);
+    let (plain, _) = widest(45);
     assert!((2..=5).contains(&dotted) && none == 0, "{dotted}");
     assert!(cut > dotted && truncated > 0, "{dotted} {cut}");
     assert!(plain > 3 * cut, "{cut} {plain}");

@@ -61,7 +61,8 @@ fn a_coordinator_that_is_a_replica_saves_a_message() {
         let run = run_with("coordinators", &changes);
         run.counter("/messages/sent/read") as f64 / run.counter("/reads/ok") as f64
     };
-    let (any, replica) = (reads_per_get("any"), reads_per_get("replica"));
+    let any = reads_per_get("any");
+    let replica = reads_per_get("replica");
     assert!(any > 2.2, "a coordinator that is no replica asks three nodes: {any}");
     assert!((replica - 2.0).abs() < 0.01, "a coordinator that is a replica asks two: {replica}");
     assert!((reads_per_get("fastest") - 2.0).abs() < 0.01);
@@ -72,7 +73,9 @@ fn digests_agree_again_after_read_repair() {
     let mismatches = |until| {
         run_until(scenario_with("digests", &[]), at(until)).counter("/asking/digest_mismatches")
     };
-    let (cut, after, end) = (mismatches(10), mismatches(16), mismatches(25));
+    let cut = mismatches(10);
+    let after = mismatches(16);
+    let end = mismatches(25);
     assert!(after > cut, "C's missed writes cause mismatches after the cut: {cut} {after}");
     assert!(end - after < after - cut, "mismatches become fewer: {after} {end}");
 }
@@ -83,7 +86,8 @@ fn speculation_lowers_the_99th_percentile_of_read_latency() {
         let report = run_with("speculation", changes).report();
         report["reads"]["latency_ms"]["p99"].as_f64().expect("there were reads")
     };
-    let (with, without) = (p99(&[]), p99(&[("store.quorum.speculation", "null")]));
+    let with = p99(&[]);
+    let without = p99(&[("store.quorum.speculation", "null")]);
     assert!(with < without * 0.7, "{with} ms with, {without} ms without");
 }
 
@@ -180,7 +184,8 @@ fn no_operation_fails_and_no_read_is_stale_when_nodes_join_and_leave() {
 fn equal_partitions_are_balanced_better_than_random_tokens() {
     let balance =
         |changes: &[(&str, &str)]| run_with("equal-partitions", changes).lab.ring_report();
-    let (equal, random) = (balance(&[]), balance(&[("cluster.partitions", "null")]));
+    let equal = balance(&[]);
+    let random = balance(&[("cluster.partitions", "null")]);
     assert_eq!((equal.nodes, random.nodes), (7, 7));
     assert!(equal.balance > 0.99 && random.balance < 0.9, "{equal:?} {random:?}");
 }

@@ -29,7 +29,8 @@ fn compare_with_prediction(name: &str, changes: &[(&str, &str)]) -> f64 {
         // A point is the mean of the curve within its bounds. The width of its interval is four standard
         // deviations of sampling noise.
         let noise = point.fresh.high - point.fresh.low;
-        let (least, most) = (at(point.from_ms).low, at(point.to_ms).high);
+        let least = at(point.from_ms).low;
+        let most = at(point.to_ms).high;
         let fresh = point.fresh.value;
         assert!(least - noise <= fresh && fresh <= most + noise, "{name} {changes:?}: {point:?}");
     });

@@ -51,7 +51,8 @@ impl Deployment {
     /// Creates a deployment with these latencies, one write per key per second, and values of 1,000 bytes, as in YCSB.
     pub fn new(latencies: impl Into<Models>) -> Self {
         let Models { all: models, reads_to, .. } = latencies.into();
-        let (write_every, through) = (Duration::from_secs(1), pbs::Through::Any);
+        let write_every = Duration::from_secs(1);
+        let through = pbs::Through::Any;
         Self { models, reads_to, write_every, value_bytes: 1_000, nodes: None, through }
     }
 
@@ -100,7 +101,9 @@ impl Deployment {
             .first()
             .map(|model| &model.legs)
             .ok_or_else(|| ScenarioError::new("legs", "there are none"))?;
-        let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
+        let n = row.facts.n;
+        let r = row.facts.r;
+        let w = row.facts.w;
         scenario.title = format!("N = {n}, R = {r}, W = {w}");
         label!(
             "A run with only the measured latencies. Do its reads and writes match the prediction?"

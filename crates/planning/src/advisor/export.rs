@@ -155,7 +155,8 @@ impl Advice {
         let other_names = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
         names.extend(other_names.map(str::to_owned));
         let cells_of = |row: &AdviceRow| {
-            let (facts, figures) = (row.facts, &row.all_up);
+            let facts = row.facts;
+            let figures = &row.all_up;
             let mut cells: Vec<String> =
                 [facts.n, facts.r, facts.w].map(|size| size.to_string()).into();
             cells.extend(figures.p_fresh.iter().map(|fresh| format_percent(fresh.share)));

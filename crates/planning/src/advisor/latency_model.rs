@@ -69,7 +69,8 @@ fn piecewise_uniform(delay: &Delay) -> Vec<Part> {
     let ends = KNOTS.map(|share| quantile(delay, share));
     let shares = KNOTS.windows(2).map(|knots| knots[1] - knots[0]);
     let part = |(weight, ends): (f64, &[Duration])| {
-        let (min, max) = (ends[0], ends[1]);
+        let min = ends[0];
+        let max = ends[1];
         let latency =
             if min == max { PartModel::Constant(min) } else { PartModel::Uniform { min, max } };
         Part { weight, latency }
@@ -81,7 +82,8 @@ fn piecewise_uniform(delay: &Delay) -> Vec<Part> {
 fn quantile(delay: &Delay, share: f64) -> Duration {
     // The small margins allow for rounding errors in the chance.
     let max_chance_above = if share > 0.0 { 1.0 - share + 1e-12 } else { 1.0 - 1e-9 };
-    let (mut low, mut high) = (0, MAX_DURATION.as_us());
+    let mut low = 0;
+    let mut high = MAX_DURATION.as_us();
     while low < high {
         let middle = low + (high - low) / 2;
         if delay.chance_above(middle as f64 / 1e3) <= max_chance_above {

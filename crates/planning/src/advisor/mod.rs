@@ -211,10 +211,8 @@ impl Advisor {
                 write_every_ms: self.deployment.write_every.as_ms(),
                 overlaps: r + w > n_grids.n.saturating_sub(down),
             };
-            let (all_up, degraded) = (
-                predictions_from(&n_grids.all_up, 0),
-                predictions_from(&n_grids.degraded, self.replicas_down),
-            );
+            let all_up = predictions_from(&n_grids.all_up, 0);
+            let degraded = predictions_from(&n_grids.degraded, self.replicas_down);
             let replicas_asked =
                 if self.deployment.reads_to == ReadsTo::Quorum { r } else { n_grids.n };
             let facts = QuorumFacts::new(n_grids.n, r, w).ok()?;
@@ -243,7 +241,8 @@ impl Advisor {
         all_up_failures: &[Failure],
     ) -> Vec<Failure> {
         let down = self.replicas_down;
-        let (reads_fail, writes_fail) = (facts.reads_survive < down, facts.writes_survive < down);
+        let reads_fail = facts.reads_survive < down;
+        let writes_fail = facts.writes_survive < down;
         if reads_fail || writes_fail {
             let reads = reads_fail.then_some(Failure::NoReads { down });
             return reads

@@ -133,8 +133,9 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
             .map(&mut remove_any);
     let [mentions_reads, mentions_writes] =
         [["read", "reads"], ["write", "writes"]].map(|keywords| remove_any(&keywords));
-    let (is_upper_limit, is_lower_limit, is_at_once) =
-        (remove_any(&AT_MOST), remove_any(&AT_LEAST), remove_any(&["once", "immediately"]));
+    let is_upper_limit = remove_any(&AT_MOST);
+    let is_lower_limit = remove_any(&AT_LEAST);
+    let is_at_once = remove_any(&["once", "immediately"]);
     remove_any(&FILLERS);
     if is_at_once {
         words.push("0s".to_owned());
@@ -143,7 +144,8 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
     Ok(match ([mentions_fresh, mentions_stale, mentions_replicas], &values[..]) {
         ([true, false, false], [one, other]) => {
             let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
-            let (percent, after) = (parse_percent(share)?, parse_duration(after)?);
+            let percent = parse_percent(share)?;
+            let after = parse_duration(after)?;
             if percent <= 0.0 {
                 return Err(text!("the share of fresh reads must be above 0%").to_owned());
             }
@@ -162,7 +164,8 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
         ([false, false, false], [name, within])
             if !is_lower_limit && (is_upper_limit || mentions_reads || mentions_writes) =>
         {
-            let (percentile, within) = (parse_percentile(name)?, parse_duration(within)?);
+            let percentile = parse_percentile(name)?;
+            let within = parse_duration(within)?;
             let candidates = [
                 (mentions_writes, Requirement::Read { percentile, within }),
                 (mentions_reads, Requirement::Write { percentile, within }),

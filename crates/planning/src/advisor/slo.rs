@@ -78,7 +78,8 @@ impl AdvisorSlo {
     /// A target for a percentile of staleness age becomes a required share of fresh reads at that time after a write.
     /// This is stricter, because most reads begin later than that. A target for lost writes becomes two replicas.
     pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
-        let (mut requirements, mut left_out) = (Vec::new(), Vec::new());
+        let mut requirements = Vec::new();
+        let mut left_out = Vec::new();
         for slo_target in &slo.objectives {
             let target = slo_target.target;
             match slo_target.indicator {

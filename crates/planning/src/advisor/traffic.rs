@@ -19,11 +19,13 @@ pub(super) fn messages(n: u16, replicas_asked: u16) -> PerOperation {
 /// Returns the total size of these messages for values of `value_bytes`. Each replica is assumed to hold one version,
 /// which replaced one earlier version.
 pub(super) fn bytes(n: u16, replicas_asked: u16, value_bytes: u32) -> PerOperation {
-    let (request, key) = (RequestId(0), Key::new(KEY));
+    let request = RequestId(0);
+    let key = Key::new(KEY);
     let dot = Dot { actor: Actor { node: NodeId(0), generation: 0 }, counter: 2 };
     let mut past = Context::new();
     past.insert(Dot { counter: 1, ..dot });
-    let (written, value) = (Instant::ZERO, Some(Value::new("")));
+    let written = Instant::ZERO;
+    let value = Some(Value::new(""));
     let version = Version { dot, past, rank: 0, written, expires: None, value, state: None };
     let siblings = Siblings::of(Arc::new(version));
     let read = [

@@ -77,7 +77,8 @@ fn is_prompt(line: &str) -> bool {
     let line = line.trim_start();
     let mut head = line.bytes().take(MAX_PROMPT_BYTES);
     let Some(end) = head.position(|byte| b"$#%>,;\"={".contains(&byte)) else { return false };
-    let (prefix, rest) = (&line[..end], &line[end + 1..]);
+    let prefix = &line[..end];
+    let rest = &line[end + 1..];
     let ends_word = rest.is_empty() || rest.starts_with(' ');
     let is_shell =
         || prefix.trim_start_matches('-').starts_with("bash-") || prefix.starts_with("sh-");

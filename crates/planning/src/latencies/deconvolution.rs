@@ -28,7 +28,8 @@ struct LogBins {
 impl LogBins {
     /// Creates bins for the parts of these ascending times. Returns `None` unless the last time is above zero.
     fn new(times_ms: &[f64]) -> Option<Self> {
-        let (shortest_ms, longest_ms) = (*times_ms.first()?, *times_ms.last()?);
+        let shortest_ms = *times_ms.first()?;
+        let longest_ms = *times_ms.last()?;
         // The margin keeps the longest time inside the last bin.
         let end_ms = longest_ms * 1.000_1;
         let min_ms = (shortest_ms / 4.0).max(end_ms / MAX_RATIO);

@@ -64,7 +64,8 @@ impl Distribution {
         buckets.retain(|bucket| bucket.weight > 0.0);
         let sort_key = |bucket: &Bucket| (bucket.from_ms, -bucket.to_ms);
         ringside_sorted::sort_by(&mut buckets, |one, other| {
-            let (one, other) = (sort_key(one), sort_key(other));
+            let one = sort_key(one);
+            let other = sort_key(other);
             one.0.total_cmp(&other.0).then(one.1.total_cmp(&other.1))
         });
         let mut merged: Vec<Bucket> = Vec::with_capacity(buckets.len());
@@ -99,7 +100,8 @@ impl Distribution {
         max_ms: f64,
         bucket_ratio: f64,
     ) -> Option<Self> {
-        let (mut from_ms, mut previous_share) = (min_ms, 0.0);
+        let mut from_ms = min_ms;
+        let mut previous_share = 0.0;
         let mut buckets = Vec::new();
         for &(share, to_ms) in percentiles.iter().chain([&(1.0, max_ms)]) {
             // The source's bucket holds times on both sides of the percentile, so the next bucket overlaps this bucket.
@@ -191,7 +193,8 @@ impl Distribution {
     /// that bucket from 0 to 1, and its quantile.
     fn sample_with(&self, time_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
         let mut buckets = self.buckets.iter();
-        let (mut bucket, mut weight_below) = (buckets.next(), 0.0);
+        let mut bucket = buckets.next();
+        let mut weight_below = 0.0;
         let sample_ms = |index: u32| {
             let quantile = (f64::from(index) + 0.5) / f64::from(SAMPLE_COUNT);
             let rank = quantile * self.total_weight;
@@ -246,7 +249,9 @@ impl Distribution {
         // The slowest replica's time is known only if the operations waited for all replicas.
         let longest_ms = self.buckets.last().filter(|_| quorum.needed == quorum.asked);
         let longest_ms = longest_ms.map_or(f64::INFINITY, |bucket| bucket.to_ms);
-        let (mut buckets, mut cumulative, mut covered_share) = (Vec::new(), 0.0, 0.0);
+        let mut buckets = Vec::new();
+        let mut cumulative = 0.0;
+        let mut covered_share = 0.0;
         let mut from_ms = 0.0;
         for bucket in &self.buckets {
             cumulative += bucket.weight / self.total_weight;
@@ -329,7 +334,8 @@ mod tests {
                 });
                 Distribution::new(buckets.collect(), true).expect("it has times")
             };
-            let (one, other) = (of(&one, 1.0), of(&other, 4.0));
+            let one = of(&one, 1.0);
+            let other = of(&other, 4.0);
             let both = Distribution::sum([&one, &other].into_iter()).expect("both are counted");
             let sum = |distribution: &Distribution| distribution.count().expect("it is counted");
             prop_assert!((sum(&both) - sum(&one) - sum(&other)).abs() < 1e-6);

@@ -91,7 +91,8 @@ fn zlib_stream<'buffer>(
 fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     let cookie = u32::from_be_bytes(take(&mut bytes)?);
     let version = cookie & VERSION_MASK;
-    let (mut length, mut is_supported) = (bytes.len().checked_sub(28)?, version == V0);
+    let mut length = bytes.len().checked_sub(28)?;
+    let mut is_supported = version == V0;
     if version != V0 {
         length = u32::from_be_bytes(take(&mut bytes)?) as usize;
         let shift = u32::from_be_bytes(take(&mut bytes)?);
@@ -180,7 +181,8 @@ impl Counts {
             while let ([byte @ 0..0x80, rest @ ..], Some(count)) =
                 (bytes, self.counts.get_mut(index))
             {
-                let (magnitude, is_skip) = (u64::from(byte >> 1), u64::from(byte & 1));
+                let magnitude = u64::from(byte >> 1);
+                let is_skip = u64::from(byte & 1);
                 *count = count.saturating_add(magnitude * (1 - is_skip));
                 index += 1 + (magnitude * is_skip) as usize;
                 bytes = rest;
@@ -375,7 +377,8 @@ mod tests {
                 histogram
             };
             prop_assume!(one.len() + other.len() > 0);
-            let (mut decoder, mut sums) = (Decoder::new(), Vec::new());
+            let mut decoder = Decoder::new();
+            let mut sums = Vec::new();
             for histogram in [of(&one, digits), of(&other, digits), of(&one, 4)] {
                 decoder.add(&encoded(&histogram), &mut sums).expect("version 2");
             }

@@ -28,7 +28,8 @@ impl QuorumWait {
     /// Converts a quantile of the operations' times into the quantile of a single replica's times that has the same
     /// value. Assuming independent replicas, this is the `p` with `P(Binomial(asked, p) >= needed) = quantile`.
     pub(super) fn replica_quantile(self, quantile: f64) -> f64 {
-        let (mut low, mut high) = (0.0, 1.0);
+        let mut low = 0.0;
+        let mut high = 1.0;
         for _ in 0..50 {
             let middle = f64::midpoint(low, high);
             if self.quorum_chance(middle) < quantile { low = middle } else { high = middle }
@@ -39,7 +40,8 @@ impl QuorumWait {
     /// Returns the chance that enough replicas have answered, if each has answered with probability `p`, which is below
     /// 1.
     fn quorum_chance(self, p: f64) -> f64 {
-        let (mut p_exactly, mut p_too_few) = (libm::pow(1.0 - p, self.asked.into()), 0.0);
+        let mut p_exactly = libm::pow(1.0 - p, self.asked.into());
+        let mut p_too_few = 0.0;
         for answers in 0..self.needed {
             p_too_few += p_exactly;
             p_exactly *= f64::from(self.asked - answers) / f64::from(answers + 1) * p / (1.0 - p);

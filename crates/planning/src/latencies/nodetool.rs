@@ -118,7 +118,8 @@ pub(super) fn read(
 
 /// Parses all tables in a text, and skips any text between them.
 fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
-    let (mut tables, mut title) = (Vec::<NodetoolTable>::new(), None);
+    let mut tables = Vec::<NodetoolTable>::new();
+    let mut title = None;
     let mut last_line = 1;
     let has_hosts = text.lines().any(|line| is_header(line) && !split_host(line).0.is_empty());
     let split = |line| if has_hosts { split_host(line) } else { ("", line) };

@@ -88,7 +88,8 @@ impl Ranges {
 
     fn add_model(&mut self, model: &Model) -> ModelRanges {
         let Some(RoundTrips { reads, writes, max_known_quantile }) = &model.measured else {
-            let (tail_legs, ratios) = ([self.intern(model.legs.clone()); 2], [1.0; 2]);
+            let tail_legs = [self.intern(model.legs.clone()); 2];
+            let ratios = [1.0; 2];
             return ModelRanges {
                 tail_legs,
                 round_trip_legs: None,
@@ -97,14 +98,14 @@ impl Ranges {
                 slow_write_ratios: ratios,
             };
         };
-        let ([read_lower, read_upper], [write_lower, write_upper]) =
-            (reads.sample_bounds(), writes.sample_bounds());
+        let [read_lower, read_upper] = reads.sample_bounds();
+        let [write_lower, write_upper] = writes.sample_bounds();
         let bound_legs = [
             legs_from_round_trips(read_lower, write_lower),
             legs_from_round_trips(read_upper, write_upper),
         ];
-        let (read_ratios, write_ratios) =
-            (error_ratios(reads, &REFERENCE_QUANTILES), error_ratios(writes, &REFERENCE_QUANTILES));
+        let read_ratios = error_ratios(reads, &REFERENCE_QUANTILES);
+        let write_ratios = error_ratios(writes, &REFERENCE_QUANTILES);
         ModelRanges {
             tail_legs: legs_with_extreme_tails(&model.legs, writes).map(|legs| self.intern(legs)),
             round_trip_legs: Some(bound_legs.map(|legs| self.intern(legs))),
@@ -203,7 +204,8 @@ impl ModelRanges {
     }
 
     fn over_both_tails(&self, bounds: impl Fn(usize) -> Option<[f64; 2]>) -> Option<ShareRange> {
-        let (measured, slow) = (bounds(self.tail_legs[0])?, bounds(self.tail_legs[1])?);
+        let measured = bounds(self.tail_legs[0])?;
+        let slow = bounds(self.tail_legs[1])?;
         Some(ShareRange { overall: range_union(measured, slow), measured })
     }
 
@@ -232,7 +234,8 @@ impl ModelRanges {
             TimeKind::Visibility => (self.tail_legs, self.ratios),
             TimeKind::Read | TimeKind::Write => ([lower_index, upper_index], [1.0; 2]),
         };
-        let (low, high) = (value_at(indices[0], slack)?, value_at(indices[1], -slack)?);
+        let low = value_at(indices[0], slack)?;
+        let high = value_at(indices[1], -slack)?;
         Some(if quantile > self.max_known_quantile + 1e-9 || high > UNMEASURED_MS / 2.0 {
             TimeRange { low: value_at(indices[0], -slack)? * min_ratio, high: None }
         } else {

@@ -94,7 +94,8 @@ fn has_part(name: &str, part: &str) -> bool {
     let is_boundary =
         |neighbour: Option<char>| neighbour.is_none_or(|character| !character.is_alphanumeric());
     name.match_indices(part).any(|(start, _)| {
-        let (before, after) = (&name[..start], &name[start + part.len()..]);
+        let before = &name[..start];
+        let after = &name[start + part.len()..];
         !part.is_empty()
             && is_boundary(before.chars().next_back())
             && is_boundary(after.chars().next())

@@ -44,7 +44,8 @@ pub(super) fn read(
     let names = text.lines().filter_map(parse_operation).map(|(name, ..)| name);
     let selection = Selection::new(options.tag.as_deref(), names)?;
     let mut counts: BTreeMap<&str, BTreeMap<u64, f64>> = BTreeMap::new();
-    let (mut start_ms, mut has_data_begun) = (None, false);
+    let mut start_ms = None;
+    let mut has_data_begun = false;
     for (line_number, line) in (1..).zip(text.lines()) {
         let Some((name, time_ms, latency_us)) = parse_operation(line) else {
             // YCSB's standard output has other lines before the first header, and summary lines that begin with `[`.

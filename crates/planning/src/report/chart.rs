@@ -96,12 +96,14 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
 /// Converts a pair of axis values into SVG coordinates.
 fn position(plot: &Plot, x_value: f64, y_value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = PLOT_AREA;
-    let (across, up) = (plot.x_axis.position(x_value), plot.y_axis.position(y_value));
+    let across = plot.x_axis.position(x_value);
+    let up = plot.y_axis.position(y_value);
     (left + across * (right - left), bottom - up * (bottom - top))
 }
 
 fn draw_text(svg: &mut String, x: f64, y: f64, anchor: &str, text: &str) {
-    let (colour, text) = (TEXT.fill(), markup(text));
+    let colour = TEXT.fill();
+    let text = markup(text);
     _ = write!(
         svg,
         "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" {colour}>{text}</text>"
@@ -175,14 +177,16 @@ fn draw_marker(svg: &mut String, stroke: Stroke, centre: (f64, f64)) {
     _ = if stroke == STROKES[0] {
         write!(svg, "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\" {fill}/>")
     } else {
-        let (x, y) = (x - 3.2, y - 3.2);
+        let x = x - 3.2;
+        let y = y - 3.2;
         write!(svg, "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"6.4\" height=\"6.4\" {fill}/>")
     };
 }
 
 /// Draws the legend: the lines and points of the first run, then the lines and points of the second.
 fn draw_legend(svg: &mut String, plot: &Plot) {
-    let (mut x, y) = (PLOT_AREA[0], SIZE.1 - 12.0);
+    let mut x = PLOT_AREA[0];
+    let y = SIZE.1 - 12.0;
     for stroke in STROKES {
         let lines =
             plot.lines.iter().filter(|line| line.stroke == stroke).map(|line| (&line.name, true));

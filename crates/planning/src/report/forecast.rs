@@ -53,8 +53,8 @@ impl Forecast {
         let reads: u64 = points.iter().map(|point| point.reads).sum();
         let mut sum = Share { value: 0.0, low: 0.0, high: 0.0 };
         for point in points {
-            let (share, weight) =
-                (self.fresh_at(point.mean_ms)?, point.reads as f64 / reads as f64);
+            let share = self.fresh_at(point.mean_ms)?;
+            let weight = point.reads as f64 / reads as f64;
             sum.value += share.value * weight;
             sum.low += share.low * weight;
             sum.high += share.high * weight;

@@ -65,7 +65,8 @@ fn write_block(html: &mut String, section: &str, number: usize, block: &Block) {
 }
 
 fn figure(chart: &Chart, number: usize) -> String {
-    let (title, svg) = (markup(&chart.title), inline(chart, number));
+    let title = markup(&chart.title);
+    let svg = inline(chart, number);
     format!("<figure><figcaption>{title}</figcaption>{svg}</figure>")
 }
 

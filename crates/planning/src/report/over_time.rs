@@ -41,7 +41,8 @@ const QUANTITIES: [Quantity; 4] = [
         name: "stale reads",
         value: |windows| {
             let sum = |count: fn(&Window) -> u64| windows.iter().map(count).sum::<u64>();
-            let (stale, reads) = (sum(|window| window.stale), sum(|window| window.reads));
+            let stale = sum(|window| window.stale);
+            let reads = sum(|window| window.reads);
             (reads > 0).then(|| stale as f64 / reads as f64)
         },
         axis: |max| Axis::shares("share of stale reads", max),
@@ -124,7 +125,9 @@ fn chart(
     end_ms: f64,
 ) -> Option<Chart> {
     let interval_ms = round_step(end_ms / MAX_POINTS).max(MIN_INTERVAL_MS);
-    let (mut lines, mut description, mut max) = (Vec::new(), Vec::new(), 0.0);
+    let mut lines = Vec::new();
+    let mut description = Vec::new();
+    let mut max = 0.0;
     for ((run, windows), stroke) in runs.iter().zip(windows_by_run).zip(STROKES) {
         let values = interval_values(windows, interval_ms, quantity.value);
         let points = values.iter().filter_map(|(end_ms, value)| Some((*end_ms, (*value)?)));

@@ -15,7 +15,8 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>], base_url: Option<&str>) -> Vec<Bl
         ),
     ];
     for run in runs {
-        let (at, digest) = (moment(run.lab.now()), run.lab.digest());
+        let at = moment(run.lab.now());
+        let digest = run.lab.digest();
         blocks.push(Block::Text(format!("{}, up to {at}, with the digest {digest}:", run.name)));
         let link = match run.lab.link_to_now() {
             Ok(link) => format!("#{link}"),

@@ -168,8 +168,10 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
 /// Returns the chart of the staleness curves, or `None` if there are neither predictions nor measurements.
 fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
     let end_ms = runs.iter().map(curve_end_ms).fold(10.0, f64::max);
-    let (mut lines, mut measured) = (Vec::new(), Vec::new());
-    let (mut min_share, mut description) = (0.9, Vec::new());
+    let mut lines = Vec::new();
+    let mut measured = Vec::new();
+    let mut min_share = 0.9;
+    let mut description = Vec::new();
     for (run, stroke) in runs.iter().zip(STROKES) {
         let name = |label: &str| match runs {
             [_] => label.to_owned(),

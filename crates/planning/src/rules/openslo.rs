@@ -114,7 +114,8 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
     let slo_object = |sli: &Sli| {
         let conditions: Vec<&AlertCondition> =
             target.conditions.iter().filter(|condition| condition.sli == *sli).collect();
-        let (mut id, mut title) = (target.id(plan), target.title.clone());
+        let mut id = target.id(plan);
+        let mut title = target.title.clone();
         if sli.proxy_caveat.is_some() {
             title = format!("{title} ({})", plan.store.name());
         }

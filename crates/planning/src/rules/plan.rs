@@ -85,7 +85,8 @@ impl RulesPlan {
             }
             targets
         };
-        let (template_targets, proxy_targets) = (targets_for(None), targets_for(Some(store)));
+        let template_targets = targets_for(None);
+        let proxy_targets = targets_for(Some(store));
         Self { name: slug(&title), title, window_parts, store, template_targets, proxy_targets }
     }
 
@@ -117,7 +118,8 @@ impl RulesPlan {
     /// Describes the condition of an alert in a sentence.
     pub(super) fn describe(&self, condition: &AlertCondition) -> String {
         let AlertCondition { sli, allowed_share, .. } = condition;
-        let (percent, window) = (decimal(allowed_share * 100.0), self.window_text());
+        let percent = decimal(allowed_share * 100.0);
+        let window = self.window_text();
         let time = |ms| duration(self.compressed_ms(ms));
         let lasting = match condition.lasting {
             Lasting::AtOnce => format!("Over {window}"),

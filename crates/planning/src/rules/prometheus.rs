@@ -33,7 +33,8 @@ pub(super) struct Alert {
 
 /// Writes the rules of both forms, each as a group.
 pub(super) fn write(plan: &RulesPlan) -> String {
-    let (window, part) = (plan.window_text(), plan.part_text());
+    let window = plan.window_text();
+    let part = plan.part_text();
     let mut text = comment(
         0,
         &format!(
@@ -179,8 +180,8 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     let mut rules = Vec::new();
     let (expression, held_for) = match condition.lasting {
         Lasting::AtOnce if condition.min_events > 0 => {
-            let (share, events) =
-                (series.bad_share_query(over_window), over_window(&series.events));
+            let share = series.bad_share_query(over_window);
+            let events = over_window(&series.events);
             (format!("{share}\n> {limit}\nand {events} >= {}", condition.min_events), None)
         }
         Lasting::AtOnce => (format!("{}\n> {limit}", series.bad_share_query(over_window)), None),

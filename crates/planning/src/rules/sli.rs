@@ -117,8 +117,8 @@ impl Sli {
                 EventCount::from_counters(&["ringside_writes_total"]),
             ),
             Indicator::StalenessAge { .. } => {
-                let (limit_text, metric) =
-                    (indicator_value(indicator, limit), "ringside_staleness_age_seconds");
+                let limit_text = indicator_value(indicator, limit);
+                let metric = "ringside_staleness_age_seconds";
                 (
                     format!("reads-stale-for-{}", names::slug(&limit_text)),
                     "reads",
@@ -128,8 +128,8 @@ impl Sli {
                 )
             }
             Indicator::Convergence { .. } => {
-                let (limit_text, metric) =
-                    (indicator_value(indicator, limit), "ringside_convergence_seconds");
+                let limit_text = indicator_value(indicator, limit);
+                let metric = "ringside_convergence_seconds";
                 (
                     format!("writes-not-converged-in-{}", names::slug(&limit_text)),
                     "writes",

@@ -146,7 +146,8 @@ impl RulesTest {
                 ("values", Yaml::text(promtool_values(&samples))),
             ])
         });
-        let (mut alerts, mut totals) = (Vec::new(), Vec::new());
+        let mut alerts = Vec::new();
+        let mut totals = Vec::new();
         for (index, (target, condition)) in self.conditions().enumerate() {
             let alert = alert(&self.plan, target, condition);
             alerts.extend(self.expected_changes(index, &alert));
@@ -232,8 +233,8 @@ impl RulesTest {
             let limits = limits.iter().map(|limit| bucket_label(*limit)).collect::<Vec<_>>();
             limits.into_iter().map(move |limit| format!("{metric}_bucket{{le=\"{limit}\"}}"))
         };
-        let (age_metric, convergence_metric) =
-            ("ringside_staleness_age_seconds", "ringside_convergence_seconds");
+        let age_metric = "ringside_staleness_age_seconds";
+        let convergence_metric = "ringside_convergence_seconds";
         let pending_metric = "ringside_writes_pending_age_seconds";
         [
             "ringside_reads_total",
@@ -352,8 +353,8 @@ mod tests {
                 continue;
             };
             let sign = first.rfind(['+', '-']).unwrap();
-            let (first, step): (i64, i64) =
-                (first[..sign].parse().unwrap(), first[sign..].parse().unwrap());
+            let step: i64 = first[sign..].parse().unwrap();
+            let first: i64 = first[..sign].parse().unwrap();
             values.extend((0..=steps.parse::<i64>().unwrap()).map(|number| first + step * number));
         }
         values

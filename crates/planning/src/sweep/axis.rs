@@ -80,7 +80,10 @@ impl FromStr for Axis {
 
 /// Splits a list at the commas outside of brackets, braces and quotation marks.
 fn split_items(text: &str) -> Result<Vec<&str>, AxisError> {
-    let (mut depth, mut in_quotes, mut escaped, mut start) = (0_u32, false, false, 0);
+    let mut depth = 0_u32;
+    let mut in_quotes = false;
+    let mut escaped = false;
+    let mut start = 0;
     let mut items = Vec::new();
     for (index, character) in text.char_indices() {
         match character {

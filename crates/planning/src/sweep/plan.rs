@@ -249,7 +249,8 @@ impl Sweep {
         let is_refused = sweep.rows.is_empty() || !sweep.header.skip_impossible;
         if let Some(first) = sweep.skipped.first().filter(|_| is_refused) {
             let count = sweep.skipped.len() as u32;
-            let (first, all) = (first.clone(), sweep.rows.is_empty());
+            let first = first.clone();
+            let all = sweep.rows.is_empty();
             return Err(PlanError::Impossible { first, count, all });
         }
         if sweep.cells() > MAX_CELLS {
@@ -280,7 +281,8 @@ impl Sweep {
     ///
     /// The program's version, the scenario's title and description, and the formatting of its JSON are ignored.
     pub fn difference(&self, other: &Self) -> Option<&'static str> {
-        let (ours, theirs) = (&self.header, &other.header);
+        let ours = &self.header;
+        let theirs = &other.header;
         let combinations =
             |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.combination).collect() };
         let has_other_rows = combinations(self) != combinations(other);
@@ -304,8 +306,8 @@ impl Sweep {
 
     /// Returns the name of the input that makes the runs of one combination differ, if they do.
     fn difference_in(&self, other: &Self, combination: u32) -> Option<&'static str> {
-        let (mut ours, theirs) =
-            (self.scenario(combination).ok()?, other.scenario(combination).ok()?);
+        let mut ours = self.scenario(combination).ok()?;
+        let theirs = other.scenario(combination).ok()?;
         // The scenarios' own seeds do not matter, because the sweep replaces them.
         ours.seed = theirs.seed;
         let [until, other_until] = [self, other].map(|sweep| sweep.header.until);

@@ -153,7 +153,8 @@ impl FinishedCells {
             }
             Line::Cell(cell) => cell,
         };
-        let (combination, seed) = (cell.combination, cell.seed);
+        let combination = cell.combination;
+        let seed = cell.seed;
         let number = sweep.cell_number(combination, seed).ok_or_else(|| {
             format!("combination {combination} with seed {seed} does not belong to this sweep")
         })?;

@@ -218,7 +218,8 @@ fn quantile_ms(histogram: &Histogram, share: f64) -> Field {
 }
 
 fn operation_fields(tallies: &Tallies) -> Vec<NamedField> {
-    let (reads, writes) = (&tallies.reads, &tallies.writes);
+    let reads = &tallies.reads;
+    let writes = &tallies.writes;
     vec![
         ("reads_ok", reads.ok.into()),
         ("reads_failed", reads.failed.into()),

@@ -78,7 +78,8 @@ pub(super) fn read(
     let [mut reads, mut writes, mut deletes] = [0.0; 3];
     for part in ops.split(',') {
         let (operation, ratio) = part.split_once('=').unwrap_or((part, ""));
-        let (operation, ratio) = (operation.trim(), ratio.trim());
+        let operation = operation.trim();
+        let ratio = ratio.trim();
         let weight = ratio.parse().ok().filter(|weight: &f64| weight.is_finite() && *weight >= 0.0);
         let weight = weight.ok_or_else(|| {
             error(text!("{part} is not a ratio, such as insert=1", part = part.trim()))
@@ -142,7 +143,8 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
     let mut queries: SortedMap<&str, Query<'_>> = SortedMap::new();
     let mut in_queries = false;
     // The indentation of the query names, and the name of the current query.
-    let (mut name_indent, mut current_name) = (None, "");
+    let mut name_indent = None;
+    let mut current_name = "";
     // Whether the CQL begins on the next line.
     let mut cql_on_next_line = false;
     for (line, text) in (1..).zip(text.lines()) {
@@ -202,7 +204,8 @@ fn last_mix(text: &str) -> Option<MixCommand> {
 
 fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
     let mut lines = (1..).zip(text.lines());
-    let (mut with_ratios, mut with_implied_ratios) = (None, None);
+    let mut with_ratios = None;
+    let mut with_implied_ratios = None;
     while let Some((line, text)) = lines.next() {
         if !text.contains(COMMAND) || !is_eligible(text) {
             continue;

@@ -112,7 +112,8 @@ impl Cluster {
     fn apply_fault(&mut self, ordinal: u64, fault: Fault) -> Result<Option<Undo>, ClusterError> {
         let active_faults = &self.chaos.active_faults;
         let channels = &self.network.channels;
-        let (loss, duplication) = (channels.loss, channels.duplication);
+        let loss = channels.loss;
+        let duplication = channels.duplication;
         Ok(Some(match fault {
             Fault::Crash(node) | Fault::Pause(node) if self.is_last_live(node) => return Ok(None),
             Fault::Crash(node) => {

@@ -293,7 +293,8 @@ impl Cluster {
             return;
         };
         let Arrival { client, kind, key, blind } = workload.arrival(ordinal, &self.inserted_keys);
-        let (key, ttl) = (workload.key(key), workload.workload().ttl);
+        let key = workload.key(key);
+        let ttl = workload.workload().ttl;
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
         let id = client.request(ordinal);
         if kind == ArrivalKind::Insert {
@@ -402,7 +403,8 @@ impl Cluster {
             }
             CoordinatorChoice::Any => (all_nodes(), seed.child(id.0)),
             CoordinatorChoice::Apart => {
-                let (replicas, mut others) = (self.preference_list(key), all_nodes());
+                let replicas = self.preference_list(key);
+                let mut others = all_nodes();
                 others.retain(|node| !replicas.contains(node));
                 (if others.is_empty() { replicas } else { others }, seed.child(id.0))
             }
@@ -449,7 +451,8 @@ impl Cluster {
             _ => None,
         };
         if let Outcome::Answered(response) = &outcome {
-            let (client, key) = (ClientId::of(id), pending.request.key());
+            let client = ClientId::of(id);
+            let key = pending.request.key();
             self.clients.learn_from_response(id, &pending.request, response);
             if client == ClientId::USER || client.node().is_some() {
                 let mut seen = Context::new();

@@ -124,7 +124,9 @@ impl Cluster {
             }
             Event::KeysCompared { exchange, peer, differing, .. } => {
                 for key in differing {
-                    let (exchange, ends, key) = (*exchange, [node, *peer], key.clone());
+                    let exchange = *exchange;
+                    let ends = [node, *peer];
+                    let key = key.clone();
                     let held = ends.map(|end| self.held(end, &key));
                     self.observe(ObservationKind::KeyDiffers(Box::new(DifferingKey {
                         exchange,
@@ -167,7 +169,8 @@ impl Cluster {
 
     /// Adds an observation, if the cluster is watched.
     fn observe(&mut self, kind: ObservationKind) {
-        let (before, at) = (self.journal.written(), self.now);
+        let before = self.journal.written();
+        let at = self.now;
         if let Some(observations) = &mut self.observations {
             observations.push(before, at, kind);
         }

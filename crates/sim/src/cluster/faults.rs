@@ -79,7 +79,8 @@ impl Cluster {
 
     /// Starts a stopped node on its disk. Its outputs are not polled yet.
     pub(super) fn start(&mut self, id: NodeId) -> Result<(), ClusterError> {
-        let (config, now) = (self.config.clone(), self.now);
+        let config = self.config.clone();
+        let now = self.now;
         let host = self.host_mut(id)?;
         let State::Down(disk) = &mut host.state else { return Err(ClusterError::IsUp(id)) };
         let disk = std::mem::replace(&mut **disk, Disk::new(id, 0, []));

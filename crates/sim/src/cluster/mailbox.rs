@@ -239,7 +239,8 @@ mod tests {
     proptest! {
         #[test]
         fn the_mailbox_agrees_with_the_naive_model(steps in steps(), capacity in 0..6_u32) {
-            let (mut naive, mut driven) = (Naive::default(), Driven::default());
+            let mut naive = Naive::default();
+            let mut driven = Driven::default();
             let mut now = 0;
             for (number, step) in (0..).zip(steps) {
                 match step {

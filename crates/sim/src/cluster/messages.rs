@@ -42,7 +42,8 @@ impl Cluster {
         };
         packet.release(self.now);
         self.record_intervention(Intervention::Release(id, packet.arrives));
-        let (from, to) = (packet.envelope.from, packet.envelope.to);
+        let from = packet.envelope.from;
+        let to = packet.envelope.to;
         if self.network.is_clogged(from, to) {
             self.queue_or_clog(packet);
         } else {
@@ -79,7 +80,8 @@ impl Cluster {
         }
         let copy = packet.duplicate(MessageId(self.messages_sent), self.now);
         self.messages_sent += 1;
-        let (message, arrives) = (copy.envelope, copy.arrives);
+        let message = copy.envelope;
+        let arrives = copy.arrives;
         self.record_intervention(Intervention::Duplicate { message: id, copy: message.id });
         self.journal.write(self.now, EntryKind::Sent { message, arrives });
         if self.network.is_cut(message.from, message.to) {

@@ -134,8 +134,11 @@ impl Cluster {
     /// Starts to observe the cluster, beginning with the ring and N. Data that nodes already hold is not reported, so
     /// call this before the run starts to observe everything.
     pub fn watch(&mut self) {
-        let (ring, n) = (Arc::clone(self.ring()), self.config.quorum.n());
-        let (pending, detector, keys_counted) = (Vec::new(), None, 0);
+        let ring = Arc::clone(self.ring());
+        let n = self.config.quorum.n();
+        let pending = Vec::new();
+        let detector = None;
+        let keys_counted = 0;
         let mut observations =
             Observations { pending, detector, keys_counted, ring: Arc::clone(&ring), n };
         observations.push(self.journal.written(), self.now, ObservationKind::Ring { ring, n });
@@ -158,7 +161,8 @@ impl Cluster {
     /// Observes a node that has just been called.
     pub(super) fn observe_node(&mut self, id: NodeId) {
         let Some(observations) = &mut self.observations else { return };
-        let (before, at) = (self.journal.written(), self.now);
+        let before = self.journal.written();
+        let at = self.now;
         let host = &mut self.hosts[id];
         let State::Up(node) = &mut host.state else { return };
         // A node that has just started is not recording yet. Nothing is missed, because it has not changed a key.
@@ -182,8 +186,12 @@ impl Cluster {
         let hints = node.disk().hints();
         if hints.revision() != host.last_observed.hints_revision {
             host.last_observed.hints_revision = hints.revision();
-            let (held, bytes, oldest) = (hints.len(), hints.bytes(), hints.oldest());
-            let (node, kept, adopted) = (id, hints.kept(), hints.adopted());
+            let held = hints.len();
+            let bytes = hints.bytes();
+            let oldest = hints.oldest();
+            let node = id;
+            let kept = hints.kept();
+            let adopted = hints.adopted();
             let kind = ObservationKind::Hints { node, held, bytes, oldest, kept, adopted };
             observations.push(before, at, kind);
         }
@@ -207,7 +215,8 @@ impl Cluster {
     /// Observes the consequences of an intervention.
     pub(super) fn observe_intervention(&mut self, intervention: &Intervention) {
         self.observe_detector();
-        let (before, at) = (self.journal.written(), self.now);
+        let before = self.journal.written();
+        let at = self.now;
         let Some(observations) = &mut self.observations else { return };
         match intervention {
             Intervention::Wipe(node) => {
@@ -228,8 +237,10 @@ impl Cluster {
 
     /// Observes the ring and N, if they changed.
     fn observe_ring(&mut self) {
-        let (ring, n) = (Arc::clone(self.ring()), self.config.quorum.n());
-        let (before, at) = (self.journal.written(), self.now);
+        let ring = Arc::clone(self.ring());
+        let n = self.config.quorum.n();
+        let before = self.journal.written();
+        let at = self.now;
         let Some(observations) = &mut self.observations else { return };
         if observations.n != n || observations.ring.nodes() != ring.nodes() {
             (observations.ring, observations.n) = (Arc::clone(&ring), n);

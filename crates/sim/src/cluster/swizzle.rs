@@ -62,7 +62,8 @@ impl Cluster {
         let id = self.swizzles.begun;
         self.swizzles.begun += 1;
         let steps = plan(nodes, seed).into();
-        let (isolated, cut) = (SortedSet::new(), SortedSet::new());
+        let isolated = SortedSet::new();
+        let cut = SortedSet::new();
         self.swizzles.running.insert(id, Swizzle { steps, every, isolated, cut });
         self.record_intervention(Intervention::Swizzle { nodes: nodes.to_vec(), every });
         self.step_swizzle(id);
@@ -72,7 +73,8 @@ impl Cluster {
     /// Carries out the next step of a swizzle, unless it was ended.
     pub(super) fn step_swizzle(&mut self, id: u64) {
         let Some(swizzle) = self.swizzles.running.get_mut(&id) else { return };
-        let (step, every) = (swizzle.steps.pop_front(), swizzle.every);
+        let step = swizzle.steps.pop_front();
+        let every = swizzle.every;
         if swizzle.steps.is_empty() {
             // The last step heals the last node; no further one is scheduled.
             let Some(mut swizzle) = self.swizzles.running.remove(&id) else {

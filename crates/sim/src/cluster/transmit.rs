@@ -57,8 +57,8 @@ impl Packet {
     /// little.
     pub(super) fn delay(&mut self, now: Instant, by: Duration) {
         let reference_time = self.held_since.unwrap_or(now);
-        let (elapsed, remaining) =
-            (reference_time.since(self.sent), self.arrives.since(reference_time));
+        let elapsed = reference_time.since(self.sent);
+        let remaining = self.arrives.since(reference_time);
         self.arrives = self.arrives + by;
         if remaining > Duration::ZERO {
             let new_remaining = u128::from(self.arrives.since(reference_time).as_us());
@@ -73,7 +73,10 @@ impl Packet {
     pub(super) fn duplicate(&self, id: MessageId, now: Instant) -> Self {
         let envelope = Envelope { id, ..self.envelope };
         let arrives = now + self.arrives.since(self.sent);
-        let (held_since, clogged, lost, is_duplicate) = (None, false, None, true);
+        let held_since = None;
+        let clogged = false;
+        let lost = None;
+        let is_duplicate = true;
         Self {
             envelope,
             sent: now,
@@ -109,7 +112,8 @@ impl Packet {
 impl Cluster {
     /// Sends a message from one node to another.
     pub(super) fn send_between(&mut self, from: NodeId, to: NodeId, message: Message) {
-        let (cause, step) = (message.cause(), message.step());
+        let cause = message.cause();
+        let step = message.step();
         self.send(cause, step, Endpoint::Node(from), Endpoint::Node(to), Payload::Node(message));
     }
 
@@ -174,7 +178,8 @@ impl Cluster {
             self.lose(envelope, Loss::Cut);
             return duplicate_payload;
         }
-        let (held_since, clogged) = (None, false);
+        let held_since = None;
+        let clogged = false;
         let mut packet = Packet {
             envelope,
             sent,

@@ -392,7 +392,8 @@ mod tests {
 
     /// Compares the form that an entry is written in with that of its `Serialize`.
     fn assert_general(kind: EntryKind) {
-        let (number, at) = (u64::MAX - 7, Instant::from_us(1 << 40));
+        let number = u64::MAX - 7;
+        let at = Instant::from_us(1 << 40);
         let mut buffer = Buffer::default();
         write_entry(number, at, &kind, &mut buffer);
         assert_eq!(buffer.bytes(), bytes(&Entry { number, at, kind }));
@@ -400,10 +401,12 @@ mod tests {
 
     #[test]
     fn entries_about_messages_have_the_general_form() {
-        let (client, node) = (Endpoint::Client(ClientId(7)), Endpoint::Node(NodeId(258)));
+        let client = Endpoint::Client(ClientId(7));
+        let node = Endpoint::Node(NodeId(258));
         for (number, kind) in (9..).zip(MessageKind::ALL) {
             for (from, to) in [(client, node), (node, client), (node, node)] {
-                let (id, request) = (MessageId(number << 9), RequestId(u64::MAX - number));
+                let id = MessageId(number << 9);
+                let request = RequestId(u64::MAX - number);
                 let message = Envelope { id, kind, request, from, to };
                 assert_general(EntryKind::Sent { message, arrives: Instant::from_us(1 << number) });
                 assert_general(EntryKind::Delivered { message });
@@ -415,8 +418,11 @@ mod tests {
     #[test]
     fn events_of_nodes_have_the_general_form() {
         let dot = Dot { actor: Actor { node: NodeId(3), generation: 2 }, counter: 1 << 33 };
-        let (request, from, key) = (RequestId(1 << 50), NodeId(77), Key::new("k1"));
-        let (past, value) = (Context::new(), Some(Value::new("v")));
+        let request = RequestId(1 << 50);
+        let from = NodeId(77);
+        let key = Key::new("k1");
+        let past = Context::new();
+        let value = Some(Value::new("v"));
         let version = Version {
             dot,
             past,

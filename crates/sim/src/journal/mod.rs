@@ -271,7 +271,8 @@ impl Journal {
 
     /// Returns the kept entries with these numbers, oldest first.
     pub fn range(&self, numbers: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry> {
-        let (start, end) = (self.index(numbers.start), self.index(numbers.end));
+        let start = self.index(numbers.start);
+        let end = self.index(numbers.end);
         self.entries.range(start..end.max(start))
     }
 

@@ -36,7 +36,8 @@ fn every_kind_of_fault_begins_and_ends_by_itself() {
     let names = names(&cluster);
     let pairs = [("Crash", "Restart"), ("Pause", "Resume"), ("Cut", "Mend"), ("Clog", "Unclog")];
     for (begins, ends) in pairs {
-        let (begun, ended) = (names[begins], names[ends]);
+        let begun = names[begins];
+        let ended = names[ends];
         assert!(begun > 10 && ended > 10 && begun.abs_diff(ended) < 12, "{names:?}");
     }
     for name in ["Slow", "Loss", "Duplication"] {
@@ -87,7 +88,8 @@ fn a_low_intensity_causes_fewer_faults() {
         run_for(&mut cluster, 200_000);
         interventions(&cluster).len()
     };
-    let (low, high) = (faults(0.1), faults(1.0));
+    let low = faults(0.1);
+    let high = faults(1.0);
     assert!(low > 4 && high > 10 * low, "{low} interventions against {high}");
 }
 

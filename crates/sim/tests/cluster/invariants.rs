@@ -39,7 +39,8 @@ fn runs_that_differ_in_one_setting_share_their_draws() {
         });
         sent.collect::<BTreeMap<_, _>>()
     };
-    let (weak, strong) = (delays(1), delays(3));
+    let weak = delays(1);
+    let strong = delays(3);
     assert!(weak.len() > 30);
     assert_eq!(weak, strong);
 }
@@ -231,7 +232,10 @@ proptest! {
 
         let in_order = cluster.journal().since(0).is_sorted_by_key(|entry| entry.at);
         prop_assert!(in_order, "in the order of time");
-        let (mut sent, mut arrived, mut begun, mut ended) = (0, 0, 0, 0);
+        let mut sent = 0;
+        let mut arrived = 0;
+        let mut begun = 0;
+        let mut ended = 0;
         for entry in cluster.journal().since(0) {
             match &entry.kind {
                 EntryKind::Sent { .. } => sent += 1,

@@ -189,7 +189,8 @@ fn messages_wait_at_a_clogged_link_and_go_on_once_it_is_unclogged() {
     let freed = on_link(&cluster);
     assert_eq!(freed.len(), stuck.len());
     for (id, message) in &freed {
-        let (was, since) = (stuck[id].arrives, stuck[id].held.expect("it was stuck"));
+        let was = stuck[id].arrives;
+        let since = stuck[id].held.expect("it was stuck");
         assert_eq!(message.arrives, was + cluster.now().since(since), "shifted by its wait");
         assert_eq!(since == clogged_at, before_clog.contains_key(id));
     }

@@ -41,7 +41,8 @@ fn joins_leaves_and_removals_need_gossip() {
 fn a_new_node_takes_the_next_number_and_its_ranges() {
     let mut cluster = start(Config { load: Some(workload(50.0)), ..gossiping() });
     run_for(&mut cluster, 1_000);
-    let (f, g) = (NodeId(5), NodeId(6));
+    let f = NodeId(5);
+    let g = NodeId(6);
     assert_eq!(cluster.join(g), Err(ClusterError::NotNext { node: g, next: f }));
     assert_eq!(cluster.join(NodeId(2)), Err(ClusterError::IsMember(NodeId(2))));
     cluster.join(f).expect("the next number");
@@ -109,7 +110,8 @@ fn a_node_is_removed_by_another() {
 #[test]
 fn impossible_changes_are_refused() {
     let mut cluster = start(gossiping());
-    let (b, z) = (NodeId(1), NodeId(25));
+    let b = NodeId(1);
+    let z = NodeId(25);
     assert_eq!(cluster.leave(z), Err(ClusterError::UnknownNode(z)));
     assert_eq!(cluster.remove(z, None), Err(ClusterError::UnknownNode(z)));
     assert_eq!(cluster.remove(b, Some(z)), Err(ClusterError::UnknownNode(z)));

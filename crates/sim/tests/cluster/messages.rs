@@ -183,13 +183,15 @@ fn a_duplicate_is_lost_on_a_cut_link_and_waits_on_a_clogged_link() {
 
 #[test]
 fn slow_and_lossy_links_have_a_direction_and_are_healed() {
-    let (a, b) = (NodeId(0), NodeId(1));
+    let a = NodeId(0);
+    let b = NodeId(1);
     let mut cluster = busy(1);
     cluster.slow_link(a, b, Duration::from_ms(500)).expect("a link");
     cluster.lossy_link(b, a, Some(1.0)).expect("a link");
     assert_eq!(cluster.impairments().len(), 2);
     run_for(&mut cluster, 1_000);
-    let (mut slow, mut lost) = (0, 0);
+    let mut slow = 0;
+    let mut lost = 0;
     for entry in cluster.journal().since(0) {
         match &entry.kind {
             EntryKind::Sent { message, arrives } => {

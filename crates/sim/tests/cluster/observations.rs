@@ -88,7 +88,8 @@ impl Model {
 
 #[test]
 fn the_ring_is_observed_when_a_removed_node_joins_and_is_the_first_that_is_up() {
-    let (seed, settings) = (32_793_207_736_907_482, mechanisms(true));
+    let seed = 32_793_207_736_907_482;
+    let settings = mechanisms(true);
     let mut cluster = start(Config { seed, settings, ..config() });
     cluster.watch();
     cluster.crash(NodeId(0)).unwrap();
@@ -109,7 +110,8 @@ proptest! {
     ) {
         let settings = mechanisms(on);
         let config = Config { seed, load: Some(workload(100.0)), settings, ..config() };
-        let (mut watched, mut unwatched) = (start(config.clone()), start(config));
+        let mut watched = start(config.clone());
+        let mut unwatched = start(config);
         watched.watch();
         watched.watch_detector(Some(PAIR));
         let mut model = Model { stats: watched.heartbeat_stats(PAIR), ..Model::default() };

@@ -100,7 +100,8 @@ fn service_times_depend_on_the_message_alone() {
         }
         times
     };
-    let (one, other) = (times(false), times(true));
+    let one = times(false);
+    let other = times(true);
     assert!(one.len() > 100);
     assert_eq!(one, other);
     let distinct: std::collections::BTreeSet<_> = one.values().collect();
@@ -230,7 +231,8 @@ fn the_mailbox_of_a_paused_node_can_be_full() {
 #[test]
 fn impossible_pauses_and_resumes_are_refused() {
     let mut cluster = start(config());
-    let (a, b) = (NodeId(0), NodeId(1));
+    let a = NodeId(0);
+    let b = NodeId(1);
     assert_eq!(cluster.resume(a), Err(ClusterError::NotPaused(a)));
     cluster.pause(a).expect("it runs");
     assert_eq!(cluster.pause(a), Err(ClusterError::IsPaused(a)));

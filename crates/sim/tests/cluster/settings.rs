@@ -121,7 +121,8 @@ fn asks(cluster: &mut ringside_sim::Cluster) -> (usize, u16) {
 
 #[test]
 fn levels_count_by_data_centre_until_the_numbers_are_set() {
-    let (n, replicas) = (5, vec![3, 2]);
+    let n = 5;
+    let replicas = vec![3, 2];
     let placement = Some(Arc::new(Placement { replicas, racks: Vec::new() }));
     let quorum = Quorum::new(n, 1, 1).expect("possible sizes");
     let levels = Levels { read: Some(Level::LocalQuorum), write: None };
@@ -213,7 +214,8 @@ fn blind_puts_create_siblings() {
 #[test]
 fn a_put_can_set_a_time_to_live() {
     let mut cluster = start(config());
-    let (ttl, key) = (Duration::from_secs(5), Key::new("colour"));
+    let ttl = Duration::from_secs(5);
+    let key = Key::new("colour");
     let id = cluster.put_with_ttl(ttl, &key, Value::new("blue"), Some(NodeId(0))).expect("known");
     put(&mut cluster, "colour", "red", None);
     let puts: Vec<_> = cluster

@@ -15,7 +15,8 @@ fn a_read_modify_write_puts_one_more_than_its_get_returned_in_the_context_of_tha
     let mut cluster = start(Config { load: Some(workload), ..config() });
     run_for(&mut cluster, 3_000);
     let mut read: BTreeMap<RequestId, Siblings> = BTreeMap::new();
-    let (mut puts, mut counts) = (0, Vec::new());
+    let mut puts = 0;
+    let mut counts = Vec::new();
     // The put begins with the entry after the end of its get.
     let mut next = None;
     for entry in cluster.journal().since(0) {
@@ -61,7 +62,9 @@ fn inserts_write_new_keys_also_after_the_workload_has_changed() {
     run_for(&mut cluster, 1_000);
     cluster.set_workload(Some(Workload { keys: 3, ..workload })).expect("a possible load");
     run_for(&mut cluster, 1_000);
-    let (mut written, mut reads, mut found) = (Vec::new(), 0, 0);
+    let mut written = Vec::new();
+    let mut reads = 0;
+    let mut found = 0;
     for entry in cluster.journal().since(0) {
         match &entry.kind {
             EntryKind::Invoked { operation: Operation::Put, key, .. } => written.push(key.clone()),

@@ -72,7 +72,8 @@ mod tests {
     proptest! {
         #[test]
         fn it_agrees_with_a_plain_queue(pushes in prop::collection::vec(prop::bool::weighted(0.6), 0..200)) {
-            let (mut chunked, mut queue) = (ChunkedQueue::<u32, 4>::new(), VecDeque::new());
+            let mut chunked = ChunkedQueue::<u32, 4>::new();
+            let mut queue = VecDeque::new();
             for (number, push) in (0..).zip(pushes) {
                 if push {
                     chunked.push_back(number);

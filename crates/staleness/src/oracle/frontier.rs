@@ -78,8 +78,8 @@ impl<S: StoreModel> Frontier<S> {
     ) -> bool {
         let before = self.writes.len();
         self.writes.retain(|entry| {
-            let (has_vanished, is_gone) =
-                (entry.vanishes <= at, is_gone(entry.write, entry.vanishes <= at));
+            let has_vanished = entry.vanishes <= at;
+            let is_gone = is_gone(entry.write, entry.vanishes <= at);
             if is_gone && !has_vanished {
                 on_lost(entry.request);
             }

@@ -458,10 +458,8 @@ impl<S: StoreModel> Oracle<S> {
         let contradicts_own_reads = only_write.is_some_and(|write| {
             session.own_writes.record_read(write, *sequence, S::has_value(answer))
         });
-        let (went_back, missed_own) = (
-            read_answer.went_back(session_at_start),
-            read_answer.missed_own(session_at_start) || contradicts_own_reads,
-        );
+        let went_back = read_answer.went_back(session_at_start);
+        let missed_own = read_answer.missed_own(session_at_start) || contradicts_own_reads;
         session.state.record_answer(&read_answer, session_at_start, went_back);
         Lacking { missed, went_back, missed_own }
     }

@@ -250,7 +250,8 @@ impl<S: StoreModel> SessionState<S> {
         state_at_start: &Self,
         went_back: bool,
     ) {
-        let (acknowledged_count, began) = (answer.history.len(), answer.start);
+        let acknowledged_count = answer.history.len();
+        let began = answer.start;
         let had_value = S::has_value(answer.versions);
         let new_version = |write, value| SeenVersion {
             write,
@@ -309,7 +310,8 @@ pub(super) struct SessionTable<S: StoreModel> {
 
 impl<S: StoreModel> SessionTable<S> {
     pub(super) fn new(limit: usize) -> Self {
-        let (sessions, slots) = (Vec::new(), Vec::new());
+        let sessions = Vec::new();
+        let slots = Vec::new();
         Self {
             sessions,
             slots,
@@ -328,7 +330,8 @@ impl<S: StoreModel> SessionTable<S> {
             self.sessions[*slot as usize].used = true;
             return *slot;
         }
-        let (state, own_writes) = (SessionState::default(), OwnWrites(SmallVec::new()));
+        let state = SessionState::default();
+        let own_writes = OwnWrites(SmallVec::new());
         let session = Session { key, client, state, own_writes, used: false };
         let slot = if self.sessions.len() < self.limit {
             self.sessions.push(session);

@@ -135,7 +135,8 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Counts the writes that `versions` has, starting the search from `guess`.
     fn prefix_len(&self, versions: &S::Copy, guess: usize) -> usize {
-        let (writes, len) = (&self.writes, self.writes.len());
+        let writes = &self.writes;
+        let len = self.writes.len();
         let has = |index: usize| S::has(versions, writes[index].write);
         if guess < len && has(guess) {
             // The replica nearly always has all the remaining writes.

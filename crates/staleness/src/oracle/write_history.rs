@@ -127,7 +127,8 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     pub(super) fn newest(&self) -> Option<NewestWrite<S::Write>> {
-        let (number, committed) = (self.newest_number, self.newest_committed_at);
+        let number = self.newest_number;
+        let committed = self.newest_committed_at;
         self.writes.back().map(|entry| NewestWrite { number, acknowledged: *entry, committed })
     }
 

@@ -70,7 +70,8 @@ impl<const BITS: u32> DelayHistogram<BITS> {
 
     /// Records delays, which must not be negative.
     pub(super) fn record(&mut self, delays_ms: &[f64]) {
-        let (mut zeros, mut is_extreme) = (0, false);
+        let mut zeros = 0;
+        let mut is_extreme = false;
         for &ms in delays_ms {
             zeros += u32::from(ms <= 0.0);
             is_extreme |= ms < self.min_ms;
@@ -105,7 +106,8 @@ impl<const BITS: u32> DelayHistogram<BITS> {
 
     /// For each of the ascending `buckets`, returns the number of delays in all earlier buckets, including zeros.
     pub(super) fn counts_before(&self, buckets: impl Iterator<Item = u32>) -> Vec<u32> {
-        let (mut sum, mut next) = (self.zeros, 0);
+        let mut sum = self.zeros;
+        let mut next = 0;
         buckets
             .map(|bucket| {
                 let bucket = bucket as usize;
@@ -195,7 +197,8 @@ mod tests {
         ) {
             let mut delays: Vec<f64> = exponents.iter().map(|exponent| libm::pow(10.0, *exponent)).collect();
             delays.extend((0..zeros).map(|_| 0.0));
-            let (mut whole, mut half) = (<DelayHistogram>::new(), <DelayHistogram>::new());
+            let mut whole = <DelayHistogram>::new();
+            let mut half = <DelayHistogram>::new();
             for (index, &ms) in delays.iter().enumerate() {
                 if index % 2 == 0 { whole.record(&[ms]) } else { half.record(&[ms]) }
             }

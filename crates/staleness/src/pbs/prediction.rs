@@ -121,7 +121,8 @@ impl Prediction {
     /// Returns an error if a time is negative, NaN or above 1,000 days, or if there are more than 4,096 times.
     pub fn new(wars: Wars, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
         let [threshold, read, write] = [(); 3].map(|()| DelayHistogram::new());
-        let (times, trials) = (Times::new(times_ms)?, Trials::new(&wars, seed));
+        let times = Times::new(times_ms)?;
+        let trials = Trials::new(&wars, seed);
         Ok(Self {
             wars,
             seed,
@@ -225,7 +226,9 @@ impl Prediction {
 
     /// Returns the usual results as plain data.
     pub fn report(&self) -> PredictionReport {
-        let (n, r, w) = (self.wars.n(), self.wars.r(), self.wars.w());
+        let n = self.wars.n();
+        let r = self.wars.r();
+        let w = self.wars.w();
         let quantiles = |histogram, quantiles: &[f64]| {
             quantiles.iter().filter_map(|&quantile| self.quantile(histogram, quantile)).collect()
         };

@@ -100,9 +100,11 @@ fn fill(delay: &Delay, width: f64, factor: f64, lines: &mut [Line]) {
             Delay::Mixture(_) | Delay::Table(_) => (0.0, 0.0),
         };
         let point_ms = |cell: usize| (start_ms + factor_ms * shapes[cell]).min(LONGEST_MS);
-        let (step, first) = (edge / CELLS as f64, index_of(edge * factor));
+        let step = edge / CELLS as f64;
+        let first = index_of(edge * factor);
         for (cell, line) in lines[first..first + CELLS].iter_mut().enumerate() {
-            let (from_ms, to_ms) = (point_ms(cell), point_ms(cell + 1));
+            let from_ms = point_ms(cell);
+            let to_ms = point_ms(cell + 1);
             let slope = (to_ms - from_ms) / step;
             *line = (from_ms - slope * (edge + step * cell as f64), slope / factor);
         }
@@ -147,7 +149,8 @@ mod tests {
             let exponential = Delay::Exponential { mean_ms: 1.0 };
             let pareto = Delay::Pareto { scale_ms: 1.0, shape };
             let lines = QuantileLines::new(&[(width, &exponential), (1.0 - width, &pareto)]);
-            let (mut first, mut second) = (distances.map(|distance| width * (1.0 - distance)), distances.map(|distance| width + distance * (1.0 - width)));
+            let mut first = distances.map(|distance| width * (1.0 - distance));
+            let mut second = distances.map(|distance| width + distance * (1.0 - width));
             lines.look_up(width, &mut first);
             lines.look_up(width, &mut second);
             for ((distance, first), second) in distances.into_iter().zip(first).zip(second) {

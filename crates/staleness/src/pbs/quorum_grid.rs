@@ -79,7 +79,8 @@ impl QuorumGrid {
         let up = n.saturating_sub(down);
         let histograms = || (0..up).map(|_| CoarseHistogram::new()).collect();
         let pair = |r, w| {
-            let (thresholds, fresh) = (CoarseHistogram::new(), vec![0; times_ms.len()]);
+            let thresholds = CoarseHistogram::new();
+            let fresh = vec![0; times_ms.len()];
             QuorumPair { r, w, thresholds, fresh }
         };
         Ok(Self {
@@ -252,7 +253,8 @@ mod tests {
                         (grid.write_ms(w, quantile), single.write_latency(quantile)),
                     ];
                     for (coarse, fine) in pairs {
-                        let (coarse, fine) = (coarse.expect("trials"), fine.expect("trials"));
+                        let coarse = coarse.expect("trials");
+                        let fine = fine.expect("trials");
                         let apart = (coarse - fine.value_ms).abs();
                         assert!(apart <= 0.009 * fine.value_ms, "{n} {r} {w}: {coarse} {fine:?}");
                     }
@@ -278,8 +280,8 @@ mod tests {
                 single.p_at_once().map(|share| vec![share.value]),
                 "{r} {nodes:?}"
             );
-            let (coarse, fine) =
-                (grid.read_ms(r, 0.9).expect("trials"), single.read_latency(0.9).expect("trials"));
+            let coarse = grid.read_ms(r, 0.9).expect("trials");
+            let fine = single.read_latency(0.9).expect("trials");
             assert!((coarse - fine.value_ms).abs() <= 0.009 * coarse, "{r} {nodes:?}");
         }
         // A replica that coordinates is up, and asks itself.

@@ -27,7 +27,8 @@ pub struct Share {
 impl Share {
     /// Returns the share of `count` out of `trials`, which is at least 1.
     pub fn of(count: impl Into<u64>, trials: impl Into<u64>) -> Self {
-        let (count, trials) = (count.into() as f64, trials.into() as f64);
+        let count = count.into() as f64;
+        let trials = trials.into() as f64;
         let value = count / trials;
         let square = Z * Z / trials;
         let centre = value + square / 2.0;
@@ -70,7 +71,8 @@ impl Quantile {
         let quantile = quantile.clamp(0.0, 1.0);
         let expected = f64::from(trials) * quantile;
         let spread = Z * (expected * (1.0 - quantile)).sqrt();
-        let (low, high) = ((expected - spread).floor(), (expected + spread).ceil() + 1.0);
+        let low = (expected - spread).floor();
+        let high = (expected + spread).ceil() + 1.0;
         Self {
             quantile,
             value_ms: histogram.at_rank((expected.ceil() as u32).max(1)).value_ms,
@@ -136,11 +138,12 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn an_interval_contains_its_value(count: u32, more: u32) {
-            let (count, trials) = (count / 2, (count / 2).saturating_add(more / 2).max(1));
-            let Share { value, low, high } = Share::of(count, trials);
-            prop_assert!(0.0 <= low && low <= value && value <= high && high <= 1.0);
+            #[test]
+            fn an_interval_contains_its_value(count: u32, more: u32) {
+                let count = count / 2;
+    let trials = count.saturating_add(more / 2).max(1);
+                let Share { value, low, high } = Share::of(count, trials);
+                prop_assert!(0.0 <= low && low <= value && value <= high && high <= 1.0);
+            }
         }
-    }
 }

@@ -37,7 +37,8 @@ impl Sampler {
     pub(super) fn new(delay: &Delay) -> Self {
         let mut components = Vec::new();
         flatten(delay, 1.0, &mut components);
-        let (mut sum, mut from) = (0.0, 0.0);
+        let mut sum = 0.0;
+        let mut from = 0.0;
         let slices = components.into_iter().map(|(weight, delay)| {
             sum += weight;
             let up_to = (sum * DRAWS).round() / DRAWS;

@@ -27,7 +27,8 @@ impl Stream {
     /// Draws a number between 0 and 1, which are both excluded.
     #[inline]
     pub(super) const fn draw(&mut self) -> f64 {
-        let (carry, digit) = (self.0 >> 32, self.0 & u32::MAX as u64);
+        let carry = self.0 >> 32;
+        let digit = self.0 & u32::MAX as u64;
         self.0 = digit * MULTIPLIER + carry;
         // The bits become the leading ones of the fraction of a float from 1 to 2.
         let fraction = ((digit ^ carry) >> 1) << 21;

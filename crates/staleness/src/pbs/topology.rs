@@ -124,7 +124,9 @@ impl KeyLayout {
 impl Topology {
     /// Prepares a model whose legs have been checked.
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
-        let (legs, n, clients) = (wars.legs(), wars.n(), wars.clients());
+        let legs = wars.legs();
+        let n = wars.n();
+        let clients = wars.clients();
         let total: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
         let mut up_to = 0.0;
         let layouts = legs.layouts.iter().map(|layout| {
@@ -223,7 +225,8 @@ impl Topology {
         coordinators: &mut Draws,
     ) -> [CoordinatorSite; 2] {
         let n = u64::from(self.n);
-        let (mut shared_region, mut writer) = (None, None);
+        let mut shared_region = None;
+        let mut writer = None;
         [(); 2].map(|()| {
             let random_region = region_draws.below(n) as usize;
             let drawn =
@@ -338,7 +341,8 @@ mod tests {
             })
         };
         let levels = |read, write| move |wars: Wars| any(wars).with_levels(read, write);
-        let (local, each) = (Level::LocalQuorum, Level::EachQuorum);
+        let local = Level::LocalQuorum;
+        let each = Level::EachQuorum;
         assert_eq!(far(&drawn_with(&regions, levels(each, each))), [5, 5]);
         assert_eq!(far(&drawn_with(&regions, levels(local, each))), [5, 0]);
         assert_eq!(far(&drawn_with(&regions, levels(each, local))), [0, 5]);

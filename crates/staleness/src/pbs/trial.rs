@@ -75,7 +75,8 @@ pub(super) struct Trials {
 
 impl Trials {
     pub(super) fn new(wars: &Wars, seed: u64) -> Self {
-        let (seed, legs) = (Seed::new(seed), wars.legs());
+        let seed = Seed::new(seed);
+        let legs = wars.legs();
         let delays = [&legs.w, &legs.a, &legs.r, &legs.s];
         let mut distinct = Vec::new();
         let sampler_indices = delays.map(|delay| {
@@ -165,7 +166,8 @@ impl Trials {
                     &mut answers,
                 );
             }
-            let (writes, reads) = (&mut acks[..up], &mut answers[..up]);
+            let writes = &mut acks[..up];
+            let reads = &mut answers[..up];
             sort_smallest(writes, up);
             match self.reads_to {
                 ReadsTo::All => _ = sort_smallest(reads, up),
@@ -342,7 +344,8 @@ fn put_in_order<const COLUMNS: usize>(
         for index in 0..BLOCK_LEN {
             // Swap with bit masks, because the compiler would turn a swap of floats into an unpredictable branch.
             let swap_mask = u64::from(second[0][index] < first[0][index]).wrapping_neg();
-            let (one, other) = (first[column][index].to_bits(), second[column][index].to_bits());
+            let one = first[column][index].to_bits();
+            let other = second[column][index].to_bits();
             let change = (one ^ other) & swap_mask;
             first[column][index] = f64::from_bits(one ^ change);
             second[column][index] = f64::from_bits(other ^ change);
@@ -409,7 +412,8 @@ mod tests {
     #[test]
     fn constant_delays_give_exact_outcomes() {
         let constant = |ms| Delay::Constant { ms };
-        let (w, a) = (Delay::Table(vec![10.0]), constant(1.0));
+        let w = Delay::Table(vec![10.0]);
+        let a = constant(1.0);
         let legs = Legs { w, a, r: constant(2.0), ..Legs::all(constant(3.0)) };
         let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("possible settings");
         assert_eq!(outcomes(&wars, 0..1), [[0.0, 5.0, 11.0]]);

@@ -73,7 +73,8 @@ mod tests {
             start in 0..60_u32,
             length in 0..30_u32,
         ) {
-            let (mut trials, mut naive) = (TrialSet::default(), BTreeSet::new());
+            let mut trials = TrialSet::default();
+            let mut naive = BTreeSet::new();
             for (start, length) in inserted {
                 trials.insert(start..start + length);
                 naive.extend(start..start + length);
@@ -83,7 +84,8 @@ mod tests {
             prop_assert!(trials.ranges.windows(2).all(|pair| pair[0].end < pair[1].start));
             let missing = trials.missing(&(start..start + length)).into_iter().flatten();
             prop_assert!(missing.eq((start..start + length).filter(|ordinal| !naive.contains(ordinal))));
-            let (mut other, before) = (TrialSet::default(), trials.clone());
+            let mut other = TrialSet::default();
+            let before = trials.clone();
             other.insert(start..start + length);
             let is_apart = (start..start + length).all(|ordinal| !naive.contains(&ordinal));
             prop_assert_eq!(trials.join(&other), is_apart);

@@ -142,9 +142,11 @@ impl Wars {
         if let Some(nodes) = sizes.min().filter(|&nodes| nodes < usize::from(n)) {
             return Err(WarsError::Layout { nodes: nodes as u16, n });
         }
-        let (coordinator, clients) = (Coordinator::Apart, Clients::Anywhere);
+        let coordinator = Coordinator::Apart;
+        let clients = Clients::Anywhere;
         let levels = Levels::default();
-        let (through, in_order) = (Through::Any, false);
+        let through = Through::Any;
+        let in_order = false;
         Ok(Self { n, r, w, reads_to, coordinator, through, in_order, clients, levels, legs })
     }
 

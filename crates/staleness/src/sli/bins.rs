@@ -158,7 +158,8 @@ impl Bins {
     /// Returns the delay at `rank`, where rank 1 is the longest, among the recorded delays and `others`. `others`
     /// yields positive delays with their counts, longest first.
     pub(crate) fn largest_us(&self, rank: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
-        let (mut remaining, mut others) = (rank, others.peekable());
+        let mut remaining = rank;
+        let mut others = others.peekable();
         let bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
         for (index, count) in bins {
             let us = self.value_us(self.first_bin + index);

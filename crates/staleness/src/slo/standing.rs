@@ -67,8 +67,10 @@ mod tests {
     fn standing(state: Severity, value: Option<f64>, budget_left: Option<f64>) -> Standing {
         let slo_target = Slo::default().objectives.remove(0);
         assert_eq!(slo_target.target.to_bits(), 500_f64.to_bits(), "milliseconds of staleness age");
-        let (since_ms, events, bad, unevaluated) =
-            (0.0, if budget_left.is_some() { 20 } else { 0 }, 0, 0);
+        let since_ms = 0.0;
+        let events = if budget_left.is_some() { 20 } else { 0 };
+        let bad = 0;
+        let unevaluated = 0;
         let status = TargetStatus {
             objective: slo_target,
             value,

@@ -131,7 +131,8 @@ pub(crate) fn series(events: &[(u64, Finding)], now_us: u64) -> Vec<Window> {
     }
     let length_us = length * SECOND_US;
     let over = (0..seconds / length).map(|number| {
-        let (from_us, to_us) = (number * length_us, (number + 1) * length_us);
+        let from_us = number * length_us;
+        let to_us = (number + 1) * length_us;
         window(between(events, from_us, to_us), from_us, to_us, gauges(before(events, to_us)))
     });
     let from_us = seconds / length * length_us;

@@ -210,7 +210,8 @@ impl World {
                 Some(Call::Hinted { node: node % NODES, key: *key, versions: copy })
             }
             Step::Hints { node, held } => {
-                let (held, bytes) = (u32::from(held), u64::from(held) * 10);
+                let bytes = u64::from(held) * 10;
+                let held = u32::from(held);
                 Some(Call::Hints {
                     node: node % NODES,
                     held,

@@ -91,7 +91,8 @@ impl Node {
             let siblings = self.replica.read(now, &operation.key);
             self.count_read_answer(now, operation, to, ReadAnswer::Versions(siblings));
         } else {
-            let (request, key) = (operation.request, operation.key.clone());
+            let request = operation.request;
+            let key = operation.key.clone();
             self.replica.send(to, Message::Read { request, key, digest });
         }
     }
@@ -110,7 +111,8 @@ impl Node {
         let replica = spare.remove(index);
         tally.ask(&[replica]);
         *speculative = Some(replica);
-        let (request, after): (_, Duration) = (*request, now.since(*began));
+        let request = *request;
+        let after: Duration = now.since(*began);
         self.replica.emit(Event::Speculating { request, replica, after });
         self.read_replica(now, operation, replica, false);
     }
@@ -136,7 +138,9 @@ impl Node {
         from: NodeId,
         answer: ReadAnswer,
     ) {
-        let (request, order, replica) = (operation.request, self.replica.order, &mut self.replica);
+        let request = operation.request;
+        let order = self.replica.order;
+        let replica = &mut self.replica;
         let counts = operation.tally.would_count(from);
         // A put that has begun to write still receives answers to its read.
         if operation.is_over || !operation.is_reading() || !operation.tally.answer(from) {
@@ -149,7 +153,8 @@ impl Node {
         {
             replica.disk.storage.note_write_times(&operation.key, siblings);
         }
-        let (have, needed) = (operation.tally.have(), operation.tally.needed());
+        let have = operation.tally.have();
+        let needed = operation.tally.needed();
         if from != replica.id {
             self.latencies.record(now.since(operation.began));
         }
@@ -191,7 +196,8 @@ impl Node {
             _ => return self.replica.emit(Event::Ignored { request, from }),
         };
         let Some(holders) = get.add_holder(from) else { return };
-        let (have, needed) = (holders.have(), holders.needed());
+        let have = holders.have();
+        let needed = holders.needed();
         self.replica.emit(Event::WroteBack { request, from, have, needed });
         self.advance_operation(now, operation);
     }
@@ -199,7 +205,8 @@ impl Node {
     /// Advances a get that enough replicas have answered. If digests differ, it asks those replicas for their
     /// versions. Otherwise it replies, after a write-back if the settings require one.
     pub(super) fn settle_get(&mut self, now: Instant, operation: &mut Coordination) {
-        let (request, order) = (operation.request, self.replica.order);
+        let request = operation.request;
+        let order = self.replica.order;
         let Core::Get(get) = &mut operation.core else {
             debug_assert!(false, "only a get is settled as a get, but {request:?} is a put");
             return;
@@ -227,7 +234,9 @@ impl Node {
     /// Starts to write a get's result back, if the settings require enough replicas to hold it before the reply.
     /// Returns whether the get may reply now.
     fn write_back(&mut self, now: Instant, operation: &mut Coordination) -> bool {
-        let (order, own_id, config) = (self.replica.order, self.replica.id, &self.config);
+        let order = self.replica.order;
+        let own_id = self.replica.id;
+        let config = &self.config;
         let settings = &config.settings;
         let Coordination { request, key, tally, spare, core: Core::Get(get), .. } = operation
         else {
@@ -259,7 +268,8 @@ impl Node {
             return true;
         }
         let write_backs = get.take_write_backs(&extra_targets, order);
-        let (request, key) = (*request, key.clone());
+        let request = *request;
+        let key = key.clone();
         let asked = write_backs.iter().map(|(node, _)| *node).collect();
         self.replica.emit(Event::WritingBack { request, asked, needed: total });
         for (to, siblings) in write_backs {

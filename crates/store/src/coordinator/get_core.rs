@@ -36,7 +36,8 @@ struct WriteBack {
 impl Hash for GetCore {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         let Self { merged, replica_versions, digests, first: _, write_back } = self;
-        let (mut replica_versions, mut digests) = (replica_versions.clone(), digests.clone());
+        let mut replica_versions = replica_versions.clone();
+        let mut digests = digests.clone();
         sort_few_by_key(&mut replica_versions, |(node, _)| *node);
         sort_few_by_key(&mut digests, |(node, _)| *node);
         (merged, replica_versions, digests, write_back).hash(hasher);
@@ -188,7 +189,8 @@ mod tests {
         /// The result is the same whether replicas send versions, or digests and then versions.
         #[test]
         fn digests_do_not_change_the_result(replicas in replicas()) {
-            let (mut get, mut plain) = (GetCore::default(), GetCore::default());
+            let mut get = GetCore::default();
+            let mut plain = GetCore::default();
             let mut full_reads = 0;
             for (node, &(bits, digest)) in (0..).map(NodeId).zip(&replicas) {
                 let set = held(bits);

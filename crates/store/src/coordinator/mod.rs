@@ -126,7 +126,9 @@ impl Coordination {
             return None;
         }
         let tally = self.deciding_tally();
-        let (answered, needed, asked) = (tally.have(), tally.needed(), tally.asked());
+        let answered = tally.have();
+        let needed = tally.needed();
+        let asked = tally.asked();
         Some(Response::Unavailable { cause, answered, needed, asked })
     }
 

@@ -121,7 +121,9 @@ impl Node {
                 self.replica.store(now, &write);
                 self.count_own_write(now, operation);
             } else {
-                let (request, key, dot) = (*request, key.clone(), *dot);
+                let request = *request;
+                let key = key.clone();
+                let dot = *dot;
                 self.replica
                     .send(to, Message::Write { request, key, dot, siblings: siblings.clone() });
             }
@@ -158,14 +160,16 @@ impl Node {
         if operation.is_over || operation.is_reading() || !operation.tally.answer(from) {
             return self.replica.emit(Event::Ignored { request, from });
         }
-        let (have, needed) = (operation.tally.have(), operation.tally.needed());
+        let have = operation.tally.have();
+        let needed = operation.tally.needed();
         self.replica.emit(Event::Acknowledged { request, from, have, needed, counts });
         self.advance_operation(now, operation);
     }
 
     /// Creates the version of a put. Returns the write that is sent to replicas.
     fn make_version(&mut self, now: Instant, operation: &mut Coordination) -> Write {
-        let (order, wall) = (self.replica.order, self.replica.wall(now));
+        let order = self.replica.order;
+        let wall = self.replica.wall(now);
         let Coordination { request, key, core: Core::Put(put), .. } = operation else {
             unreachable!("only puts write")
         };
@@ -195,7 +199,8 @@ impl Node {
     fn write_targets(&mut self, now: Instant, operation: &Coordination) -> Targets {
         let Coordination { request, key, .. } = operation;
         let n = self.config.quorum.n();
-        let (sloppy, hints) = (self.config.settings.quorum.sloppy, self.config.settings.hints);
+        let sloppy = self.config.settings.quorum.sloppy;
+        let hints = self.config.settings.hints;
         let primaries = self.cluster_view.ring().preference_list(key.position(), n);
         // While ranges move, a write also goes to the key's future replicas, and to its former replicas until all
         // nodes have heard of the change. Each extra node raises the quorum by one, so that W replicas have the write
@@ -215,8 +220,10 @@ impl Node {
                 continue;
             }
             if hints.on && self.cluster_view.silence(primary, now) > hints.window {
-                let (request, key) = (*request, key.clone());
-                let (target, why) = (primary, HintRefusal::Window);
+                let request = *request;
+                let key = key.clone();
+                let target = primary;
+                let why = HintRefusal::Window;
                 self.replica.emit(Event::HintRefused { request, key, target, why });
                 continue;
             }
@@ -242,7 +249,8 @@ impl Node {
         if self.config.settings.hints.holder == Holder::Coordinator {
             return Some(self.replica.id);
         }
-        let (ring, view) = (self.cluster_view.ring(), &self.cluster_view);
+        let ring = self.cluster_view.ring();
+        let view = &self.cluster_view;
         let is_free = |node: &NodeId| !used_nodes.contains(node);
         if self.config.placement.is_some() {
             // These are the nodes that a read of a sloppy quorum asks.
@@ -267,12 +275,14 @@ impl Node {
         ack: bool,
     ) -> bool {
         let Write { request, key, siblings, .. } = write;
-        let (request, Fallback { target, holder }) = (*request, fallback);
+        let request = *request;
+        let Fallback { target, holder } = fallback;
         self.replica.emit(Event::Hinting { request, key: key.clone(), target, holder, why });
         if holder == self.replica.id {
             return self.keep_hint(now, request, key, target, siblings);
         }
-        let (key, siblings) = (key.clone(), siblings.clone());
+        let key = key.clone();
+        let siblings = siblings.clone();
         self.replica.send(holder, Message::Hint { request, key, target, siblings, ack });
         false
     }

@@ -47,7 +47,8 @@ impl PutCore {
         past: Context,
         ttl: Option<Duration>,
     ) -> Self {
-        let (siblings, hinted) = (Siblings::new(), SmallVec::new());
+        let siblings = Siblings::new();
+        let hinted = SmallVec::new();
         let operation = if value.is_some() { Operation::Put } else { Operation::Delete };
         Self { operation, dot, value, past, ttl, found: None, version: None, siblings, hinted }
     }
@@ -119,7 +120,8 @@ impl PutCore {
             past = Context::from_vector(past.to_vector());
         }
         let expires = self.ttl.map(|ttl| wall + ttl);
-        let (dot, value) = (self.dot, self.value.clone());
+        let dot = self.dot;
+        let value = self.value.clone();
         let version =
             Arc::new(Version { dot, past, rank, written: wall, expires, value, state: None });
         self.siblings = if order == Order::Plain {
@@ -177,8 +179,8 @@ mod tests {
                 past.insert(Dot { actor: actor(node), counter: 3 });
             }
             let dot = Dot { actor: actor(own), counter: 9 };
-            let (rule, wall) =
-                (Truncation { entries, age: Duration::from_us(age) }, Instant::from_us(30));
+            let rule = Truncation { entries, age: Duration::from_us(age) };
+            let wall = Instant::from_us(30);
             let mut left: BTreeMap<u16, u64> = stamps.clone();
             left.remove(&own);
             let mut expected = Vec::new();

@@ -183,8 +183,10 @@ mod tests {
     proptest! {
         #[test]
         fn comparisons_agree_with_the_naive_model(a in models(), b in models()) {
-            let (va, vb) = (vector(&a), vector(&b));
-            let (ab, ba) = (model_descends(&a, &b), model_descends(&b, &a));
+            let va = vector(&a);
+            let vb = vector(&b);
+            let ab = model_descends(&a, &b);
+            let ba = model_descends(&b, &a);
             prop_assert_eq!(va.descends(&vb), ab);
             prop_assert_eq!(va.dominates(&vb), ab && !ba);
             prop_assert_eq!(va.concurrent(&vb), !ab && !ba);
@@ -194,7 +196,9 @@ mod tests {
 
         #[test]
         fn merge_is_the_least_upper_bound(a in models(), b in models(), c in models()) {
-            let (va, vb, vc) = (vector(&a), vector(&b), vector(&c));
+            let va = vector(&a);
+            let vb = vector(&b);
+            let vc = vector(&c);
             let merge = |x: &VersionVector, y: &VersionVector| {
                 let mut merged = x.clone();
                 merged.merge(y);

@@ -62,7 +62,8 @@ fn only_the_path_to_a_missing_key_is_compared() {
 
 #[test]
 fn an_exchange_repairs_both_sides() {
-    let (first, second) = (["a", "b", "c"], ["d", "e"]);
+    let first = ["a", "b", "c"];
+    let second = ["d", "e"];
     let mut cluster = diverged(&first, &second);
     cluster.run(Duration::from_secs(5));
     assert_eq!(cluster.count(|event| matches!(event, Event::ExchangeBegan { .. })), 1);

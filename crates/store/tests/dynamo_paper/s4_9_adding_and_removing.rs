@@ -66,7 +66,8 @@ fn the_keys_of_a_leaving_node_go_to_the_nodes_that_gain_them() {
         let held = cluster.nodes.values().map(|node| keys(node.disk()).len()).sum::<usize>();
         held - keys(cluster.node(2).disk()).len()
     };
-    let (before, given) = (gained(&cluster), keys(cluster.node(2).disk()).len());
+    let before = gained(&cluster);
+    let given = keys(cluster.node(2).disk()).len();
     cluster.drive(NodeId(2), Node::leave);
     cluster.run(Duration::from_secs(60));
     assert!(!cluster.node(0).ring().nodes().contains(&NodeId(2)));
@@ -104,6 +105,7 @@ fn a_stream_resumes_after_a_crash() {
     let resumed = |event: &Event| matches!(event, Event::StreamBegan { resumed: true, .. });
     assert!(cluster.count(resumed) > 0);
     assert_keys_are_on_their_replicas(&cluster);
-    let (all, sent) = (keys(cluster.node(3).disk()).len() as u32, streamed(&cluster));
+    let all = keys(cluster.node(3).disk()).len() as u32;
+    let sent = streamed(&cluster);
     assert!((all..all + 20).contains(&sent), "only what was in flight is sent again: {sent}");
 }

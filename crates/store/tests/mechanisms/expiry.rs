@@ -106,7 +106,8 @@ fn a_tombstone_past_its_grace_is_not_merged() {
 }
 
 fn put_for(ttl: Duration) -> Request {
-    let (key, value) = (Key::new("k"), Value::new("v"));
+    let key = Key::new("k");
+    let value = Value::new("v");
     Request::Put { key, value, context: Context::new(), ttl: Some(ttl) }
 }
 

@@ -170,7 +170,8 @@ fn hints_are_delivered_no_faster_than_the_limit() {
     }
     assert_eq!(held(&cluster) as usize, all.len());
     cluster.restart(3);
-    let (mut before, mut seconds) = (held(&cluster), 0);
+    let mut before = held(&cluster);
+    let mut seconds = 0;
     while before > 0 {
         cluster.run(Duration::from_secs(1));
         let now = held(&cluster);

@@ -53,7 +53,8 @@ proptest! {
         writes: bool,
         key in "[a-z]{1,8}",
     ) {
-        let (mut cluster, mut rng) = (TestCluster::placed(8, levels(level, level), |_| {}), Rng(seed));
+        let mut cluster = TestCluster::placed(8, levels(level, level), |_| {});
+        let mut rng = Rng(seed);
         let replicas = cluster.preference_list(&key);
         prop_assert_eq!(replicas.iter().filter(|replica| **replica % 2 == 0).count(), 3);
         let kind = if writes { MessageKind::Write } else { MessageKind::Read };
@@ -90,7 +91,8 @@ proptest! {
         let mut cluster = TestCluster::placed(8, levels(read, write), |settings| {
             (settings.quorum.ask, settings.quorum.digests) = (ask, digests);
         });
-        let (of_read, of_write) = (read.needed(&[3, 3], reader % 2), write.needed(&[3, 3], writer % 2));
+        let of_read = read.needed(&[3, 3], reader % 2);
+        let of_write = write.needed(&[3, 3], writer % 2);
         let id = cluster.begin(writer, put("k", "v"));
         finish(&mut cluster, &mut rng, id);
         let id = cluster.begin(reader, get("k"));
@@ -219,7 +221,8 @@ fn a_hint_in_another_data_centre_does_not_count() {
             })
             .expect("five nodes")
     };
-    let (near, far) = (outsider(0), outsider(1));
+    let near = outsider(0);
+    let far = outsider(1);
     assert!(!cluster.complete(far, put("k", "v")).is_ok());
     assert!(cluster.complete(near, put("k", "v")).is_ok());
 }

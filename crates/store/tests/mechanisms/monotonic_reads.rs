@@ -118,7 +118,8 @@ fn check_register(cluster: TestCluster, seed: u64) -> Result<(), TestCaseError> 
     let mut latest = tag(None);
     for number in 0..1_500 {
         if schedule.rng.once_in(12) {
-            let (node, writes) = (schedule.rng.below(nodes) as u16, schedule.rng.once_in(2));
+            let node = schedule.rng.below(nodes) as u16;
+            let writes = schedule.rng.once_in(2);
             let request = if writes { put("k", &number.to_string()) } else { get("k") };
             let id = schedule.cluster.begin(node, request);
             schedule.open.insert(id, (writes, latest));
@@ -143,7 +144,9 @@ fn check_register(cluster: TestCluster, seed: u64) -> Result<(), TestCaseError> 
 fn check_monotonic_reads(cluster: TestCluster, seed: u64) -> Result<(), TestCaseError> {
     let nodes = cluster.nodes.len();
     let mut schedule = RandomSchedule { cluster, rng: Rng(seed), open: BTreeMap::new() };
-    let (mut latest, mut context, mut idle) = (0, Context::new(), true);
+    let mut latest = 0;
+    let mut context = Context::new();
+    let mut idle = true;
     for number in 1..1_500_u32 {
         if schedule.rng.once_in(12) {
             let node = schedule.rng.below(nodes) as u16;

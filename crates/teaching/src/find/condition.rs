@@ -70,7 +70,8 @@ pub fn to_json(condition: &Moment) -> String {
 
 /// Lists the conditions that the app offers, most instructive first. Conditions that a run meets at once are left out.
 pub fn suggested_conditions() -> Vec<Moment> {
-    let (any_operation, any_node) = (OperationFilter::default, NodeFilter::default);
+    let any_operation = OperationFilter::default;
+    let any_node = NodeFilter::default;
     vec![
         Moment::BackwardRead(any_operation()),
         Moment::MissedWrite(any_operation()),

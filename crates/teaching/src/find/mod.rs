@@ -138,7 +138,9 @@ impl Query {
 
     /// Replays the run of `seed` up to `step`, where the condition is met, and builds the result.
     fn build_result(&self, seed: u64, step: &TimedStep) -> Result<Found, ScenarioError> {
-        let (at, request, key) = (step.at, step.request, step.key.clone());
+        let at = step.at;
+        let request = step.request;
+        let key = step.key.clone();
         let scenario = Scenario {
             seed,
             story: None,

@@ -141,7 +141,8 @@ impl Grader {
         let link = clean_link(link);
         let linked_lesson = lesson_of(&link);
         if let Some(found) = linked_lesson.filter(|found| *found != lesson.name) {
-            let (found, wanted) = (found.to_owned(), lesson.name.clone());
+            let found = found.to_owned();
+            let wanted = lesson.name.clone();
             return Err(GradeError::OtherLesson { found, wanted });
         }
         let (lab, link_time) = Lab::open_link(&link)?;

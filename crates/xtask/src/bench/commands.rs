@@ -48,7 +48,8 @@ pub(crate) fn measure(context: &Context) -> Result<()> {
         .map_err(|error| anyhow!("{} can't be created ({error}).", folder.display()))?;
     let program =
         |name: &str| target.join("release").join(format!("{name}{}", std::env::consts::EXE_SUFFIX));
-    let (ringside, library) = (program("ringside"), program("library"));
+    let ringside = program("ringside");
+    let library = program("library");
     let list = library_work(project, &library, "list", &folder)?;
     let mut commands = parse(&list).with_context(|| format!("These are no commands: {list}"))?;
     // The first one writes the history that another reads.

@@ -35,7 +35,9 @@ impl Document {
 
     fn new(source: &str, folder: &str, read: &dyn Fn(&str) -> Result<String>) -> Result<Self> {
         let source = without("<!--", "-->", source);
-        let (mut text, mut copied, mut rest) = (String::new(), Vec::new(), source.as_str());
+        let mut text = String::new();
+        let mut copied = Vec::new();
+        let mut rest = source.as_str();
         while let Some((before, after)) = rest.split_once("<link") {
             let (element, after) =
                 after.split_once("/>").context("A <link> of index.html has no end.")?;

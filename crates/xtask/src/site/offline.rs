@@ -12,7 +12,8 @@ pub(super) const NAME: &str = "offline.js";
 
 /// Returns the text of the service worker for the files that are in the site's folder. `source` is its program.
 pub(super) fn worker(site: &Path, source: &str) -> Result<String> {
-    let (mut names, mut hasher) = (Vec::new(), DefaultHasher::new());
+    let mut names = Vec::new();
+    let mut hasher = DefaultHasher::new();
     list(site, "./", &mut names, &mut hasher)?;
     // Browsers request index.html by the URL of its folder.
     let names: Vec<String> =

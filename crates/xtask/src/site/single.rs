@@ -34,7 +34,8 @@ pub(super) fn single(context: &Context, program: &Path) -> Result<String> {
     let icon = format!("data:image/svg+xml;base64,{}", STANDARD.encode(&contents["icon.svg"]));
     // JSON in which no text can end the element that it stands in.
     let json = serde_json::to_string(&contents)?.replace('<', "\\u003c");
-    let (failure, start) = (text("static/failure.js")?, text("static/single.js")?);
+    let failure = text("static/failure.js")?;
+    let start = text("static/single.js")?;
     let wasm = STANDARD.encode(read(&program.join("main_bg.wasm"))?);
     let glue = project::read(&program.join("main.js"))?;
     let loaded = between("<link rel=\"preload\"", "</script>", &document.text)

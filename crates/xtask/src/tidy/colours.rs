@@ -38,9 +38,12 @@ struct Declaration {
 /// The declarations of a stylesheet. Text before a `{` is a selector, where `#add` is no colour.
 fn declarations(css: &str) -> Vec<Declaration> {
     let mut found = Vec::new();
-    let (mut line, mut start, mut text) = (1, 1, String::new());
+    let mut line = 1;
+    let mut start = 1;
+    let mut text = String::new();
     // A declaration does not end inside quotes or parentheses, which may contain a URL with any letters.
-    let (mut quote, mut depth) = (None, 0_u32);
+    let mut quote = None;
+    let mut depth = 0_u32;
     for letter in without_comments(css).chars() {
         if letter == '\n' {
             line += 1;

@@ -115,7 +115,8 @@ impl Layered {
 
     /// The message about a path that a module may not use, or `None` if it may.
     fn forbidden(&self, module: &[String], path: &[String]) -> Option<String> {
-        let (from, to) = (self.layer_of(module), self.layer_of(path));
+        let from = self.layer_of(module);
+        let to = self.layer_of(path);
         let is_layer = self.height(to).is_some();
         // A name in no layer is an item of the root's file.
         let layer = if is_layer { to } else { self.root };

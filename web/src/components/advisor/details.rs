@@ -29,7 +29,9 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
     let runtime = use_runtime();
     let DetailsProps { state: SharedAdvisorState(state), advice, row } = props;
     let nodes = state.nodes().ok().flatten();
-    let (n, r, w) = (row.facts.n, row.facts.r, row.facts.w);
+    let n = row.facts.n;
+    let r = row.facts.r;
+    let w = row.facts.w;
     let on_run = runtime.send_callback(AdvisorMessage::RunSelected);
     let on_compare = runtime.send_callback(AdvisorMessage::CompareSelected);
     let monotonic = if row.has_monotonic_reads() {

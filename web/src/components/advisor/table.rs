@@ -54,7 +54,8 @@ fn later(row: &AdviceRow) -> impl Iterator<Item = &FreshAfter> {
 }
 
 fn heads(advice: &Advice) -> Vec<Head> {
-    let (fresh, both) = (text!("fresh reads"), text!("a read and a write"));
+    let fresh = text!("fresh reads");
+    let both = text!("a read and a write");
     let after = |after: &FreshAfter| {
         Head::new(fresh, &text!("after {time}", time = format::configured_duration_ms(after.t_ms)))
     };

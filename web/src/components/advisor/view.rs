@@ -86,7 +86,8 @@ fn found(
 ) -> Html {
     let selected = state.selected_row(advice);
     let save = |format: AdviceFormat| {
-        let (runtime, advice) = (runtime.clone(), advice.clone());
+        let runtime = runtime.clone();
+        let advice = advice.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
             let (name, kind, content) = format.file(&advice);
             report(&runtime, name, files::save_text(name, kind, &content));
@@ -127,7 +128,9 @@ fn summary(advice: &Advice) -> String {
         return text!("No choice meets the SLO. The first choice misses the fewest parts of it.")
             .to_owned();
     };
-    let (n, r, w) = (best.facts.n, best.facts.r, best.facts.w);
+    let n = best.facts.n;
+    let r = best.facts.r;
+    let w = best.facts.w;
     count!(
         advice.passing_count() as u64,
         "# choice meets the SLO: N = {n}, R = {r}, W = {w}.",

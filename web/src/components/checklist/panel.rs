@@ -34,7 +34,8 @@ pub(crate) fn ChecklistPanel(props: &ChecklistPanelProps) -> Html {
                 snapshot={snapshot.clone()} />
         }
     };
-    let (done, all) = (checklist.count(), Task::ALL.len());
+    let done = checklist.count();
+    let all = Task::ALL.len();
     html! {
         <Panel name="checklist" title={text!("Things to try")}>
             <p class="empty">{ text!("{done} of {all} done") }</p>

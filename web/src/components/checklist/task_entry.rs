@@ -59,7 +59,8 @@ fn Acts(props: &ActsProps) -> Html {
     let ActsProps { task, snapshot } = props;
     let acts = use_memo(*task, |task| actions(*task, &snapshot.frame));
     let button = |act: &TaskAction| {
-        let (runtime, commands) = (runtime.clone(), act.commands.clone());
+        let runtime = runtime.clone();
+        let commands = act.commands.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
             commands.iter().for_each(|command| runtime.send(command.clone()));
             runtime.send(TimeMessage::Play(true));

@@ -72,7 +72,8 @@ pub(crate) fn sizes(quorum: Quorum) -> String {
 
 /// Lists the heads of [`common_cells`].
 pub(crate) fn common_heads() -> [Head; 6] {
-    let (down, slowest) = (text!("replicas that may be down"), text!("slowest 1%"));
+    let down = text!("replicas that may be down");
+    let slowest = text!("slowest 1%");
     [
         Head::new(text!("right after a write"), text!("stale reads")),
         Head::new(down, text!("for a read")),

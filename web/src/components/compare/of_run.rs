@@ -87,7 +87,9 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
 
 /// Describes the effect of a choice of N, R and W, and any exceptions to its guarantee.
 fn describe_quorum(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
-    let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
+    let n = quorum.n();
+    let r = quorum.r();
+    let w = quorum.w();
     let mut sentences = vec![format!("N = {n}, R = {r}, W = {w}: {}.", guarantee.effect(quorum))];
     sentences.extend(guarantee.exceptions.iter().map(Exception::describe));
     sentences.extend(QuorumFacts::new(n, r, w).ok().filter(|facts| facts.overlap <= 0).map(

@@ -106,7 +106,9 @@ fn head(head: &Head, sorting: &UseStateHandle<Sorting>) -> Html {
 
 fn row(props: &ChoiceTableProps, row: &ChoiceRow) -> Html {
     let quorum = row.quorum;
-    let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
+    let n = quorum.n();
+    let r = quorum.r();
+    let w = quorum.w();
     let cell = |cell: &Cell| {
         html! { <td>{ &cell.text }if let Some(measured) = &cell.measured { { " " }<small>{ measured }</small> }</td> }
     };

@@ -50,7 +50,8 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
         choices.push(Choice::new(OWN_LEGS, text!("by leg")));
     }
     let on_choose = {
-        let (runtime, has_legs) = (runtime.clone(), legs.is_some());
+        let runtime = runtime.clone();
+        let has_legs = legs.is_some();
         Callback::from(move |name: String| {
             if let Ok(preset) = name.parse() {
                 runtime.send(Command::Legs(Some(Legs::Preset(preset))));
@@ -65,7 +66,8 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
         })
     };
     let on_mean = {
-        let (runtime, latency) = (runtime.clone(), latency.clone());
+        let runtime = runtime.clone();
+        let latency = latency.clone();
         Callback::from(move |mean| runtime.send(Command::Latency(scaled_to(&latency, mean))))
     };
     let on_loss = Callback::from(move |loss| runtime.send(Command::Loss(loss)));

@@ -40,9 +40,12 @@ pub(crate) struct QuorumPanelProps {
 pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
     let runtime = use_runtime();
     let QuorumPanelProps { quorum, guarantee, centres, .. } = props;
-    let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
+    let n = quorum.n();
+    let r = quorum.r();
+    let w = quorum.w();
     let set = |sizes: fn(Quorum, u16) -> (u16, u16, u16)| {
-        let (runtime, quorum) = (runtime.clone(), *quorum);
+        let runtime = runtime.clone();
+        let quorum = *quorum;
         Callback::from(move |number: u16| {
             let (n, r, w) = sizes(quorum, number);
             runtime.send(Command::Quorum { n, r, w });

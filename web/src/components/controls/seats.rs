@@ -21,11 +21,9 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
             format::first_few(&nodes, MAX_NAMED_REPLICAS)
         }
     };
-    let (read, written, shared) = (
-        names(|holder| holder.is_read),
-        names(|holder| holder.is_written),
-        names(HolderFrame::is_in_both_quorums),
-    );
+    let read = names(|holder| holder.is_read);
+    let written = names(|holder| holder.is_written);
+    let shared = names(HolderFrame::is_in_both_quorums);
     let sentence = if ring.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
     } else {

@@ -37,8 +37,10 @@ pub(super) fn TextField(props: &TextFieldProps) -> Html {
     let runtime = use_runtime();
     let TextFieldProps { label, term, mark, text, max_length, placeholder, on_text } = props;
     let on_input = {
-        let (label, before, max_length, on_text) =
-            (label.clone(), text.clone(), *max_length, on_text.clone());
+        let label = label.clone();
+        let before = text.clone();
+        let max_length = *max_length;
+        let on_text = on_text.clone();
         Callback::from(move |event: InputEvent| {
             let input =
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());

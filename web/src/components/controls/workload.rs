@@ -35,7 +35,8 @@ const DEFAULT_EXPONENT: f64 = 0.99;
 /// The workload's controls: its switch, its rate, its mix of operations and its keys.
 #[component]
 pub(crate) fn WorkloadPanel(props: &WorkloadPanelProps) -> Html {
-    let (runtime, workload) = (use_runtime(), &props.workload);
+    let runtime = use_runtime();
+    let workload = &props.workload;
     let distribution = match workload.distribution {
         Distribution::Uniform => UNIFORM,
         Distribution::Zipf { .. } => ZIPF,
@@ -116,7 +117,8 @@ fn change<T>(
     workload: &Workload,
     set: impl Fn(&mut Workload, T) + 'static,
 ) -> impl Fn(T) + 'static {
-    let (runtime, workload) = (runtime.clone(), workload.clone());
+    let runtime = runtime.clone();
+    let workload = workload.clone();
     move |value| {
         let mut changed = workload.clone();
         set(&mut changed, value);

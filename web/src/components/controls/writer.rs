@@ -80,7 +80,8 @@ mod tests {
     #[test]
     fn the_sentence_says_what_a_put_replaces() {
         let said = |read: &[&str], unread: &[&str], is_writing| {
-            let (read, unread) = (versions(read), versions(unread));
+            let read = versions(read);
+            let unread = versions(unread);
             describe_write(&ClientReads { client: ClientId::USER, read, unread, is_writing })
         };
         assert_eq!(said(&[], &[], false), "A write creates the first version.");

@@ -34,7 +34,8 @@ pub(super) fn Controls(props: &ControlsProps) -> Html {
     let ControlsProps { state, follows, window: (from, to) } = props;
     let runtime = use_runtime();
     let width = format::configured_duration(state.width.duration());
-    let (narrower, wider) = (state.width.beside(false), state.width.beside(true));
+    let narrower = state.width.beside(false);
+    let wider = state.width.beside(true);
     html! {
         <div class="diagram-controls" role="group" aria-label={text!("Diagram window")}>
             <div class="diagram-group">

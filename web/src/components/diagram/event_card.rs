@@ -114,7 +114,8 @@ fn buttons(runtime: &Runtime, event: Option<&Description>) -> Html {
         }
     };
     let on_event = |act: fn(&Runtime, &Description)| {
-        let (runtime, event) = (runtime.clone(), event.cloned());
+        let runtime = runtime.clone();
+        let event = event.cloned();
         Callback::from(move |_: MouseEvent| {
             if let Some(event) = &event {
                 act(&runtime, event);

@@ -51,7 +51,8 @@ pub(super) fn Legend(props: &LegendProps) -> Html {
 fn meaning(family: Family) -> String {
     let line = |kind: MessageKind| {
         let MessageStyle { meaning, filled, .. } = MessageStyle::of(kind);
-        let (name, meaning) = (kind_name(kind), meaning.text());
+        let name = kind_name(kind);
+        let meaning = meaning.text();
         if filled { format!("{name}: {meaning}") } else { text!("{name} (hollow): {meaning}") }
     };
     family.kinds().map(line).collect::<Vec<String>>().join("\n")

@@ -48,7 +48,8 @@ const KEYS: Label = label!(
 pub(super) fn Plot(props: &PlotProps) -> Html {
     let PlotProps { title, full_height, ample_height } = props;
     let runtime = use_runtime();
-    let (room, canvas) = (use_node_ref(), use_node_ref());
+    let room = use_node_ref();
+    let canvas = use_node_ref();
     let painted = use_canvas_room::<DiagramCanvas>(&room, &canvas);
     let pointed = use_state(|| None::<Pointed>);
     let on_move = {
@@ -73,7 +74,8 @@ pub(super) fn Plot(props: &PlotProps) -> Html {
         })
     };
     let on_scroll = {
-        let (runtime, room) = (runtime.clone(), room.clone());
+        let runtime = runtime.clone();
+        let room = room.clone();
         Callback::from(move |_: Event| {
             if let Some(room) = room.cast::<HtmlElement>() {
                 if let Some(canvas) = painted.borrow_mut().as_mut() {
@@ -105,7 +107,8 @@ fn place_of(event: &MouseEvent) -> Option<(f64, f64, (f64, f64))> {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok())?;
     let canvas = target.closest(".diagram-room").ok()??.query_selector("canvas").ok()??;
     let edge = canvas.get_bounding_client_rect();
-    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+    let x = f64::from(event.client_x());
+    let y = f64::from(event.client_y());
     Some((x - edge.left(), y - edge.top(), (edge.width(), edge.height())))
 }
 

@@ -36,7 +36,8 @@ pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
     });
     let text: Rc<str> = (*draft).clone().unwrap_or_else(|| written.as_str().into());
     let close = {
-        let (dialog, opened) = (dialog.clone(), opened.clone());
+        let dialog = dialog.clone();
+        let opened = opened.clone();
         Callback::from(move |()| {
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
                 dialog.close();
@@ -56,7 +57,8 @@ pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
         })
     };
     let set_draft = {
-        let (draft, error) = (draft.clone(), error.clone());
+        let draft = draft.clone();
+        let error = error.clone();
         Callback::from(move |text: Option<Rc<str>>| {
             draft.set(text);
             error.set(None);
@@ -66,7 +68,9 @@ pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
     let on_discard = set_draft.reform(|_: MouseEvent| None);
     let on_open = {
         let close = close.clone();
-        let (text, set_draft, error) = (text.clone(), set_draft, error.clone());
+        let text = text.clone();
+        let set_draft = set_draft;
+        let error = error.clone();
         Callback::from(move |_: MouseEvent| match Scenario::parse(&text) {
             Ok(scenario) => {
                 runtime.send(RunMessage::OpenScenario(Rc::new(scenario)));

@@ -33,8 +33,9 @@ pub(crate) fn SeedField(props: &SeedFieldProps) -> Html {
         use_effect_with(seed, move |_| wrong.set(None));
     }
     let on_change = {
-        let (wrong, on_set, on_refuse) =
-            (wrong.clone(), props.on_set.clone(), props.on_refuse.clone());
+        let wrong = wrong.clone();
+        let on_set = props.on_set.clone();
+        let on_refuse = props.on_refuse.clone();
         Callback::from(move |event: Event| {
             let Some(input) =
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())

@@ -24,7 +24,8 @@ pub(super) struct AlertRulesProps {
 #[component]
 pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
     let runtime = use_runtime();
-    let (format, store) = (use_state(|| RulesFormat::Prometheus), use_state(Store::default));
+    let format = use_state(|| RulesFormat::Prometheus);
+    let store = use_state(Store::default);
     let on_format = {
         let format = format.setter();
         Callback::from(move |name: String| {
@@ -44,7 +45,9 @@ pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
         })
     };
     let on_save = {
-        let (scenario, format, store) = (props.scenario.clone(), *format, *store);
+        let scenario = props.scenario.clone();
+        let format = *format;
+        let store = *store;
         Callback::from(move |_: MouseEvent| {
             let [of, with] = [format.name(), store.name()].map(str::to_lowercase);
             let name = files::name(&scenario, &format!("-{of}-{with}.{}", format.extension()));

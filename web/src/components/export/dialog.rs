@@ -50,7 +50,8 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
         let is_open = is_open.clone();
         move || is_open.set(value)
     };
-    let (on_open, on_close) = (set_open(true), set_open(false));
+    let on_open = set_open(true);
+    let on_close = set_open(false);
     let on_cancel = {
         let close = set_open(false);
         Callback::from(move |event: Event| {
@@ -131,7 +132,8 @@ fn section(name: Label, description: &'static str, body: Html) -> Html {
 /// Renders the buttons that save the run's scenario and open a scenario file.
 fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
     let on_save = {
-        let (runtime, scenario) = (runtime.clone(), scenario.clone());
+        let runtime = runtime.clone();
+        let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
             let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
@@ -156,7 +158,8 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
         }
     });
     let on_file = {
-        let (runtime, close) = (runtime.clone(), close.clone());
+        let runtime = runtime.clone();
+        let close = close.clone();
         Callback::from(move |event: Event| {
             let input =
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
@@ -179,7 +182,8 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
 
 fn series_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let on_save = {
-        let (runtime, scenario) = (runtime.clone(), scenario.clone());
+        let runtime = runtime.clone();
+        let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, "-series.csv");
             report(

@@ -26,7 +26,8 @@ fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
 /// Renders the buttons that save a report about the run, one per format.
 pub(super) fn reports(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let save = |format: ReportFormat| {
-        let (runtime, scenario) = (runtime.clone(), scenario.clone());
+        let runtime = runtime.clone();
+        let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let (ending, kind) = match format {
                 ReportFormat::Html => ("-report.html", "text/html"),

@@ -63,7 +63,8 @@ fn listeners(runtime: &Runtime, dragging: &UseStateSetter<bool>) -> [EventListen
         })
     };
     let on_drop = {
-        let (runtime, dragging) = (runtime.clone(), dragging.clone());
+        let runtime = runtime.clone();
+        let dragging = dragging.clone();
         Box::new(move |event: &DragEvent| {
             event.prevent_default();
             dragging.set(false);

@@ -45,8 +45,10 @@ pub(super) fn PictureExport(props: &PictureExportProps) -> Html {
         Callback::from(move |name: String| chosen.set(name))
     };
     let save = |as_png: bool| {
-        let (runtime, scenario) = (runtime.clone(), scenario.clone());
-        let (name, element) = (name.clone(), element.clone());
+        let runtime = runtime.clone();
+        let scenario = scenario.clone();
+        let name = name.clone();
+        let element = element.clone();
         Callback::from(move |_: MouseEvent| {
             let slug = name
                 .to_lowercase()

@@ -48,24 +48,25 @@ pub(super) fn Records(props: &RecordsProps) -> Html {
         move |()| move || drop(job.take())
     });
     let begin = |format: RecordFormat| {
-        let (runtime, scenario) = (runtime.clone(), props.scenario.clone());
-        let (job, setter) = (job.clone(), part.setter());
+        let runtime = runtime.clone();
+        let scenario = props.scenario.clone();
+        let job = job.clone();
+        let setter = part.setter();
         Callback::from(move |_: MouseEvent| {
             let (ending, kind) = match format {
                 RecordFormat::History => ("-history.jsonl", "application/jsonl"),
                 RecordFormat::Shiviz => ("-shiviz.log", "text/plain"),
             };
-            let (record, name) = (
-                runtime.read_when_finished(|viewer| RunExport::of(viewer.lab(), format)),
-                files::name(&scenario, ending),
-            );
+            let record = runtime.read_when_finished(|viewer| RunExport::of(viewer.lab(), format));
+            let name = files::name(&scenario, ending);
             job.replace(Some(Job { record, name, kind }));
             setter.set(Some(0.0));
             write_slice(job.clone(), setter.clone(), runtime.clone());
         })
     };
     let on_cancel = {
-        let (job, part) = (job.clone(), part.clone());
+        let job = job.clone();
+        let part = part.clone();
         Callback::from(move |_: MouseEvent| {
             job.take();
             part.set(None);

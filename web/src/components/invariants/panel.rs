@@ -127,7 +127,8 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
 
 /// Renders what the run has shown; evidence is a button that leads to it.
 fn finding(runtime: &Runtime, status: &InvariantStatus) -> Html {
-    let (runtime, invariant) = (runtime.clone(), status.invariant);
+    let runtime = runtime.clone();
+    let invariant = status.invariant;
     match status.finding.clone() {
         Finding::Broken(evidence) => {
             let at = text!("First broken at {moment}", moment = format::moment(evidence.at));

@@ -114,7 +114,8 @@ fn story_url(name: &str) -> String {
 
 /// Describes how the answer was found.
 fn evidence(solved: &Solution) -> String {
-    let (shown, until) = (solved.shown_at(), solved.until);
+    let shown = solved.shown_at();
+    let until = solved.until;
     if shown < until {
         text!("Found by simulating ahead: decided at {moment}.", moment = format::moment(shown))
     } else {

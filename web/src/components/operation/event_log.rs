@@ -38,8 +38,9 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let frozen_lines = use_state(|| None::<Rc<Vec<LogLine>>>);
     let lines = (*frozen_lines).clone().unwrap_or_else(|| props.lines.clone());
     let on_scroll = {
-        let (frozen_lines, newest_lines, on_more) =
-            (frozen_lines.clone(), props.lines.clone(), props.on_more.clone());
+        let frozen_lines = frozen_lines.clone();
+        let newest_lines = props.lines.clone();
+        let on_more = props.on_more.clone();
         Callback::from(move |event: Event| {
             let Some(list) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
             else {
@@ -55,7 +56,8 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     };
     let list = use_node_ref();
     let on_newest = {
-        let (frozen_lines, list) = (frozen_lines.clone(), list.clone());
+        let frozen_lines = frozen_lines.clone();
+        let list = list.clone();
         Callback::from(move |_: MouseEvent| {
             frozen_lines.set(None);
             if let Some(list) = list.cast::<Element>() {

@@ -47,8 +47,8 @@ fn left(limit: &TimeLimit, now: Instant) -> String {
         Endpoint::Node(node) => node.to_string(),
         Endpoint::Client(_) => text!("the client").to_owned(),
     };
-    let (left, span) =
-        (format::measured_duration(limit.at.since(now)), format::configured_duration(limit.span));
+    let left = format::measured_duration(limit.at.since(now));
+    let span = format::configured_duration(limit.span);
     text!("{left} left of {who}\u{2019}s timeout of {span}")
 }
 
@@ -60,7 +60,8 @@ mod tests {
 
     #[test]
     fn the_time_that_is_left_names_who_waits() {
-        let (at, span) = (Instant::from_us(1_500_000), Duration::from_ms(500));
+        let at = Instant::from_us(1_500_000);
+        let span = Duration::from_ms(500);
         let limit = TimeLimit { waiter: Endpoint::Node(NodeId(0)), at, span };
         let text = left(&limit, Instant::from_us(1_180_000));
         assert_eq!(text, "320 ms left of A\u{2019}s timeout of 500 ms");

@@ -31,7 +31,8 @@ pub(crate) fn VoteCircles(props: &VoteCirclesProps) -> Html {
         let rank = number + 1;
         let (class, name) = match vote {
             Some(vote) => {
-                let (node, time) = (vote.node, format::after(*invoked, vote.at));
+                let node = vote.node;
+                let time = format::after(*invoked, vote.at);
                 (
                     "counted-vote is-lit",
                     text!("vote {place} of {needed}: from {node} at {time}", place = rank),

@@ -208,7 +208,8 @@ fn name_and_notes(spot: &Spot, notes: &[String]) -> Html {
     const LINE_HEIGHT: f64 = 21.0;
     /// The width of a character at the largest font size, which phones use.
     const CHARACTER_WIDTH: f64 = 9.5;
-    let (anchor, name) = (spot.anchor, spot.node.to_string());
+    let anchor = spot.anchor;
+    let name = spot.node.to_string();
     if spot.is_crowded {
         let outside = Point::default().towards(anchor, 1.17);
         return label("name", outside.x - spot.centre.x, outside.y - spot.centre.y, name);

@@ -27,7 +27,8 @@ pub(super) struct NodeMenuProps {
 /// The menu of actions on a node. It opens with the crash action under the pointer.
 #[component]
 pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuProps) -> Html {
-    let (runtime, id) = (use_runtime(), node.id);
+    let runtime = use_runtime();
+    let id = node.id;
     let (menu, onkeydown) =
         use_focus_inside(id.0.into(), runtime.send_callback(SelectionMessage::ClearNodes));
     let entry = |(label, message): (&'static str, Option<Message>)| {

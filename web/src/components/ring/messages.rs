@@ -67,7 +67,8 @@ impl Painter for Mover {
 
 fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bool) -> Html {
     let flight = message.flight;
-    let (id, is_held) = (flight.id, flight.held.is_some());
+    let id = flight.id;
+    let is_held = flight.held.is_some();
     let Some(contents) = &message.contents else {
         return html! { <i key={id.0} class="over background-message" {style} /> };
     };

@@ -125,8 +125,10 @@ fn node_button(
     node: &NodeFrame,
     disabled: bool,
 ) -> Option<Html> {
-    let (spot, id) = (arrangement.spot(node.id)?, node.id);
-    let (runtime, click_selects) = (runtime.clone(), model.layout.panel == Some(SidePanel::Faults));
+    let spot = arrangement.spot(node.id)?;
+    let id = node.id;
+    let runtime = runtime.clone();
+    let click_selects = model.layout.panel == Some(SidePanel::Faults);
     let onclick = move |event: MouseEvent| {
         if click_selects || event.shift_key() {
             runtime.send(SelectionMessage::ToggleNode(id));
@@ -152,7 +154,8 @@ fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     let runtime = use_runtime();
     let line = use_state(|| None::<(Point, Point)>);
     let on_pointer = {
-        let (line, arrangement) = (line.clone(), arrangement.clone());
+        let line = line.clone();
+        let arrangement = arrangement.clone();
         Callback::from(move |event: PointerEvent| {
             let Some(background) = event.target_dyn_into::<Element>() else { return };
             let pointer = || pointer_position(&background, &event);

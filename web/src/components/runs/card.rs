@@ -92,9 +92,10 @@ impl Card {
 
     /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
     fn of_run(built_in: BuiltIn, shows: Option<&str>) -> Option<Self> {
-        let (name, scenario) = (built_in.name, built_in.scenario().ok()?);
-        let (title, about) =
-            (translated(&scenario.title).to_owned(), translated(&scenario.description));
+        let name = built_in.name;
+        let scenario = built_in.scenario().ok()?;
+        let title = translated(&scenario.title).to_owned();
+        let about = translated(&scenario.description);
         let note = shows.map(translated).or_else(|| about.split_inclusive(". ").next())?.to_owned();
         let search_text = format!("{name} {title} {note} {about}").to_lowercase();
         Some(Self {

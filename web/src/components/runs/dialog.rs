@@ -17,7 +17,8 @@ use crate::runtime::use_runtime;
 #[component]
 pub(crate) fn RunsDialog() -> Html {
     add_styles();
-    let (runtime, dialog) = (use_runtime(), use_node_ref());
+    let runtime = use_runtime();
+    let dialog = use_node_ref();
     let sections = use_memo((), |()| sections());
     let pictures = use_pictures();
     let search = use_state(String::new);

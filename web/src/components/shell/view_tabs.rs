@@ -28,7 +28,8 @@ pub(crate) struct ViewTabsProps {
 /// A tab for each of the main views and for the open view, and a menu with everything else.
 #[component]
 pub(crate) fn ViewTabs(props: &ViewTabsProps) -> Html {
-    let (runtime, shown) = (use_runtime(), props.view);
+    let runtime = use_runtime();
+    let shown = props.view;
     // An arrow key can move the focus to a tab that is rendered only once its view is open.
     let wanted = use_memo((), |()| Cell::new(None));
     use_effect({

@@ -141,7 +141,8 @@ pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
         (canvas.clone(), props.plot.clone(), props.theme, props.paint_index, visibility);
     use_effect_with(dependencies, |(canvas, plot, _, paint_index, visibility)| {
         let paint_timer = visibility.in_view.then(|| {
-            let (canvas, plot) = (canvas.clone(), plot.clone());
+            let canvas = canvas.clone();
+            let plot = plot.clone();
             Timeout::new(paint_index * PAINT_STAGGER_MS, move || {
                 if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
                     paint(&canvas, &plot);
@@ -171,7 +172,9 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
     use_effect_with(canvas.clone(), move |canvas| {
         let element = canvas.cast::<Element>();
         let on_resize = {
-            let (latest, setter, element) = (latest.clone(), setter.clone(), element.clone());
+            let latest = latest.clone();
+            let setter = setter.clone();
+            let element = element.clone();
             move || {
                 if let Some(element) = &element {
                     let mut latest = latest.borrow_mut();

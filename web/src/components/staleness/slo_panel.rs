@@ -133,8 +133,8 @@ fn describe_budget(status: &TargetStatus) -> String {
 
 /// Describes when a rule is broken, with its durations on the timescale in force.
 fn rule(severity: Severity, slo_target: &SloTarget, rule: AlertRule, compression: f64) -> String {
-    let (name, limit) =
-        (severity_name(severity), indicator_value(slo_target.indicator, rule.above));
+    let name = severity_name(severity);
+    let limit = indicator_value(slo_target.indicator, rule.above);
     let lasting = |ms: f64| configured_duration_ms(ms / compression.max(1.0));
     match rule.lasting {
         Lasting::AtOnce => text!("{name} above {limit}"),

@@ -156,7 +156,8 @@ fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     let bar = |operation: &WitnessOperation| {
         let from = fraction(operation.invoked.since(begin).as_ms());
         let to = operation.returned.map_or(1.0, |at| fraction(at.since(begin).as_ms()));
-        let (request, on_select) = (operation.request, on_select.clone());
+        let request = operation.request;
+        let on_select = on_select.clone();
         let on_click = Callback::from(move |_: MouseEvent| on_select.emit(request));
         let begin = format::log_time(operation.invoked);
         let interval = match operation.returned {

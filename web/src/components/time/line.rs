@@ -14,14 +14,16 @@ use crate::runtime::Runtime;
 
 /// Renders the timeline with its buttons.
 pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
-    let (snapshot, stride) = (&model.snapshot, model.time.stride);
+    let snapshot = &model.snapshot;
+    let stride = model.time.stride;
     let position = &snapshot.position;
     let (picture, word) = if model.playing {
         (Picture::Pause, text!("Pause"))
     } else {
         (Picture::Play, text!("Play"))
     };
-    let ((old, reads), quorum) = (snapshot.read_counts, snapshot.frame.quorum);
+    let (old, reads) = snapshot.read_counts;
+    let quorum = snapshot.frame.quorum;
     let [whole, milli, micro] = format::clock(snapshot.frame.now);
     let counted = if reads < READS_FOR_A_RATE {
         count!(reads, "{old} of # read", "{old} of # reads")

@@ -51,7 +51,8 @@ pub(crate) fn StepAnnouncer(props: &StepAnnouncerProps) -> Html {
     let position = Position::of(lines, *now);
     let last = use_mut_ref(|| position);
     {
-        let (announced, lines) = (announced.clone(), lines.clone());
+        let announced = announced.clone();
+        let lines = lines.clone();
         use_effect_with((position, *playing, *jumped), move |(position, playing, jumped)| {
             let position = *position;
             let timeout = if *playing || *jumped {

@@ -109,7 +109,8 @@ fn row_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
 
 /// Returns the SVG path of one mark, centred on a point.
 fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
-    let (half, size) = (HALF_SHAPE, HALF_SHAPE * 2.0);
+    let half = HALF_SHAPE;
+    let size = HALF_SHAPE * 2.0;
     match kind {
         MarkKind::Fault => format!("M{x:.1} {:.1}l{half} {size}h-{size}z", y - half),
         MarkKind::StaleRead => {
@@ -130,7 +131,8 @@ fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
         // This mark is the most important, and occurs at most once for each key, so it can be larger.
         MarkKind::NotLinearizable => star_path(x, y - half),
         MarkKind::Failure => {
-            let (left, top) = (x - half + 0.4, y - half + 0.4);
+            let left = x - half + 0.4;
+            let top = y - half + 0.4;
             let arm = size - 0.8;
             format!("M{left:.1} {top:.1}l{arm} {arm}m-{arm} 0l{arm}-{arm}")
         }

@@ -59,10 +59,12 @@ fn cause(runtime: &Runtime, sentence: &ExplanationSentence) -> Html {
         return html! { <p class="why-sentence">{ text }</p> };
     };
     let highlight = |nodes: &[ringside_lab::NodeId]| {
-        let (runtime, nodes) = (runtime.clone(), nodes.to_vec());
+        let runtime = runtime.clone();
+        let nodes = nodes.to_vec();
         move || runtime.send(SelectionMessage::Highlight(nodes.clone()))
     };
-    let (on, off) = (highlight(&sentence.nodes), highlight(&[]));
+    let on = highlight(&sentence.nodes);
+    let off = highlight(&[]);
     let on_click = runtime.send_callback(TimeMessage::ToEntry(number, at));
     html! {
         <button type="button" class="why-sentence" title={text!("Go to {time}", time = format::moment(at))}

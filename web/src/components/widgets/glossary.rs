@@ -320,7 +320,9 @@ impl Term {
 
     /// Describes the current settings that affect the term, or returns `None` if there are none.
     fn describe_settings(self, frame: &Frame) -> Option<String> {
-        let (n, r, w) = (frame.quorum.n(), frame.quorum.r(), frame.quorum.w());
+        let n = frame.quorum.n();
+        let r = frame.quorum.r();
+        let w = frame.quorum.w();
         let settings = &frame.settings;
         let describe_quorum = |least: u16| {
             text!("Now {least} of {n}. {promise}", promise = frame.guarantee.describe())

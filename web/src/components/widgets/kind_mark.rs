@@ -30,7 +30,8 @@ pub(crate) fn KindMark(props: &KindMarkProps) -> Html {
 /// Returns the SVG path of a shape around the middle of the mark.
 fn path(shape: DotShape) -> String {
     if let Some(radius) = shape.radius() {
-        let (radius, width) = (radius * HALF, radius * HALF * 2.0);
+        let radius = radius * HALF;
+        let width = radius * 2.0;
         return format!(
             "M8 {:.1}a{radius:.1} {radius:.1} 0 1 1 0 {width:.1}a{radius:.1} {radius:.1} 0 1 1 0-{width:.1}z",
             8.0 - radius

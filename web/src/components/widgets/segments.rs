@@ -12,8 +12,9 @@ pub(crate) fn Segments(props: &ChoiceProps) -> Html {
     // rendering does.
     let tries = use_state(|| 0_u32);
     let segment = |choice: &Choice| {
-        let (chosen, tries, on_choose) =
-            (choice.value.clone(), tries.clone(), props.on_choose.clone());
+        let chosen = choice.value.clone();
+        let tries = tries.clone();
+        let on_choose = props.on_choose.clone();
         let on_change = Callback::from(move |_: Event| {
             on_choose.emit(chosen.to_string());
             tries.set(tries.wrapping_add(1));

@@ -34,7 +34,8 @@ pub(crate) struct StepperProps {
 #[component]
 pub(crate) fn Stepper(props: &StepperProps) -> Html {
     let StepperProps { name, term, meaning, value, most, fixed, on_set } = props;
-    let (value, most) = (*value, *most);
+    let value = *value;
+    let most = *most;
     // With `value` as an attribute, any rendering would wipe out a number that is being typed.
     let field = use_node_ref();
     use_effect_with(value, {

@@ -224,7 +224,8 @@ mod tests {
 
     #[test]
     fn the_sentence_describes_the_measured_and_the_predicted_chance() {
-        let (forecast, measured) = (forecast(), [point(4.0, 0.7)]);
+        let forecast = forecast();
+        let measured = [point(4.0, 0.7)];
         let sentence = |predicted, measured, ms| Freshness { predicted, measured }.describe_at(ms);
         assert_eq!(
             sentence(Some(&forecast), &measured, 5.0),

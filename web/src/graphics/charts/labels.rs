@@ -35,7 +35,8 @@ impl TextWriter {
         context.set_font(&format!("{size}px {}", palette.face));
         context.set_text_baseline("middle");
         context.set_line_join("round");
-        let (colour, ground) = (palette.text_colour.clone(), palette.ground.clone());
+        let colour = palette.text_colour.clone();
+        let ground = palette.ground.clone();
         Some(Self { context, colour, ground, size, rim: 3.0 * density })
     }
 

@@ -62,7 +62,8 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         plot: stale_reads,
         sentence: |data| {
             let staleness = &data.measured.staleness;
-            let (stale, reads) = (staleness.stale, staleness.reads);
+            let stale = staleness.stale;
+            let reads = staleness.reads;
             let rate = format::share_of(stale, reads);
             if rate.ends_with('%') {
                 return text!("{stale} of {reads} reads so far were stale: {rate}.");
@@ -93,7 +94,8 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         plot: convergence,
         sentence: |data| {
             let convergence = &data.measured.convergence_ms;
-            let (writes, pending) = (convergence.writes, convergence.pending);
+            let writes = convergence.writes;
+            let pending = convergence.pending;
             let lost = convergence.lost;
             match convergence.oldest_pending.map(format::measured_duration_ms) {
                 Some(oldest) => text!(
@@ -133,7 +135,9 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         plot: hints,
         sentence: |data| {
             let queue = &data.measured.hint_queue;
-            let (held, bytes, most) = (queue.held, queue.bytes, queue.most);
+            let held = queue.held;
+            let bytes = queue.bytes;
+            let most = queue.most;
             match queue.oldest_ms.map(format::measured_duration_ms) {
                 Some(oldest) => {
                     text!(
@@ -360,7 +364,8 @@ mod tests {
     }
 
     fn plots(windows: &[Window]) -> Vec<Plot> {
-        let (slo_status, measured) = (SloStatus::default(), Measured::default());
+        let slo_status = SloStatus::default();
+        let measured = Measured::default();
         let data = ChartData { windows, slo_status: &slo_status, measured: &measured };
         CHARTS.iter().map(|chart| (chart.plot)(&data)).collect()
     }

@@ -138,7 +138,8 @@ impl PlotPainter<'_> {
     fn draw_limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
         let style = self.palette.soft.stroke_width(self.device_pixels(1.25));
-        let (dash, gap) = (self.signed_device_pixels(2.0), self.signed_device_pixels(4.0));
+        let dash = self.signed_device_pixels(2.0);
+        let gap = self.signed_device_pixels(4.0);
         for limit in &self.plot.thresholds {
             if limit.value <= self.plot.y_axis.to {
                 let height = self.chart_position(0.0, limit.value).1;
@@ -219,7 +220,8 @@ impl PlotPainter<'_> {
 
     /// Writes the labels of the points, skipping any label that would overlap an earlier label.
     fn write_point_labels(&self, chart: &PlottersChart<'_>) {
-        let (gap, height) = (5.0 * self.density, self.text_writer.height());
+        let gap = 5.0 * self.density;
+        let height = self.text_writer.height();
         let mut occupied: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
             let Some(label) = &point.label else { continue };
@@ -237,8 +239,10 @@ impl PlotPainter<'_> {
 
     /// Writes the tick labels and the names of the axes.
     fn write_axis_labels(&self, chart: &PlottersChart<'_>) {
-        let (plot, text_writer) = (self.plot, self.text_writer);
-        let (x_min, y_min) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().0);
+        let plot = self.plot;
+        let text_writer = self.text_writer;
+        let x_min = plot.x_axis.transformed_ends().0;
+        let y_min = plot.y_axis.transformed_ends().0;
         let gap = 5.0 * self.density;
         for tick in &plot.y_axis.ticks {
             let (x, y) = to_pixels(chart, (x_min, plot.y_axis.scale.transform(tick.value)));
@@ -267,8 +271,10 @@ impl PlotPainter<'_> {
     fn write_line_names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
-        let (x_min, y_max) = (plot.x_axis.transformed_ends().0, plot.y_axis.transformed_ends().1);
-        let (mut x, mut last_y) = (0.0, f64::NEG_INFINITY);
+        let x_min = plot.x_axis.transformed_ends().0;
+        let y_max = plot.y_axis.transformed_ends().1;
+        let mut x = 0.0;
+        let mut last_y = f64::NEG_INFINITY;
         for limit in &plot.thresholds {
             let is_in_range = limit.value <= plot.y_axis.to;
             let height = if is_in_range { self.chart_position(0.0, limit.value).1 } else { y_max };

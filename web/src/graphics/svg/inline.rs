@@ -65,7 +65,8 @@ fn inline(element: &Element, copy: &Element, parent: Option<&CssStyleDeclaration
         let _ = copy.set_attribute("style", &declared.join(";"));
         let _ = copy.remove_attribute("class");
     }
-    let (children, copied_children) = (element.children(), copy.children());
+    let children = element.children();
+    let copied_children = copy.children();
     for index in 0..children.length() {
         if let (Some(child), Some(copy)) = (children.item(index), copied_children.item(index)) {
             inline(&child, &copy, style.as_ref());

@@ -22,7 +22,8 @@ const DENSITY: f64 = 2.0;
 /// Exports an element and its descendants as SVG.
 pub(crate) fn svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
-    let (width, height) = (bounds.width().max(1.0), bounds.height().max(1.0));
+    let width = bounds.width().max(1.0);
+    let height = bounds.height().max(1.0);
     let background =
         computed_style(element).map_or_else(String::new, |style| property(&style, "--page"));
     let mut builder = SvgBuilder { bounds, markup: String::new() };
@@ -42,7 +43,8 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
     let encoded = js_sys::encode_uri_component(svg).as_string()?;
     image.set_src(&format!("data:image/svg+xml;charset=utf-8,{encoded}"));
     JsFuture::from(image.decode()).await.ok()?;
-    let (width, height) = (f64::from(image.width()), f64::from(image.height()));
+    let width = f64::from(image.width());
+    let height = f64::from(image.height());
     let canvas = gloo::utils::document().create_element("canvas").ok()?;
     let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
     canvas.set_width((width * DENSITY) as u32);
@@ -108,7 +110,8 @@ impl SvgBuilder {
 
     /// Converts an area on the screen to picture coordinates: left, top, width and height.
     fn relative_bounds(&self, rect: &DomRect) -> [f64; 4] {
-        let (x, y) = (rect.left() - self.bounds.left(), rect.top() - self.bounds.top());
+        let x = rect.left() - self.bounds.left();
+        let y = rect.top() - self.bounds.top();
         [x, y, rect.width(), rect.height()]
     }
 

@@ -195,12 +195,14 @@ fn split_radix(word: &str) -> Option<(u32, &str)> {
 
 /// Reduces a ratio to lowest terms. Returns `None` if the denominator is not positive.
 fn reduce_ratio(numerator: i64, denominator: i64) -> Option<Datum> {
-    let (mut divisor, mut remainder) = (numerator.unsigned_abs(), denominator.unsigned_abs());
+    let mut divisor = numerator.unsigned_abs();
+    let mut remainder = denominator.unsigned_abs();
     while remainder != 0 {
         (divisor, remainder) = (remainder, divisor % remainder);
     }
     let divisor = i64::try_from(divisor).ok().filter(|_| denominator > 0)?;
-    let (numerator, denominator) = (numerator / divisor, denominator / divisor);
+    let numerator = numerator / divisor;
+    let denominator = denominator / divisor;
     Some(if denominator == 1 {
         Datum::Int(numerator)
     } else {

@@ -120,7 +120,8 @@ impl Exchanges {
                 });
             }
             Event::KeysCompared { exchange, same, differing, .. } => {
-                let (same, different) = (*same, differing.len() as u32);
+                let same = *same;
+                let different = differing.len() as u32;
                 let bucket = Bucket { at, by: node, same, different };
                 self.update_record(*exchange, |record| record.buckets.push(bucket));
             }

@@ -130,7 +130,9 @@ impl ExchangeRecord {
         let ExchangeSent { message, size: payload } = *message;
         self.bytes += payload.bytes;
         if self.messages.len() < MAX_MESSAGES {
-            let (id, kind, fate) = (message.id, message.kind, Fate::UnderWay);
+            let id = message.id;
+            let kind = message.kind;
+            let fate = Fate::UnderWay;
             self.messages.push(SentMessage { id, kind, from, to, sent: at, fate, payload });
         }
     }
@@ -145,7 +147,8 @@ impl ExchangeRecord {
         let kept = hashes.len().min(MAX_PAIRS - self.pairs);
         self.pairs += kept;
         let different = hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
-        let (pairs, all) = (hashes[..kept].to_vec(), hashes.len() as u32);
+        let pairs = hashes[..kept].to_vec();
+        let all = hashes.len() as u32;
         self.comparisons.push(HashComparison { at, by, pairs, all, different });
     }
 

@@ -35,7 +35,8 @@ pub struct Buckets {
 impl AlertMetrics {
     /// Creates the metrics of a run at time zero, with the limits of the buckets in milliseconds.
     pub fn new(ages_ms: Vec<f64>, convergence_ms: Vec<f64>) -> Self {
-        let (ages, convergence) = (Buckets::new(ages_ms), Buckets::new(convergence_ms));
+        let ages = Buckets::new(ages_ms);
+        let convergence = Buckets::new(convergence_ms);
         Self { reads: 0, stale_reads: 0, writes: 0, lost_writes: 0, ages, convergence }
     }
 

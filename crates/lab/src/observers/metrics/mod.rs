@@ -122,7 +122,8 @@ impl MetricsObserver {
                         }));
                     }
                     Finding::Lost { request, .. } => {
-                        let (request, anomaly) = (Some(RequestId(*request)), Anomaly::Lost { at });
+                        let request = Some(RequestId(*request));
+                        let anomaly = Anomaly::Lost { at };
                         anomalies.push(FoundAnomaly { at, request, anomaly });
                     }
                     _ => {}
@@ -137,7 +138,8 @@ impl MetricsObserver {
     fn observe_updates(&mut self, entry: &Entry) {
         let lost = self.updates.observe(&entry.kind, self.rules.has_one_version());
         if let Some(LostUpdate { lost, by }) = lost {
-            let (request, anomaly) = (Some(lost), Anomaly::Overwritten { by });
+            let request = Some(lost);
+            let anomaly = Anomaly::Overwritten { by };
             self.anomalies.push(FoundAnomaly { at: entry.at, request, anomaly });
         }
     }

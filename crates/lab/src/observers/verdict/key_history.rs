@@ -109,7 +109,8 @@ impl Histories {
             left_out: self.key_states[slot as usize].left_out,
             violations: self.key_states[slot as usize].violations,
         };
-        let (mut numbers, mut entry) = (BTreeMap::new(), 0_u64);
+        let mut numbers = BTreeMap::new();
+        let mut entry = 0_u64;
         for record in &records {
             entry += u64::from(record.entry.wrapping_sub(entry as u32));
             history.take(record, entry, &mut numbers);

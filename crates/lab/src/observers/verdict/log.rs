@@ -54,13 +54,15 @@ mod tests {
     #[test]
     fn clones_share_packed_records_and_grow_apart() {
         let record = |slot: u32, ordinal: u64| {
-            let (at, request) = (Instant::from_us(ordinal), RequestId(ordinal));
+            let at = Instant::from_us(ordinal);
+            let request = RequestId(ordinal);
             HistoryRecord { at, request, key_index: slot, entry: 0, kind: RecordKind::Failed }
         };
         let written = 2 * PART as u64 + 300;
         let mut log = RecordLog::default();
         (0..written).for_each(|ordinal| log.push(record(ordinal as u32 % 3, ordinal)));
-        let (mut clone, mut copy) = (log.clone(), log.clone());
+        let mut clone = log.clone();
+        let mut copy = log.clone();
         copy.pack();
         copy.push(record(1, 77_777));
         clone.push(record(1, 88_888));

@@ -120,7 +120,8 @@ impl Observer for Histories {
             EntryKind::Invoked { request, operation, key, value, ttl }
                 if key.data_type().is_none() =>
             {
-                let (request, operation) = (*request, *operation);
+                let request = *request;
+                let operation = *operation;
                 let Some(key_index) = self.admit(key, ClientId::of(request)) else { return };
                 self.open_operations.insert(
                     request,
@@ -128,7 +129,8 @@ impl Observer for Histories {
                 );
                 let has_ttl =
                     operation == Operation::Put && (ttl.is_some() || self.rules.has_default_ttl);
-                let (value, latest_wins) = (value.clone(), self.rules.latest_wins);
+                let value = value.clone();
+                let latest_wins = self.rules.latest_wins;
                 self.push_record(
                     entry.at,
                     request,

@@ -29,7 +29,8 @@ impl PackedRecords {
         let mut sorted: Vec<&HistoryRecord> = records.iter().collect();
         // The sort is stable: the records of one key stay in order.
         sort_by_key(&mut sorted, |record| record.key_index);
-        let (mut ends, mut bytes) = (Vec::new(), Vec::new());
+        let mut ends = Vec::new();
+        let mut bytes = Vec::new();
         let mut codec = DeltaCodec::default();
         for key_records in sorted.chunk_by(|previous, next| previous.key_index == next.key_index) {
             codec.clear();
@@ -213,7 +214,8 @@ impl DeltaCodec {
 
     fn encode<'record>(&self, record: &'record HistoryRecord) -> PackedRecord<'record> {
         let delta_us = record.at.as_us().wrapping_sub(self.at.as_us());
-        let (client, ordinal) = (ClientId::of(record.request).0, ClientId::ordinal(record.request));
+        let client = ClientId::of(record.request).0;
+        let ordinal = ClientId::ordinal(record.request);
         let mut requests = self.requests.iter().rev().zip(0..);
         let request_match = match &record.kind {
             RecordKind::Requested { .. } => None,
@@ -467,7 +469,8 @@ mod tests {
                     7 => RecordKind::Failed,
                     _ => RecordKind::Unknown,
                 };
-                let (request, entry) = (ClientId(client).request(ordinal), at.as_us() as u32);
+                let request = ClientId(client).request(ordinal);
+                let entry = at.as_us() as u32;
                 HistoryRecord { at, request, key_index, entry, kind }
             };
             records.into_iter().map(record).collect()

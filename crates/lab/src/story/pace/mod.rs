@@ -190,7 +190,8 @@ impl Lab {
     ) -> Option<Stretch> {
         let now = self.now();
         let mut speeds = Vec::new();
-        let (mut max_speed, mut until) = (f64::INFINITY, None);
+        let mut max_speed = f64::INFINITY;
+        let mut until = None;
         for message in messages {
             let flight_us = message.arrives.since(message.sent).as_us().max(1) as f64;
             speeds.push(flight_us / real_ms(&message));

@@ -54,9 +54,13 @@ pub struct Preview {
 impl Preview {
     /// Begins the search in a copy of the run at the present moment.
     pub(super) fn new(lab: Lab, pause: Duration, shown: Shown) -> Self {
-        let (now, stop) = (lab.now(), lab.entries_written().saturating_add(MAX_PREVIEW_ENTRIES));
-        let (ordinary, background, found) = (None, None, None);
-        let (rest, begun) = (now + pause, SortedMap::new());
+        let now = lab.now();
+        let stop = lab.entries_written().saturating_add(MAX_PREVIEW_ENTRIES);
+        let ordinary = None;
+        let background = None;
+        let found = None;
+        let rest = now + pause;
+        let begun = SortedMap::new();
         Self { lab, now, rest, stop, shown, begun, ordinary, background, found }
     }
 

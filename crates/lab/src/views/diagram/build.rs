@@ -299,7 +299,8 @@ impl Builder {
                 if let Some(place) = self.places.get(*id) {
                     let message = &mut self.messages[place as usize];
                     release(message, at);
-                    let (from, to) = (message.from, message.to);
+                    let from = message.from;
+                    let to = message.to;
                     if self.is_clogged(from, to) {
                         hold(&mut self.messages[place as usize], at);
                     }

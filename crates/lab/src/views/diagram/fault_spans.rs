@@ -257,7 +257,8 @@ fn sides(cuts: &SortedSet<Link>, nodes: u16) -> (Vec<NodeId>, String) {
     let largest = largest.map_or(0, |(place, _)| place);
     let rest = sides.remove(largest);
     let names: Vec<String> = sides.iter().map(|side| some_names(side)).collect();
-    let (names, rest) = (names.join(text!(" and ")), some_names(&rest));
+    let names = names.join(text!(" and "));
+    let rest = some_names(&rest);
     let words = text!("{names} cut off from {rest}");
     (sides.concat(), words)
 }

@@ -101,7 +101,8 @@ impl Message {
     pub fn path(&self, now: Instant, points: &mut Vec<PathPoint>) {
         points.clear();
         let Some(sent) = self.sent else {
-            let (at, fraction) = (self.end().unwrap_or(now), self.last_fraction(1.0));
+            let at = self.end().unwrap_or(now);
+            let fraction = self.last_fraction(1.0);
             points.push(PathPoint { at, fraction });
             return;
         };

@@ -28,7 +28,8 @@ impl Explanation {
             let missing = known
                 .find(|seen| seen.is_own_write == own && !includes_write(answer, seen.version));
             if let Some(SeenVersion { entry, version, .. }) = missing {
-                let (name, at) = (version_name(version), moment(entry.at));
+                let name = version_name(version);
+                let at = moment(entry.at);
                 let text = if own {
                     text!(
                         "{who} had written {name} by {at}, before this read began. The answer contains neither that version nor a newer one."

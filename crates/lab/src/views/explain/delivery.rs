@@ -282,7 +282,8 @@ fn why_lost<'lab>(
     why: Loss,
     entry: &Entry,
 ) -> Cause<'lab> {
-    let (from, to) = (message.from, message.to);
+    let from = message.from;
+    let to = message.to;
     let before = entry.number;
     match why {
         Loss::Cut => {
@@ -333,7 +334,8 @@ fn why_lost<'lab>(
                     entry,
                     EntryKind::Intervention(Intervention::LossyLink { share: Some(share), .. }),
                 )) => {
-                    let (share, since) = (share * 100.0, moment(entry.at));
+                    let share = share * 100.0;
+                    let since = moment(entry.at);
                     let text = text!(
                         "because its link has been losing {share:.1}% of messages since {since}"
                     );

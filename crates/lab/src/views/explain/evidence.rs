@@ -95,8 +95,10 @@ impl<'lab> OperationEvidence<'lab> {
     /// Lists the versions of the key that the operation's client had already read or written, oldest first.
     pub(super) fn versions_seen_by_client(&self) -> Vec<SeenVersion<'lab>> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return Vec::new() };
-        let (before, client) = (self.invoked().number, ClientId::of(self.request));
-        let (mut requests_on_key, mut seen) = (SortedSet::new(), Vec::new());
+        let before = self.invoked().number;
+        let client = ClientId::of(self.request);
+        let mut requests_on_key = SortedSet::new();
+        let mut seen = Vec::new();
         for &entry in self.journal.iter().take_while(|entry| entry.number < before) {
             match &entry.kind {
                 EntryKind::Invoked { request, key: other, .. }

@@ -208,7 +208,8 @@ impl Explanation {
         sort_by_key(&mut writes, |(_, (entry, _))| entry.number);
         for (version, (entry, node)) in &writes {
             let who = client_name(ClientId::of(evidence.request_of(entry)));
-            let (name, at) = (version_name(version), moment(entry.at));
+            let name = version_name(version);
+            let at = moment(entry.at);
             let text = text!("{name} was written by {who}, through {node} at {at}.");
             self.add(text, &[*entry], &[*node]);
         }
@@ -240,7 +241,8 @@ impl Explanation {
         self.add(text, &[entry], &voters);
         for replica in &frame.replicas {
             if !voters.contains(&replica.node) {
-                let (node, request) = (replica.node, frame.request);
+                let node = replica.node;
+                let request = frame.request;
                 let (text, entries) = if delivery::stored_entry(evidence, node, request).is_some() {
                     why_not_counted(evidence, frame, replica)
                 } else {

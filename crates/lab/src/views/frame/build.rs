@@ -124,8 +124,8 @@ impl Lab {
             let is_believed_up = view.node.is_some_and(|node| node.believes_up(member.node));
             !member.status.is_gone() && !is_believed_up
         });
-        let (placement, regions) =
-            (self.run.cluster.placement(), self.run.cluster.channels().regions);
+        let placement = self.run.cluster.placement();
+        let regions = self.run.cluster.channels().regions;
         let region = || regions.map_or(0, |regions| regions.of(view.id));
         NodeFrame {
             id: view.id,

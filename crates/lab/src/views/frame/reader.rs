@@ -36,7 +36,8 @@ impl Lab {
         }
         let seen = self.run.cluster.informed_context(&key, client);
         let is_read: Vec<bool> = present.iter().map(|version| seen.contains(version.dot)).collect();
-        let (mut read, mut unread) = (Vec::new(), Vec::new());
+        let mut read = Vec::new();
+        let mut unread = Vec::new();
         for (version, is_read) in version_frames(&present).into_iter().zip(is_read) {
             if is_read { read.push(version) } else { unread.push(version) }
         }

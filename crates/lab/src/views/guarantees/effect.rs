@@ -10,7 +10,9 @@ impl ReadGuarantee {
     /// `a read set always meets the last write; reads wait for 2 of 3, writes wait for 2 of 3`. This guarantee must
     /// have been computed for `quorum`.
     pub fn effect(&self, quorum: Quorum) -> String {
-        let (n, r, w) = (quorum.n(), quorum.r(), quorum.w());
+        let n = quorum.n();
+        let r = quorum.r();
+        let w = quorum.w();
         let staleness = match (self.strength(), quorum.overlap()) {
             (Strength::Broken, _) if self.has_levels => {
                 text!("a read can miss the last write now, although the consistency levels overlap")
@@ -46,7 +48,9 @@ mod tests {
 
     fn effect((n, r, w): (u16, u16, u16), exceptions: Vec<Exception>) -> String {
         let quorum = Quorum::new(n, r, w).expect("possible sizes");
-        let (shared, is_moving, has_levels) = (quorum.overlap(), false, false);
+        let shared = quorum.overlap();
+        let is_moving = false;
+        let has_levels = false;
         ReadGuarantee { shared, exceptions, is_moving, has_levels, is_sloppy: false }.effect(quorum)
     }
 

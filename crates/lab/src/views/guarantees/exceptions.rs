@@ -74,7 +74,8 @@ impl Lab {
 
     /// Counts the keys for which so many replicas lack an acknowledged write that a read can miss the write.
     fn under_replicated_keys(&self, quorum: Quorum, reads: &[Needed]) -> u64 {
-        let (ring, n) = (self.run.cluster.ring(), self.run.cluster.quorum().n());
+        let ring = self.run.cluster.ring();
+        let n = self.run.cluster.quorum().n();
         // Replicas that N newly includes have no copy yet.
         let newcomers = quorum.n().min(ring.nodes().len() as u16).saturating_sub(n);
         let suffice = |replicas: &[NodeId]| {

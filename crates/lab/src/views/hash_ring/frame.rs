@@ -101,7 +101,8 @@ impl Lab {
     ///
     /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
     pub fn hash_ring_data(&self, max_keys: usize) -> HashRingData {
-        let (mut key_count, mut disagreeing) = (0, 0);
+        let mut key_count = 0;
+        let mut disagreeing = 0;
         let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
         for status in self.checker.metrics.key_statuses() {
@@ -153,7 +154,8 @@ impl Lab {
 }
 
 fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
-    let (key, agreement) = (status.key(), status.agreement());
+    let key = status.key();
+    let agreement = status.agreement();
     let lacking = match agreement {
         Agreement::Full => Vec::new(),
         Agreement::Behind | Agreement::Apart => status.lacking().collect(),
@@ -169,7 +171,8 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
 
 fn fetch_frame(node: &Node, fetch: Fetch) -> FetchFrame {
     let Fetch { range, source, reached } = fetch;
-    let (start, width) = (range.start as f64 / FULL_TURN, range.width() as f64);
+    let start = range.start as f64 / FULL_TURN;
+    let width = range.width() as f64;
     let done = reached.map_or(0.0, |position| position.wrapping_sub(range.start) as f64 / width);
     FetchFrame { to: node.id(), from: source, start, end: start + width / FULL_TURN, done }
 }

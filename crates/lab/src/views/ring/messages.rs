@@ -30,7 +30,8 @@ impl Lab {
     ) -> Vec<ShownMessage> {
         let repair = key.and_then(|key| self.repair_task(key));
         let key = key.map(|key| self.key(key));
-        let (mut near, mut far) = (Vec::new(), Vec::new());
+        let mut near = Vec::new();
+        let mut far = Vec::new();
         for (flight, contents, about) in self.run.cluster.in_flight_with_contents(key.as_ref()) {
             let is_near = [operation, repair].contains(&Some(flight.request))
                 || flight.held.is_some()

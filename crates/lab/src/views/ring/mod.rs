@@ -110,7 +110,8 @@ impl Lab {
     /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
     fn key_holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
         let name = self.key(&key.key);
-        let (mut replicas, mut fallbacks) = (Vec::new(), Vec::new());
+        let mut replicas = Vec::new();
+        let mut fallbacks = Vec::new();
         for view in self.run.cluster.nodes() {
             let new_holder = |versions, fallback_for| HolderFrame {
                 node: view.id,

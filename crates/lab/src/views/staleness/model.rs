@@ -112,7 +112,8 @@ impl Lab {
     /// Lists preference lists that extend over all nodes, each with a weight. There is one list for each key of the
     /// workload if it has few keys, and otherwise one for each arc of the ring.
     fn weighted_preference_lists(&self) -> Vec<(f64, PreferenceList)> {
-        let (ring, workload) = (self.run.cluster.ring(), &self.run.workload);
+        let ring = self.run.cluster.ring();
+        let workload = &self.run.workload;
         let nodes = ring.nodes().len() as u16;
         if workload.on && workload.keys <= MAX_RANKED_KEYS {
             let preference_list =

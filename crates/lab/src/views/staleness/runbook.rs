@@ -83,7 +83,8 @@ fn network(frame: &Frame) -> String {
 }
 
 fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
-    let (pairs, anti_entropy) = (measured.debt.pairs, frame.settings.anti_entropy);
+    let pairs = measured.debt.pairs;
+    let anti_entropy = frame.settings.anti_entropy;
     if !anti_entropy.on {
         return count!(
             pairs,
@@ -138,7 +139,8 @@ fn write_load(frame: &Frame, measured: &Measured) -> String {
     } else {
         0.0
     };
-    let (n, w) = (frame.quorum.n(), frame.quorum.w());
+    let n = frame.quorum.n();
+    let w = frame.quorum.w();
     let offered =
         text!("{rate} writes a second to {n} replicas each, W = {w}", rate = rounded(rate, 1));
     let failed = measured.quorums.failed_writes;
@@ -165,7 +167,8 @@ fn hint_queues(frame: &Frame, measured: &Measured) -> String {
 }
 
 fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
-    let (found, fixed) = (measured.repairs.merkle_found, measured.repairs.merkle_fixed);
+    let found = measured.repairs.merkle_found;
+    let fixed = measured.repairs.merkle_fixed;
     let summary = count!(
         found,
         "# key found to differ, {fixed} fixed",
@@ -179,7 +182,8 @@ fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
 }
 
 fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
-    let (exchanges, hints) = (frame.settings.anti_entropy, &frame.settings.hints);
+    let exchanges = frame.settings.anti_entropy;
+    let hints = &frame.settings.hints;
     let exchanges = if exchanges.on {
         text!("anti-entropy is limited to {rate} keys a second", rate = exchanges.keys_per_second)
     } else {
@@ -262,7 +266,8 @@ mod tests {
 
     #[test]
     fn a_healthy_cluster_shows_no_fault() {
-        let (lab, measured) = (lab(), Measured::default());
+        let lab = lab();
+        let measured = Measured::default();
         assert_eq!(line(&lab, RunbookEntry::NodesDown, &measured), "no node is down");
         assert_eq!(line(&lab, RunbookEntry::Partitions, &measured), "no link is cut");
         assert_eq!(line(&lab, RunbookEntry::Clocks, &measured), "all clocks agree");
@@ -275,7 +280,8 @@ mod tests {
 
     #[test]
     fn nodes_and_links_at_fault_are_named() {
-        let (mut lab, measured) = (lab(), Measured::default());
+        let mut lab = lab();
+        let measured = Measured::default();
         let nodes = |numbers: &[u16]| numbers.iter().copied().map(NodeId).collect::<Vec<_>>();
         lab.command(Command::Partition(nodes(&[0]))).expect("a cut");
         assert!(

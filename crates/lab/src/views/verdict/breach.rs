@@ -38,7 +38,8 @@ impl From<Breach> for Mark {
 /// A violation is reported for the shortest prefix of the history that shows it, together with the answer that ends
 /// that prefix. So the verdict stays the same while the history grows.
 pub(super) fn check(history: &KeyHistory) -> (RegisterVerdict, Option<Breach>) {
-    let (mut sound, mut broken) = (0, history.events.len());
+    let mut sound = 0;
+    let mut broken = history.events.len();
     let mut verdict = register::check(history, broken);
     if verdict.linearizable != Some(false) {
         return (verdict, None);

@@ -196,7 +196,8 @@ impl WitnessExplainer<'_, '_> {
             OperationSource::Client(_) => key_operation.returned,
             OperationSource::Expiry(_) => None,
         };
-        let (request, invoked) = (key_operation.request, key_operation.invoked);
+        let request = key_operation.request;
+        let invoked = key_operation.invoked;
         WitnessOperation { request, description: self.name(id), invoked, returned }
     }
 
@@ -232,8 +233,10 @@ impl WitnessExplainer<'_, '_> {
                 text!("{one} ended before {other} began", one = name(read), other = name(write))
             }
             Contradiction::TwoOrders { first, then, second, again } => {
-                let (one, other) = (self.value(*again), self.value(*then));
-                let (second, again) = (name(second), name(again));
+                let one = self.value(*again);
+                let other = self.value(*then);
+                let second = name(second);
+                let again = name(again);
                 match first {
                     None => text!(
                         "the key was empty at first, so {one} came before {other}; {second} ended \

@@ -227,7 +227,8 @@ fn translate<'log>(
                 }
             }
             HistoryEvent::Over(number) => {
-                let (key_operation, id) = (&history.operations[number], OperationId(number as u32));
+                let key_operation = &history.operations[number];
+                let id = OperationId(number as u32);
                 match key_operation.answer {
                     OperationResult::Found(versions) => {
                         let returned =

@@ -70,7 +70,8 @@ impl VersionCatalog {
     fn record_event(&mut self, event: &TimedEvent) {
         match &event.kind {
             VersionEvent::DotAssigned { node, dot, request, value } => {
-                let (client, at) = (ClientId::of(*request), event.at);
+                let client = ClientId::of(*request);
+                let at = event.at;
                 let writer = VersionWriter { request: *request, client, node: *node, at };
                 self.requests.insert(*request, *dot);
                 let facts = self.facts_mut(*dot);

@@ -152,7 +152,8 @@ mod tests {
     }
 
     fn play(steps: &[Step]) -> (Model, Vec<Node>) {
-        let (mut model, mut nodes) = (Model::default(), Vec::<Node>::new());
+        let mut model = Model::default();
+        let mut nodes = Vec::<Node>::new();
         let mut seen: [Context; CLIENTS] = Default::default();
         let mut named = [0; 3];
         for step in steps {

@@ -29,7 +29,8 @@ pub(super) struct Decoded {
 impl Batch<'_> {
     /// Decodes the histograms.
     pub(super) fn decode(&self) -> Decoded {
-        let (mut decoder, mut sums) = (Decoder::new(), Vec::new());
+        let mut decoder = Decoder::new();
+        let mut sums = Vec::new();
         let mut add = |(line, histogram): &(u32, &str)| {
             decoder.add(histogram, &mut sums).map_err(|error| (*line, error))
         };

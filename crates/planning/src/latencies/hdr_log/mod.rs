@@ -88,7 +88,8 @@ impl<'text> Interval<'text> {
             number.ok().filter(|number: &f64| number.is_finite())
         };
         let time_s = parse_number(if tag.is_some() { next_field()? } else { first })?;
-        let (length_s, _max) = (parse_number(next_field()?)?, parse_number(next_field()?)?);
+        let length_s = parse_number(next_field()?)?;
+        let _max = parse_number(next_field()?)?;
         let histogram = rest.trim().trim_matches('"');
         Some(Self { tag: tag.unwrap_or(UNTAGGED), time_s, length_s, histogram })
     }

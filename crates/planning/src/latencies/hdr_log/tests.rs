@@ -29,7 +29,8 @@ fn interval(number: u64, slowness: u64) -> Histogram<u64> {
 
 /// Writes a log of 20 intervals of a second, for each of some tags with its slowness.
 fn log(builder: &mut IntervalLogWriterBuilder, from_s: u64, tags: &[(&str, u64)]) -> String {
-    let (mut bytes, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
+    let mut bytes = Vec::new();
+    let mut serializer = V2DeflateSerializer::new();
     let mut writer = builder.begin_log_with(&mut bytes, &mut serializer).expect("it is written");
     for number in 0..20 {
         for (tag, slowness) in tags {
@@ -209,7 +210,8 @@ fn logs_of_odd_forms_are_refused_with_the_line() {
 fn a_given_unit_is_before_the_usual_one_and_impossible_times_ask_for_it() {
     let microseconds = Options { unit: Some(Unit::Microseconds), ..Options::default() };
     assert!(series(&stress(), &microseconds).0.contains("microseconds (as given)"));
-    let (mut bytes, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
+    let mut bytes = Vec::new();
+    let mut serializer = V2DeflateSerializer::new();
     let mut builder = IntervalLogWriterBuilder::new();
     let mut writer = builder
         .add_comment(STRESS_COMMENT)

@@ -70,7 +70,8 @@ impl Histogram {
             return Err(text!("the bucket le=\"+Inf\" is missing").to_owned());
         }
         let mut buckets = self.native.clone();
-        let (mut from_ms, mut previous_count) = (0.0, 0.0);
+        let mut from_ms = 0.0;
+        let mut previous_count = 0.0;
         for (index, &(bound, cumulative_count)) in classic.iter().enumerate() {
             if index > 0 && classic[index - 1].0.total_cmp(&bound).is_eq() {
                 return Err(text!("the bucket le=\"{bound}\" appears twice"));
@@ -283,7 +284,8 @@ fn combined_distribution(
     unit_ms: f64,
     has_counts: bool,
 ) -> Result<Option<Distribution>, LatencyFileError> {
-    let (mut buckets, mut summaries) = (Vec::new(), Vec::new());
+    let mut buckets = Vec::new();
+    let mut summaries = Vec::new();
     for candidate in group {
         let name = promql_name(candidate.metric, candidate.labels);
         let unscaled_buckets = candidate

@@ -62,7 +62,8 @@ impl Sheet {
             content_lines.clone().take(HEADER_SEARCH_ROWS).map(|(_, line)| line).collect();
         let separator =
             separator_line.map_or_else(|| separator::find(&head), |(_, line)| line.as_bytes()[4]);
-        let (mut table, mut line_numbers) = (String::new(), Vec::new());
+        let mut table = String::new();
+        let mut line_numbers = Vec::new();
         for (number, line) in content_lines {
             match separator {
                 b' ' => table += &separator::cells(line).join("\t"),

@@ -52,10 +52,10 @@ pub(super) fn models(
         legs,
         measured: Some(operations.clone()),
     };
-    let (answer_ms, writes_ms) =
-        (equal_part(&operations.reads.samples()), operations.writes.samples());
-    let (answer, write_leg) =
-        (Delay::Table(answer_ms.clone()), Delay::Table(equal_part(&writes_ms)));
+    let answer_ms = equal_part(&operations.reads.samples());
+    let writes_ms = operations.writes.samples();
+    let answer = Delay::Table(answer_ms.clone());
+    let write_leg = Delay::Table(equal_part(&writes_ms));
     let halves = Legs { r: answer.clone(), s: answer.clone(), ..Legs::all(write_leg) };
     models.push(model(text!("W takes as long as A, and R as long as S"), halves));
     // Nothing remains for W if writes are faster than an answer, and a small sample may have no solution.

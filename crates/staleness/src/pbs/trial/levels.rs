@@ -86,7 +86,8 @@ fn wait_for_answers(
     asked: u64,
     time_ms: impl Fn(usize) -> f64,
 ) -> (u64, f64) {
-    let (mut taken, mut at_ms) = (0, 0.0);
+    let mut taken = 0;
+    let mut at_ms = 0.0;
     while !needed.is_met(taken, replicas) {
         let mut next = None;
         for replica in members(asked & !taken) {

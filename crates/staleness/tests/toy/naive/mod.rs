@@ -73,7 +73,8 @@ impl Naive {
 
     /// Applies a call, and returns its findings.
     pub(crate) fn call(&mut self, at: u64, call: &Call) -> Vec<Finding> {
-        let (mut found, mut pairs) = (Vec::new(), [0; 3]);
+        let mut found = Vec::new();
+        let mut pairs = [0; 3];
         self.converge(at, true, &mut found);
         self.diverge(at, None, &mut pairs);
         let live = self.is_live(call);
@@ -187,7 +188,8 @@ impl Naive {
         found: &mut Vec<Finding>,
     ) -> Vec<u8> {
         let before = self.stored.insert((node, key), versions.clone()).unwrap_or_default();
-        let (had, has) = (before.0.len(), versions.0.len());
+        let had = before.0.len();
+        let has = versions.0.len();
         if has >= 2 && has > had {
             found.push(Finding::Merged { branches: has as u16 });
         }
@@ -247,7 +249,10 @@ impl Naive {
             earlier.followed = true;
             earlier.gone = earlier.gone.min(vanishes);
         }
-        let (versions, pending, dropped, gone_for_good) = (versions.clone(), true, false, false);
+        let versions = versions.clone();
+        let pending = true;
+        let dropped = false;
+        let gone_for_good = false;
         self.writes.push(Acknowledged {
             request,
             key,

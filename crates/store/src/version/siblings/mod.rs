@@ -381,7 +381,8 @@ impl Siblings {
         if self.covers(other, Order::Plain) {
             return false;
         }
-        let (mut clock, theirs) = (self.clock(), other.clock());
+        let mut clock = self.clock();
+        let theirs = other.clock();
         if theirs.dominates(&clock) {
             *self = other.clone();
             return true;

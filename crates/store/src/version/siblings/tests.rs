@@ -78,7 +78,8 @@ impl Real {
 }
 
 fn run(steps: &[Step]) -> (Model, Real) {
-    let (mut model, mut real) = (Model::default(), Real::default());
+    let mut model = Model::default();
+    let mut real = Real::default();
     for step in steps {
         match *step {
             Step::Put { client, replica, delete, blind } => {
@@ -205,7 +206,8 @@ proptest! {
                     contexts[client].merge(&real[replica].context());
                 }
                 Step::Exchange { from, to } => {
-                    let (moved, set) = (model[from].clone(), real[from].clone());
+                    let moved = model[from].clone();
+                    let set = real[from].clone();
                     model[to].merge(&moved);
                     let covered = real[to].covers(&set, Order::Plain);
                     prop_assert_eq!(real[to].merge(&set, Order::Plain), !covered);
@@ -235,7 +237,8 @@ proptest! {
         for (index, &(rank, written, delete, node, expired)) in writes.iter().enumerate() {
             let actor = Actor { node: NodeId(node), generation: 0 };
             let dot = Dot { actor, counter: (rank * 5 + written) * 2 + u64::from(delete) + 1 };
-            let (written, past) = (Instant::from_us(written), Context::new());
+            let written = Instant::from_us(written);
+            let past = Context::new();
             let value = (!expired && !delete).then(|| Value::new("v"));
             let expires = (!delete).then_some(written);
             let version = Version { dot, past, rank, written, expires, value, state: None };

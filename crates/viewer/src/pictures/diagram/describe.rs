@@ -147,7 +147,8 @@ pub fn clocks(diagram: &Diagram, place: usize, causality: &[Causality]) -> Optio
     let (nodes, clients): (Vec<_>, Vec<_>) =
         vector.iter().partition(|(host, _)| matches!(host, Endpoint::Node(_)));
     let counts: Vec<String> = nodes.into_iter().chain(clients).map(words).collect();
-    let (lamport, counts) = (event.lamport, counts.join(", "));
+    let lamport = event.lamport;
+    let counts = counts.join(", ");
     Some(if diagram.whole {
         text!("Lamport: {lamport}. Vector clock: {counts}.")
     } else {

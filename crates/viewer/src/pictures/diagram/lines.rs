@@ -208,10 +208,8 @@ impl Gathered {
         let message = &subject.diagram.messages[line.place];
         let style = MessageStyle::of(message.kind);
         let family = style.family as u8;
-        let (marks, heads) = (
-            detail.0 || line.emphasis == Emphasis::Strong,
-            detail.1 || line.emphasis > Emphasis::Plain,
-        );
+        let marks = detail.0 || line.emphasis == Emphasis::Strong;
+        let heads = detail.1 || line.emphasis > Emphasis::Plain;
         // While a message waits, its line is level.
         let level = |two: &[[f64; 2]]| two.len() == 2 && (two[0][1] - two[1][1]).abs() < 1e-9;
         let (width, side_by_side) =

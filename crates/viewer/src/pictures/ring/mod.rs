@@ -169,7 +169,8 @@ impl Arrangement {
             }
             _ => None,
         };
-        let (start, end) = (disc(from, to)?, disc(to, from)?);
+        let start = disc(from, to)?;
+        let end = disc(to, from)?;
         let path_through = |bend: Point| {
             let edge = |(centre, radius): (Point, f64)| {
                 centre.towards(bend, (radius / centre.distance(bend)).min(1.0))

@@ -25,7 +25,8 @@ pub(super) fn ClockFaults(props: &FaultScope) -> Html {
     let set = |skew_us: i64, drift_ppm: i32| {
         move |node| Command::Clock(Clock { node, skew: Skew(skew_us), drift_ppm })
     };
-    let (any, delay) = (props.chosen_where(|_| true), props.delay);
+    let any = props.chosen_where(|_| true);
+    let delay = props.delay;
     html! {
         <>
             <DetentSlider label={text!("Ahead by")} scale={&SKEW} value={skew_ms} on_set={on_skew} />

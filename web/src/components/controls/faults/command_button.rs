@@ -38,7 +38,8 @@ pub(super) fn CommandButton(props: &CommandButtonProps) -> Html {
         Some(delay) => text!("In {delay}: {effect}", delay = format::configured_duration(delay)),
         None => effect.to_string(),
     };
-    let (commands, delay) = (props.commands.clone(), props.delay);
+    let commands = props.commands.clone();
+    let delay = props.delay;
     let on_click = Callback::from(move |_: MouseEvent| {
         for command in &commands {
             runtime.send(Message::Plan(command.clone(), delay));

@@ -43,9 +43,11 @@ pub(super) fn LinkFaults(props: &FaultScope) -> Html {
         })
     };
     let link = (way.from, way.to);
-    let (is_link, delay) = (way.from != way.to, props.delay);
+    let is_link = way.from != way.to;
+    let delay = props.delay;
     let frame = &props.snapshot.frame;
-    let (cut, clogged) = (frame.cuts.contains(&link), frame.clogs.contains(&link));
+    let cut = frame.cuts.contains(&link);
+    let clogged = frame.clogs.contains(&link);
     let only = |holds: bool, command: Command| {
         if is_link && props.can(holds) { vec![command] } else { Vec::new() }
     };
@@ -84,7 +86,9 @@ fn impairment(
     scope: &FaultScope,
     DirectedLink { from, to }: DirectedLink,
 ) -> Html {
-    let (frame, link, delay) = (&scope.snapshot.frame, (from, to), scope.delay);
+    let frame = &scope.snapshot.frame;
+    let link = (from, to);
+    let delay = scope.delay;
     let LinkImpairment { slower, loss } = impairment_of(frame, link);
     let default_loss = default_loss(frame, link);
     let impaired = slower > Duration::ZERO || loss.is_some();

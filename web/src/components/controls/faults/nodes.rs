@@ -19,7 +19,8 @@ pub(super) fn NodeFaults(props: &FaultScope) -> Html {
         let by_ms = by_ms.clone();
         Callback::from(move |ms| by_ms.set(ms))
     };
-    let (by, delay) = (duration(*by_ms), props.delay);
+    let by = duration(*by_ms);
+    let delay = props.delay;
     let running = props.chosen_where(|node| node.up && !node.paused);
     let paused = props.chosen_where(|node| node.up && node.paused);
     let any = props.chosen_where(|_| true);

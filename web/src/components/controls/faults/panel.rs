@@ -89,7 +89,9 @@ fn unselected(partition: Option<&Command>) -> String {
 
 /// Renders the buttons of the common faults.
 fn common_faults(scope: &FaultScope) -> Html {
-    let (frame, all, delay) = (&scope.snapshot.frame, scope.chosen.as_slice(), scope.delay);
+    let frame = &scope.snapshot.frame;
+    let all = scope.chosen.as_slice();
+    let delay = scope.delay;
     let up = scope.chosen_where(|node| node.up);
     let down = scope.chosen_where(|node| !node.up);
     let partition: Vec<Command> = scope.snapshot.partition.iter().cloned().collect();

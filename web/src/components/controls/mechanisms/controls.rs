@@ -28,7 +28,8 @@ pub(super) fn segments<T: Copy + PartialEq + 'static>(
     value: T,
     on_choose: &Callback<T>,
 ) -> Html {
-    let (described_by, (name, sentence)) = (id(label), chosen(choices, value));
+    let described_by = id(label);
+    let (name, sentence) = chosen(choices, value);
     html! {
         <div class="setting">
             <span class="setting-name" aria-hidden="true">{ label.text() }</span>
@@ -46,7 +47,8 @@ pub(super) fn list<T: Copy + PartialEq + 'static>(
     value: T,
     on_choose: &Callback<T>,
 ) -> Html {
-    let (described_by, (name, sentence)) = (id(label), chosen(choices, value));
+    let described_by = id(label);
+    let (name, sentence) = chosen(choices, value);
     html! {
         <div class="setting">
             <Select label={label.text()} choices={named(choices)} value={name}

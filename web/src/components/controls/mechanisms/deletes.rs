@@ -24,7 +24,8 @@ pub(super) const SPEC: Spec = Spec {
 fn summary(in_force: &InForce) -> String {
     let deletes = &in_force.settings.deletes;
     let written = |limit| LIFETIME.written(to_slider(limit));
-    let (grace, lifetime) = (written(deletes.grace), written(deletes.default_ttl));
+    let grace = written(deletes.grace);
+    let lifetime = written(deletes.default_ttl);
     text!("tombstones {grace}, values {lifetime}")
 }
 

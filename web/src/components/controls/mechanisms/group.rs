@@ -26,7 +26,8 @@ pub(super) struct MechanismSectionProps {
 #[component]
 pub(super) fn MechanismSection(props: &MechanismSectionProps) -> Html {
     let MechanismSectionProps { group, handle, counters, open } = props;
-    let (group, open) = (*group, *open);
+    let group = *group;
+    let open = *open;
     let spec = spec_of(group);
     let on_toggle = {
         let runtime = handle.runtime.clone();

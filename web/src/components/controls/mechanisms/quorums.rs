@@ -68,7 +68,8 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let (reads, mailbox) = (&frame.mechanisms.asking, &frame.mechanisms.mailbox);
+    let reads = &frame.mechanisms.asking;
+    let mailbox = &frame.mechanisms.mailbox;
     CounterLine::default()
         .counted(reads.digests, |number| count!(number, "# digest", "# digests"))
         .and(reads.digest_mismatches, text!("did not match"))

@@ -45,11 +45,13 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
-            let (whose, votes) = (voter_name(node, *from), describe_vote_count(*have, *needed));
+            let whose = voter_name(node, *from);
+            let votes = describe_vote_count(*have, *needed);
             (Tone::Step, text!("{node} counts {whose}{votes}"))
         }
         Event::Answered { from, have, needed, siblings, .. } => {
-            let (whose, what) = (voter_name(node, *from), read_result(siblings));
+            let whose = voter_name(node, *from);
+            let what = read_result(siblings);
             let votes = describe_vote_count(*have, *needed);
             (Tone::Step, text!("{node} counts {whose} ({what}){votes}"))
         }

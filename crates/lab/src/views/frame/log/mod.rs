@@ -195,7 +195,8 @@ fn describe_outcome(client: ClientId, outcome: &Outcome) -> (Tone, String) {
     let who = capitalised(&client_name(client));
     match outcome {
         Outcome::Answered(Response::Stored { version }) => {
-            let (dot, clock) = (version.dot, Siblings::of(Arc::clone(version)).clock());
+            let dot = version.dot;
+            let clock = Siblings::of(Arc::clone(version)).clock();
             (Tone::Success, text!("{who}: ok, stored as {dot} with the clock {clock}"))
         }
         Outcome::Answered(Response::Found { siblings, .. }) => {

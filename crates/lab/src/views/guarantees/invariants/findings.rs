@@ -45,7 +45,8 @@ impl Lab {
         let Some(first) = names.next() else {
             return self.false_value().map_or(Finding::Holds, Finding::Broken);
         };
-        let (mut keys, mut key) = (1, first);
+        let mut keys = 1;
+        let mut key = first;
         for name in names {
             keys += 1;
             key = if Some(name) == selected { name } else { key };
@@ -109,7 +110,9 @@ fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Violation> {
 
 fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Violation {
     let Breach { request, at, entry } = breach;
-    let (request, key, why) = (Some(request), Some(verdict.key.clone()), why.to_owned());
+    let request = Some(request);
+    let key = Some(verdict.key.clone());
+    let why = why.to_owned();
     Violation { at, entry, request, key, why }
 }
 

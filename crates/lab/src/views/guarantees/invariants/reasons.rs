@@ -63,7 +63,8 @@ impl Lab {
 
     /// Returns the reason why an acknowledged write can be lost.
     fn why_writes_can_be_lost(&self, guarantee: &ReadGuarantee) -> Option<String> {
-        let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
+        let settings = self.run.cluster.settings();
+        let quorum = self.run.cluster.quorum();
         if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
             let reason = text!(
                 "Last write wins drops one of two concurrent writes, although both were \
@@ -99,7 +100,8 @@ impl Lab {
         {
             return Some(Exception::Tombstones(grace).describe());
         }
-        let (disks, min_replicas) = (self.lost_disks(), u64::from(self.min_w()));
+        let disks = self.lost_disks();
+        let min_replicas = u64::from(self.min_w());
         (disks >= min_replicas).then(|| {
             let lost = count!(disks, "# disk was lost", "# disks were lost");
             let sure = count!(
@@ -149,7 +151,8 @@ impl Lab {
                     return Some(centres.reads().to_owned());
                 }
                 let quorum = self.run.cluster.quorum();
-                let (n, sum) = (quorum.n(), quorum.r() + quorum.w());
+                let n = quorum.n();
+                let sum = quorum.r() + quorum.w();
                 Some(text!(
                     "R + W is {sum}, which is not above N = {n}, so a read can miss the last write."
                 ))
@@ -159,7 +162,8 @@ impl Lab {
 
     /// Returns the reason why a read can return a write that a later read misses.
     fn why_reads_can_go_back(&self) -> Option<String> {
-        let (settings, quorum) = (self.run.cluster.settings(), self.run.cluster.quorum());
+        let settings = self.run.cluster.settings();
+        let quorum = self.run.cluster.quorum();
         if self.run.min_request_r < quorum.r() {
             return Some(Exception::PerRequestQuorums.describe());
         }
