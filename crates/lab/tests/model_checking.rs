@@ -148,7 +148,7 @@ fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
     );
     assert_eq!(answer.is_possible(), None);
     assert_eq!(
-        ModelSetup::with_defaults(6, 3, 4).unwrap_err(),
+        ModelSetup::with_defaults(6, 3, 4).unwrap_err().to_string(),
         "Model checking supports up to 5 replicas."
     );
     let centres = Lab::open(BuiltIn::find("local-quorum").unwrap().scenario().unwrap()).unwrap();

@@ -222,5 +222,8 @@ fn the_regions_of_the_nodes_are_part_of_the_model() {
 #[test]
 fn an_impossible_prediction_returns_the_reason() {
     let lab = open(&[("cluster.nodes", "70"), ("cluster.n", "65")]);
-    assert_eq!(lab.model_parameters(), Err("n is 65, but must be from 1 to 64".to_owned()));
+    assert_eq!(
+        lab.model_parameters().unwrap_err().to_string(),
+        "n is 65, but must be from 1 to 64"
+    );
 }

@@ -67,7 +67,22 @@ impl Relation {
 pub struct ClockError {
     /// Whether the error is in the second clock rather than the first.
     is_second: bool,
-    reason: String,
+    reason: ClockFault,
+}
+
+/// The mistake in the text of one clock.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+enum ClockFault {
+    #[error("{}", text!("it is empty; write an empty clock as {empty}", empty = "{}"))]
+    Empty,
+    #[error("{}", text!("\u{201c}{entry}\u{201d} is not a valid entry: write a name and a counter, as in A:2"))]
+    InvalidEntry { entry: String },
+    #[error("{}", text!("\u{201c}{entry}\u{201d} has no name before its counter"))]
+    MissingName { entry: String },
+    #[error("{}", text!("more than {most} names", most = MAX_NAMES))]
+    TooManyNames,
+    #[error("{}", text!("{name} appears twice"))]
+    RepeatedName { name: String },
 }
 
 impl Clocks {
@@ -332,40 +347,35 @@ fn pairs_with_colons(text: &str) -> String {
 }
 
 /// Parses one clock, and appends any new node names to `names`.
-fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, String> {
+fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockFault> {
     let is_padding =
         |letter: char| letter.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(letter);
     let with_colons = pairs_with_colons(text);
     let inner = with_colons.trim_matches(is_padding);
     let mut clock = VersionVector::new();
     if inner.is_empty() {
-        return if text.trim().is_empty() {
-            Err(text!("it is empty; write an empty clock as {empty}", empty = "{}"))
-        } else {
-            Ok(clock)
-        };
+        return if text.trim().is_empty() { Err(ClockFault::Empty) } else { Ok(clock) };
     }
     for (index, entry) in inner.split([',', ';']).map(str::trim).enumerate() {
         let (name, counter) = match entry.split_once([':', '=']) {
             Some((name, counter)) => (name.trim().trim_matches('"').to_owned(), counter.trim()),
             None => (NodeId(index as u16).to_string(), entry),
         };
-        let counter: u64 = counter.parse().map_err(|_| {
-            text!("\u{201c}{entry}\u{201d} is not a valid entry: write a name and a counter, as in A:2")
-        })?;
+        let counter: u64 =
+            counter.parse().map_err(|_| ClockFault::InvalidEntry { entry: entry.to_owned() })?;
         if name.is_empty() {
-            return Err(text!("\u{201c}{entry}\u{201d} has no name before its counter"));
+            return Err(ClockFault::MissingName { entry: entry.to_owned() });
         }
         let node = names.iter().position(|known_name| *known_name == name).unwrap_or_else(|| {
             names.push(name.clone());
             names.len() - 1
         });
         if node >= MAX_NAMES {
-            return Err(text!("more than {most} names", most = MAX_NAMES));
+            return Err(ClockFault::TooManyNames);
         }
         let actor = actor_of(NodeId(node as u16));
         if clock.get(actor) > 0 {
-            return Err(text!("{name} appears twice"));
+            return Err(ClockFault::RepeatedName { name });
         }
         clock.raise(actor, counter);
     }

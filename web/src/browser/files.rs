@@ -2,13 +2,13 @@
 
 use js_sys::Uint8Array;
 use ringside_lab::Scenario;
-use ringside_language::text;
+use ringside_viewer::features::files::ReadFileError;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, HtmlAnchorElement, Url};
 
 /// The largest file that is read, in bytes: a log of latencies with a million intervals.
-const LARGEST: f64 = 256_000_000.0;
+const MAX_FILE_BYTES: f64 = 256_000_000.0;
 
 /// Saves a text as a file; returns whether the browser accepted it.
 pub(crate) fn save_text(name: &str, kind: &str, text: &str) -> bool {
@@ -55,12 +55,12 @@ pub(crate) fn name(scenario: &Scenario, what: &str) -> String {
 /// # Errors
 ///
 /// Returns the reason why the file can't be read.
-pub(crate) async fn read(file: &File) -> Result<Vec<u8>, String> {
-    if file.size() > LARGEST {
-        return Err(text!("it is too large").to_owned());
+pub(crate) async fn read(file: &File) -> Result<Vec<u8>, ReadFileError> {
+    if file.size() > MAX_FILE_BYTES {
+        return Err(ReadFileError::TooLarge);
     }
     let bytes = JsFuture::from(file.array_buffer()).await;
-    let bytes = bytes.map_err(|_| text!("the browser can\u{2019}t read it").to_owned())?;
+    let bytes = bytes.map_err(|_| ReadFileError::Browser)?;
     Ok(Uint8Array::new(&bytes).to_vec())
 }
 

@@ -7,7 +7,9 @@ use ringside_model_checker::{Faults, Limits};
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{ModelSetup, OutcomeSearch, Question, Replay, Scope, Script, SearchProgress};
+use super::{
+    ModelCheckError, ModelSetup, OutcomeSearch, Question, Replay, Scope, Script, SearchProgress,
+};
 use crate::lab::Lab;
 use crate::run::{LinkError, url_fragment};
 use crate::scenario::Scenario;
@@ -90,18 +92,14 @@ impl Inquiry {
         question: Question,
         faults: Faults,
         limits: Limits,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, ModelCheckError> {
         let (setup, script, checked_requests) =
             match Script::of_scenario(lab.scenario(), question, faults.crashes > 0) {
                 Some(script) => {
                     let checked_requests = script.operations.len();
                     (ModelSetup::of_scenario_nodes(lab)?, script, checked_requests)
                 }
-                None if lab.scenario().has_data_types() => {
-                    return Err(
-                        text!("Model checking does not support counters and sets.").to_owned()
-                    );
-                }
+                None if lab.scenario().has_data_types() => return Err(ModelCheckError::DataTypes),
                 None => (ModelSetup::of_run(lab)?, question.script(), 0),
             };
         let mut inquiry = Self::of_script(&setup.with_faults(faults)?, script, question, limits);
@@ -136,7 +134,7 @@ impl Inquiry {
                 let moves = replay.moves.len() as u32;
                 Some(match self.build_shortest_run(*replay, request) {
                     Ok(run) => ModelCheckResult::Possible { states, moves, run: Box::new(run) },
-                    Err(reason) => ModelCheckResult::Unsupported(reason),
+                    Err(error) => ModelCheckResult::Unsupported(error.to_string()),
                 })
             }
             Ok(SearchProgress::Exhausted) => {
@@ -145,7 +143,7 @@ impl Inquiry {
             Ok(SearchProgress::Stopped(moves)) => {
                 Some(ModelCheckResult::Undecided { states, moves })
             }
-            Err(reason) => Some(ModelCheckResult::Unsupported(reason)),
+            Err(error) => Some(ModelCheckResult::Unsupported(error.to_string())),
         }
     }
 
@@ -163,7 +161,7 @@ impl Inquiry {
         &self,
         mut replay: Replay,
         request: Option<RequestId>,
-    ) -> Result<ShortestRun, String> {
+    ) -> Result<ShortestRun, ModelCheckError> {
         let at = replay.lab.now();
         replay.release_all();
         let [n, r, w] = self.search.setup().sizes();
@@ -177,7 +175,7 @@ impl Inquiry {
             duration: (at + Duration::from_secs(1)).since(Instant::ZERO),
             ..replay.lab.to_scenario()
         };
-        let mut lab = Lab::open(scenario).map_err(|error| error.to_string())?;
+        let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
         let Replay { start_description: start, moves, has_faults, .. } = replay;
         let is_shortest = self.search.is_shortest(moves.len() as u32);

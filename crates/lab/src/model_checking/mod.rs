@@ -7,16 +7,17 @@
 //! within a [`Scope`].
 //!
 //! ```
-//! use ringside_lab::model_checking::{Answer, Inquiry, Limits, Question, Setting};
+//! use ringside_lab::model_checking::{Inquiry, Limits, ModelCheckResult, ModelSetup, Question};
 //!
 //! let ask = |r, w| {
-//!     let setting = Setting::with_defaults(3, r, w).unwrap();
-//!     Inquiry::new(&setting, Question::StaleRead, Limits::default()).finish()
+//!     let setup = ModelSetup::with_defaults(3, r, w).unwrap();
+//!     Inquiry::new(&setup, Question::StaleRead, Limits::default()).finish()
 //! };
-//! assert!(matches!(ask(1, 1), Answer::Possible { moves: 2, .. }));
-//! assert!(matches!(ask(2, 2), Answer::Never { .. }));
+//! assert!(matches!(ask(1, 1), ModelCheckResult::Possible { moves: 2, .. }));
+//! assert!(matches!(ask(2, 2), ModelCheckResult::Never { .. }));
 //! ```
 
+mod error;
 mod inquiry;
 mod question;
 mod replay;
@@ -27,6 +28,7 @@ mod setup;
 mod start;
 mod text;
 
+pub use error::ModelCheckError;
 pub use inquiry::{Inquiry, ModelCheckResult, ShortestRun};
 pub use question::Question;
 pub use replay::Replay;

@@ -1,6 +1,5 @@
 //! Replays an interleaving as an ordinary run, in which commands hold each message until its turn.
 
-use ringside_language::text;
 use ringside_model_checker::{Answer, MessageRef, Run, RunStep};
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, InFlight, MessageId, MessageKind, Outcome,
@@ -10,7 +9,7 @@ use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use super::setup::MAX_CLIENT_WAIT;
 use super::start::StartState;
-use super::{Script, text};
+use super::{ModelCheckError, Script, text};
 use crate::lab::Lab;
 use crate::scenario::Command;
 
@@ -39,13 +38,13 @@ impl Replay {
     ///
     /// # Errors
     ///
-    /// Returns an error message if the cluster's answers differ from the answers that the explorer found.
+    /// Fails if the cluster's answers differ from the answers that the explorer found.
     pub(super) fn new(
         start: &StartState,
         lab: &Lab,
         script: &Script,
         run: &Run,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, ModelCheckError> {
         let mut replay = Self {
             lab: lab.clone(),
             start_description: start.description.clone(),
@@ -62,10 +61,7 @@ impl Replay {
             .iter()
             .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
         if applied.is_none() || !expected.eq(actual) {
-            return Err(text!(
-                "The result depends on how much time passes, which model checking does not cover."
-            )
-            .to_owned());
+            return Err(ModelCheckError::DependsOnTime);
         }
         Ok(replay)
     }

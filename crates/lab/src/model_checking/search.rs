@@ -6,7 +6,7 @@ use ringside_store::{Key, Value};
 
 use super::setup::MAX_CLIENT_WAIT;
 use super::start::StartState;
-use super::{ModelSetup, Replay, Script};
+use super::{ModelCheckError, ModelSetup, Replay, Script};
 use crate::lab::Lab;
 
 /// The maximum number of states that the search from one starting state explores before the shared limits are checked.
@@ -100,7 +100,7 @@ impl OutcomeSearch {
     /// # Errors
     ///
     /// Returns the reason if the cluster can't be set up, or if a replay does not reproduce the outcome that was found.
-    pub fn advance(&mut self, max_states: u32) -> Result<SearchProgress, String> {
+    pub fn advance(&mut self, max_states: u32) -> Result<SearchProgress, ModelCheckError> {
         let Some(pending_starts) = &mut self.pending_starts else {
             let starts = StartState::all(&self.setup, &self.script)?;
             self.pending_starts = Some(starts.into_iter().rev().collect());

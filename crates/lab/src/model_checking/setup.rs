@@ -1,22 +1,21 @@
 //! The setup for model checking: a small cluster, the store's settings, and the allowed faults.
 
-use ringside_language::text;
 use ringside_model_checker::Faults;
 use ringside_sim::CoordinatorChoice;
 use ringside_store::settings::Order;
 use ringside_store::{Duration, NodeId, Quorum, Settings};
 use serde::{Deserialize, Serialize};
 
-use super::Script;
+use super::{ModelCheckError, Script};
 use crate::lab::Lab;
 use crate::scenario::check::checked_quorum;
 use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
 use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
-const MAX_REPLICAS: u16 = 5;
+pub(super) const MAX_REPLICAS: u16 = 5;
 /// The maximum number of nodes in a scenario whose scheduled requests are checked.
-const MAX_NODES: u16 = 12;
+pub(super) const MAX_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
 pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// The time by which the client has certainly given up too.
@@ -38,8 +37,8 @@ impl ModelSetup {
     /// # Errors
     ///
     /// Returns the reason if N, R and W are invalid or too large.
-    pub fn with_defaults(n: u16, r: u16, w: u16) -> Result<Self, String> {
-        let quorum = checked_quorum(n, r, w).map_err(|error| error.to_string())?;
+    pub fn with_defaults(n: u16, r: u16, w: u16) -> Result<Self, ModelCheckError> {
+        let quorum = checked_quorum(n, r, w)?;
         Self::new(quorum, &Settings::default(), &vec![0; n.into()])
     }
 
@@ -48,7 +47,7 @@ impl ModelSetup {
     /// # Errors
     ///
     /// Returns the reason if model checking does not support these settings.
-    pub fn of_run(lab: &Lab) -> Result<Self, String> {
+    pub fn of_run(lab: &Lab) -> Result<Self, ModelCheckError> {
         let frame = lab.frame(&Focus::default());
         Self::of_frame(&frame, frame.quorum)
     }
@@ -58,9 +57,9 @@ impl ModelSetup {
     /// # Errors
     ///
     /// Fails in the same cases as [`ModelSetup::of_run`].
-    pub fn of_frame(frame: &Frame, quorum: Quorum) -> Result<Self, String> {
+    pub fn of_frame(frame: &Frame, quorum: Quorum) -> Result<Self, ModelCheckError> {
         if frame.placement.is_some() {
-            return Err(text!("Model checking does not support data centres.").to_owned());
+            return Err(ModelCheckError::DataCentres);
         }
         // Round the skews to whole milliseconds. Otherwise a drifting clock would give a different setup in every
         // frame.
@@ -72,21 +71,15 @@ impl ModelSetup {
 
     /// Returns the setup at the start of a run, with the scenario's own nodes, so that operations can name their
     /// coordinators.
-    pub(super) fn of_scenario_nodes(lab: &Lab) -> Result<Self, String> {
+    pub(super) fn of_scenario_nodes(lab: &Lab) -> Result<Self, ModelCheckError> {
         let setup = Self::of_run(lab)?;
         let scenario_cluster = &lab.scenario().cluster;
         if scenario_cluster.nodes > MAX_NODES {
-            return Err(text!(
-                "Model checking supports up to {MOST_NODES} nodes.",
-                MOST_NODES = MAX_NODES
-            ));
+            return Err(ModelCheckError::TooManyNodes);
         }
         let overrides_quorum = |event: &Event| matches!(&event.command, Command::Request(request) if request.quorum.is_some());
         if !lab.scenario().keys.is_empty() || lab.scenario().events.iter().any(overrides_quorum) {
-            return Err(text!(
-                "Model checking does not support placed keys, or R or W for one request."
-            )
-            .to_owned());
+            return Err(ModelCheckError::Overrides);
         }
         let driftless_clocks =
             scenario_cluster.clocks.iter().map(|clock| Clock { drift_ppm: 0, ..*clock });
@@ -103,13 +96,10 @@ impl ModelSetup {
     }
 
     /// Builds a setup. `skews` has the clock skew of every node, in microseconds.
-    fn new(quorum: Quorum, store: &Settings, skews: &[i64]) -> Result<Self, String> {
+    fn new(quorum: Quorum, store: &Settings, skews: &[i64]) -> Result<Self, ModelCheckError> {
         let n = quorum.n();
         if n > MAX_REPLICAS {
-            return Err(text!(
-                "Model checking supports up to {MOST_REPLICAS} replicas.",
-                MOST_REPLICAS = MAX_REPLICAS
-            ));
+            return Err(ModelCheckError::TooManyReplicas);
         }
         let slowest = skews.iter().copied().min().unwrap_or(0);
         let fastest = skews.iter().copied().max().unwrap_or(0);
@@ -150,13 +140,9 @@ impl ModelSetup {
     /// # Errors
     ///
     /// Fails if timeouts are combined with a sloppy quorum.
-    pub fn with_faults(self, faults: Faults) -> Result<Self, String> {
+    pub fn with_faults(self, faults: Faults) -> Result<Self, ModelCheckError> {
         if self.is_sloppy() && faults.timeouts > 0 {
-            let reason = text!(
-                "Model checking does not support timeouts with a sloppy quorum, because suspicions \
-                 would change during them."
-            );
-            return Err(reason.to_owned());
+            return Err(ModelCheckError::TimeoutsWithSloppyQuorum);
         }
         Ok(Self { faults, ..self })
     }

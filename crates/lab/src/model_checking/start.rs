@@ -12,7 +12,7 @@ use ringside_store::settings::{AntiEntropy, Ask, Deletes, Gossip, Order, Truncat
 use ringside_store::{Duration, Key, NodeId, Operation, Settings};
 
 use super::setup::{MAX_CLIENT_WAIT, REQUEST_TIMEOUT};
-use super::{ModelSetup, Script};
+use super::{ModelCheckError, ModelSetup, Script};
 use crate::format::joined;
 use crate::lab::Lab;
 use crate::scenario::{
@@ -63,7 +63,7 @@ enum Role {
 
 impl StartState {
     /// Lists the starting states for a script, the baseline first.
-    pub(super) fn all(setup: &ModelSetup, script: &Script) -> Result<Vec<Self>, String> {
+    pub(super) fn all(setup: &ModelSetup, script: &Script) -> Result<Vec<Self>, ModelCheckError> {
         let baseline = Self::baseline(setup, script)?;
         let mut starts = vec![baseline.clone()];
         if setup.has_skew() && setup.uses_scenario_nodes {
@@ -97,7 +97,7 @@ impl StartState {
         Ok(starts)
     }
 
-    fn baseline(setup: &ModelSetup, script: &Script) -> Result<Self, String> {
+    fn baseline(setup: &ModelSetup, script: &Script) -> Result<Self, ModelCheckError> {
         let mut cluster = Cluster { nodes: setup.node_count(script), ..setup.cluster.clone() };
         if !setup.has_skew() {
             cluster.clocks.clear();
@@ -115,7 +115,7 @@ impl StartState {
             partition_side: Vec::new(),
             description: Vec::new(),
         };
-        let lab = Lab::open(start.scenario()).map_err(|error| error.to_string())?;
+        let lab = Lab::open(start.scenario())?;
         let position = Key::new(&script.key).position();
         start.ring = lab.cluster().ring().preference_list(position, start.cluster.nodes).to_vec();
         Ok(start)
@@ -243,11 +243,9 @@ impl StartState {
     }
 
     /// Opens a run in this state, with the script's initial value on all replicas.
-    pub(super) fn open(&self, script: &Script) -> Result<Lab, String> {
-        let mut lab = Lab::open(self.scenario()).map_err(|error| error.to_string())?;
+    pub(super) fn open(&self, script: &Script) -> Result<Lab, ModelCheckError> {
+        let mut lab = Lab::open(self.scenario())?;
         let wait = |lab: &mut Lab, us: u64| lab.advance_to(lab.now() + Duration::from_us(us));
-        let execute =
-            |lab: &mut Lab, command| lab.command(command).map_err(|error| error.to_string());
         // A slow clock shows zero until its lag has passed.
         wait(&mut lab, self.max_clock_lag().min(MAX_CLOCK_WAIT_US).unsigned_abs());
         if let Some(initial_value) = script.initial_value {
@@ -256,19 +254,19 @@ impl StartState {
                 (ClientId::OTHER, Operation::Get, None),
             ];
             for (client, operation, value) in operations {
-                execute(&mut lab, script.command(client, operation, value, self.initial_writer()))?;
+                lab.command(script.command(client, operation, value, self.initial_writer()))?;
                 wait(&mut lab, 8 * self.message_delay().as_us());
             }
         }
         if !self.partition_side.is_empty() {
-            execute(&mut lab, Command::Partition(self.partition_side.clone()))?;
+            lab.command(Command::Partition(self.partition_side.clone()))?;
             for _ in 0..1_000 {
                 if is_partition_detected(&lab, &self.partition_side) {
                     break;
                 }
                 wait(&mut lab, self.store.gossip.period.as_us());
             }
-            execute(&mut lab, Command::Heal)?;
+            lab.command(Command::Heal)?;
         }
         Ok(lab)
     }

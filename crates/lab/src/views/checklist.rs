@@ -5,6 +5,7 @@ pub use crate::observers::checklist::Task;
 use ringside_language::text;
 use ringside_store::settings::{Order, ReadRepair};
 use ringside_store::{NodeId, Operation};
+use thiserror::Error;
 
 use crate::format::Person;
 use crate::scenario::Command;
@@ -19,6 +20,32 @@ pub struct TaskAction {
     pub commands: Vec<Command>,
 }
 
+/// The reason why a task cannot be completed with the run's settings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+pub enum TaskError {
+    /// No key is selected.
+    #[error("{}", text!("Type a key first."))]
+    NoKey,
+    /// Fewer than two replicas of the key are running.
+    #[error("{}", text!("This needs two running replicas: raise N, or restart a node."))]
+    TooFewRunningReplicas,
+    /// A write cannot be made to fail, because fallbacks vote.
+    #[error("{}", text!("With a sloppy quorum, fallback nodes vote instead. Switch to a strict quorum first."))]
+    SloppyQuorum,
+    /// N is 1.
+    #[error("{}", text!("This needs two replicas: raise N."))]
+    SingleReplica,
+    /// Last write wins keeps no siblings.
+    #[error("{}", text!("Last write wins would drop one of the two writes. Choose dotted version vectors first."))]
+    LastWriteWins,
+    /// Registers have no siblings.
+    #[error("{}", text!("Keys are registers here, so they have only one value. Switch registers off first."))]
+    Registers,
+    /// Both read repair and anti-entropy are off.
+    #[error("{}", text!("Read repair is off here. Switch it on first."))]
+    NoRepair,
+}
+
 /// The values that the actions can write. Values that a replica already holds are skipped.
 const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet", "pink", "teal"];
 
@@ -28,10 +55,10 @@ const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet",
 ///
 /// # Errors
 ///
-/// Returns a sentence that explains why the task can't be completed with the run's settings.
-pub fn actions(task: Task, frame: &Frame) -> Result<Vec<TaskAction>, &'static str> {
+/// Fails if the task can't be completed with the run's settings.
+pub fn actions(task: Task, frame: &Frame) -> Result<Vec<TaskAction>, TaskError> {
     let Some(key) = frame.key.as_ref().filter(|key| !key.replicas.is_empty()) else {
-        return Err(text!("Type a key first."));
+        return Err(TaskError::NoKey);
     };
     let planner = ActionPlanner { frame, key };
     match task {
@@ -56,9 +83,9 @@ impl ActionPlanner<'_> {
         actions
     }
 
-    fn stale_read(&self) -> Result<Vec<TaskAction>, &'static str> {
+    fn stale_read(&self) -> Result<Vec<TaskAction>, TaskError> {
         let Some([first, second]) = self.two_replicas() else {
-            return Err(text!("This needs two running replicas: raise N, or restart a node."));
+            return Err(TaskError::TooFewRunningReplicas);
         };
         let quorum = self.frame.quorum;
         let set_quorum = (quorum.r() > 1 || quorum.w() > 1).then(|| {
@@ -71,15 +98,13 @@ impl ActionPlanner<'_> {
         Ok(actions)
     }
 
-    fn failed_put(&self) -> Result<Vec<TaskAction>, &'static str> {
+    fn failed_put(&self) -> Result<Vec<TaskAction>, TaskError> {
         if self.frame.settings.quorum.sloppy {
-            return Err(text!(
-                "With a sloppy quorum, fallback nodes vote instead. Switch to a strict quorum first."
-            ));
+            return Err(TaskError::SloppyQuorum);
         }
         let quorum = self.frame.quorum;
         if quorum.n() == 1 {
-            return Err(text!("This needs two replicas: raise N."));
+            return Err(TaskError::SingleReplica);
         }
         let set_quorum = (quorum.w() < quorum.n()).then(|| {
             let n = quorum.n();
@@ -97,16 +122,12 @@ impl ActionPlanner<'_> {
         Ok(actions)
     }
 
-    fn siblings(&self) -> Result<Vec<TaskAction>, &'static str> {
+    fn siblings(&self) -> Result<Vec<TaskAction>, TaskError> {
         if self.frame.settings.versions.order == Order::LastWriteWins {
-            return Err(text!(
-                "Last write wins would drop one of the two writes. Choose dotted version vectors first."
-            ));
+            return Err(TaskError::LastWriteWins);
         }
         if self.frame.settings.quorum.register {
-            return Err(text!(
-                "Keys are registers here, so they have only one value. Switch registers off first."
-            ));
+            return Err(TaskError::Registers);
         }
         let mut actions: Vec<TaskAction> = self.heal_if_cut().into_iter().collect();
         let one = self.unused_value(0);
@@ -123,13 +144,13 @@ impl ActionPlanner<'_> {
         Ok(actions)
     }
 
-    fn repair(&self) -> Result<Vec<TaskAction>, &'static str> {
+    fn repair(&self) -> Result<Vec<TaskAction>, TaskError> {
         let settings = &self.frame.settings;
         if settings.read_repair == ReadRepair::Off && !settings.anti_entropy.on {
-            return Err(text!("Read repair is off here. Switch it on first."));
+            return Err(TaskError::NoRepair);
         }
         let Some([first, second]) = self.two_replicas() else {
-            return Err(text!("This needs two running replicas: raise N, or restart a node."));
+            return Err(TaskError::TooFewRunningReplicas);
         };
         let cut = (!self.is_cut(first, second)).then(|| cut_off(second));
         let mut actions: Vec<TaskAction> = cut.into_iter().collect();

@@ -8,6 +8,7 @@ use ringside_language::text;
 use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
 use ringside_teaching::example::looks_like_example;
+use thiserror::Error;
 
 use super::advisor::AdvisorMessage;
 use super::example::ExampleMessage;
@@ -25,7 +26,18 @@ pub enum FileMessage {
     /// Opens what a file with this name holds. If it holds nothing that the app knows, the run stays.
     Open(String, Rc<Vec<u8>>),
     /// Reports that the browser could not read the file with this name, for this reason.
-    Unreadable(String, String),
+    Unreadable(String, ReadFileError),
+}
+
+/// The reason why the browser could not read a file.
+#[derive(Clone, Copy, Debug, Error)]
+pub enum ReadFileError {
+    /// The file is larger than the app accepts.
+    #[error("{}", text!("it is too large"))]
+    TooLarge,
+    /// The browser reported an error.
+    #[error("{}", text!("the browser can\u{2019}t read it"))]
+    Browser,
 }
 
 /// The feature that finds out what a file holds.
@@ -36,8 +48,8 @@ impl Feature for Files {
     fn handle(&mut self, session: &mut Session, message: Message) {
         match message {
             Message::File(FileMessage::Open(name, bytes)) => open(session, name, bytes),
-            Message::File(FileMessage::Unreadable(name, reason)) => {
-                session.refuse_file(&name, &reason);
+            Message::File(FileMessage::Unreadable(name, error)) => {
+                session.refuse_file(&name, &error.to_string());
             }
             _ => unreachable!("the viewer routes each message to its feature"),
         }

@@ -7,8 +7,9 @@ use ringside_lab::ring::{Caption, Narration, RingFrame};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{Answered, Companion, Difference, TwinSetting, Twins as Pair, Unpaired};
-use ringside_lab::{Duration, Instant, NodeId, Quorum};
+use ringside_lab::{Duration, Instant, NodeId, Quorum, ScenarioError};
 use ringside_language::{count, text};
+use thiserror::Error;
 
 use crate::session::grouped_nodes;
 use crate::state::offer::Offer;
@@ -152,9 +153,21 @@ struct Comparison {
     /// The run to compare with: the user's choice, or a default.
     versus: CompareWith,
     /// The other run, or the reason why it cannot be created.
-    other_run: Result<Companion, String>,
+    other_run: Result<Companion, TwinError>,
     /// Whether the other run has caught up with the shown run.
     is_in_step: bool,
+}
+
+/// The reason why there is no run to compare with.
+#[derive(Debug, Error)]
+enum TwinError {
+    /// The twin's setting is invalid for this scenario.
+    #[error(transparent)]
+    Setting(ScenarioError),
+    #[error("{}", text!("Run {number} is no longer kept"))]
+    BranchGone { number: u32 },
+    #[error("{}", text!("the run is no longer kept"))]
+    AdvisedRunGone,
 }
 
 /// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
@@ -175,15 +188,14 @@ impl Twins {
         let companion_of = |other: &Timeline| Companion::beside(other.clone(), timeline);
         let other = match versus {
             CompareWith::Setting(setting) => {
-                Companion::twin(timeline, setting).map_err(|error| error.to_string())
+                Companion::twin(timeline, setting).map_err(TwinError::Setting)
             }
-            CompareWith::Run(number) => branches
-                .kept(number)
-                .map(companion_of)
-                .ok_or_else(|| text!("Run {number} is no longer kept")),
+            CompareWith::Run(number) => {
+                branches.kept(number).map(companion_of).ok_or(TwinError::BranchGone { number })
+            }
             CompareWith::Advised(_) => {
                 let other = self.advised_run.as_deref().map(companion_of);
-                other.ok_or_else(|| text!("the run is no longer kept").to_owned())
+                other.ok_or(TwinError::AdvisedRunGone)
             }
         };
         Comparison { user_choice: session.twin, versus, other_run: other, is_in_step: false }
@@ -203,7 +215,7 @@ impl Twins {
         };
         let companion = match &comparison.other_run {
             Ok(companion) => companion,
-            Err(problem) => return TwinsFrame { problem: Some(problem.clone()), ..frame },
+            Err(error) => return TwinsFrame { problem: Some(error.to_string()), ..frame },
         };
         let side = |timeline: &Timeline, answered| {
             let lab = timeline.lab();

@@ -10,7 +10,7 @@ use ringside_planning::latencies::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Worker, decode, encode};
+use super::{WordedError, Worker, decode, encode};
 
 /// The number of trials of each prediction. A predicted share is then accurate to 0.3 percentage points.
 const TRIALS: u32 = 100_000;
@@ -66,9 +66,9 @@ pub struct AdviceJob {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum AdvisorAnswer {
     /// The content of a file, or the reason why it was refused.
-    Read(Result<FileContent, String>),
+    Read(Result<FileContent, LatencyFileError>),
     /// The advice from the trials so far, or the reason why the request is invalid.
-    Advised(Result<Advice, String>),
+    Advised(Result<Advice, WordedError>),
 }
 
 /// The latencies in a file.
@@ -115,7 +115,7 @@ impl FileContent {
 }
 
 impl FileJob {
-    fn read(&self) -> Result<FileContent, String> {
+    fn read(&self) -> Result<FileContent, LatencyFileError> {
         let format = Format::find(&self.format);
         let unit = Unit::find(&self.unit);
         let tag = Some(self.tag.clone()).filter(|tag| !tag.is_empty());
@@ -133,7 +133,7 @@ impl FileJob {
             Err(error) if error.setting.is_some() || options != Options::default() => {
                 Ok(FileContent::with_question(error))
             }
-            Err(error) => Err(error.reason),
+            Err(error) => Err(error),
         }
     }
 }
@@ -206,10 +206,10 @@ impl AdvisorWorker {
 
 impl AdviceJob {
     /// Creates the advisor for this job, without running any trials.
-    fn advisor(self) -> Result<Advisor, String> {
+    fn advisor(self) -> Result<Advisor, WordedError> {
         let Self { deployment, slo, n: [min_n, max_n], down } = self;
         let advisor = Advisor::new(deployment, slo, min_n..=max_n, down, SEED);
-        advisor.map_err(|error| error.to_string())
+        advisor.map_err(WordedError::new)
     }
 }
 
@@ -227,7 +227,7 @@ mod tests {
     fn requests_and_answers_survive_their_encoding() {
         let job = AdviceJob {
             deployment: Deployment::new(Preset::LnkdSsd.legs()),
-            slo: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an objective"),
+            slo: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an SLO"),
             n: [2, 3],
             down: 1,
         };
@@ -255,7 +255,7 @@ mod tests {
         assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));
         assert!(content.models.expect("halves").all.len() > 1);
         assert!(file("latency\n1").read().is_ok_and(|content| content.asks_about(Setting::Unit)));
-        let error = file("hello").read().expect_err("no latencies");
+        let error = file("hello").read().expect_err("no latencies").to_string();
         assert!(error.starts_with("line 1: "), "{error}");
     }
 }

@@ -1,9 +1,10 @@
 //! The worker that searches for a run that meets a condition: first by model checking, then seed by seed.
 
-use ringside_lab::Lab;
 use ringside_lab::model_checking::{Inquiry, ModelCheckResult, ModelSetup, Question, ShortestRun};
-use ringside_teaching::find::{Found, Progress, Query, Scan, parse, scenario_of};
+use ringside_lab::{Lab, LinkError, ScenarioError};
+use ringside_teaching::find::{ConditionError, Found, Progress, Query, Scan, parse, scenario_of};
 use serde::{Deserialize, Serialize};
+use thiserror::Error;
 
 use super::prover::{LIMITS, STEP};
 use super::{Worker, decode, encode};
@@ -68,6 +69,17 @@ impl Worker for Finder {
     }
 }
 
+/// The reason why a search cannot run.
+#[derive(Debug, Error)]
+enum FindError {
+    #[error(transparent)]
+    Link(#[from] LinkError),
+    #[error(transparent)]
+    Condition(#[from] ConditionError),
+    #[error(transparent)]
+    Scenario(#[from] ScenarioError),
+}
+
 /// A search in progress.
 #[derive(Debug)]
 struct FindWork {
@@ -87,10 +99,10 @@ impl FindWork {
     /// Runs the next slice, and returns an answer if there is something new to report. Every answer except
     /// [`FindAnswer::Searched`] is final.
     fn run_slice(&mut self) -> Option<FindAnswer> {
-        self.advance().unwrap_or_else(|reason| Some(FindAnswer::Impossible(reason)))
+        self.advance().unwrap_or_else(|error| Some(FindAnswer::Impossible(error.to_string())))
     }
 
-    fn advance(&mut self) -> Result<Option<FindAnswer>, String> {
+    fn advance(&mut self) -> Result<Option<FindAnswer>, FindError> {
         let scan = match &mut self.scan {
             Some(scan) => scan,
             none => {
@@ -110,7 +122,7 @@ impl FindWork {
             }
         }
         let searched_before = scan.searched();
-        let progress = scan.advance(SLICE_ENTRIES).map_err(|error| error.to_string())?;
+        let progress = scan.advance(SLICE_ENTRIES)?;
         Ok(match progress {
             Progress::Searching => {
                 (scan.searched() > searched_before).then(|| FindAnswer::Searched(scan.searched()))
@@ -123,15 +135,15 @@ impl FindWork {
 
 impl FindJob {
     /// Builds the search through seeds, and the model check if the condition and the run support one.
-    fn build_searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), String> {
-        let (mut lab, moment) = Lab::open_link(&self.link).map_err(|error| error.to_string())?;
+    fn build_searches(&self) -> Result<(Scan, Option<(Question, Inquiry)>), FindError> {
+        let (mut lab, moment) = Lab::open_link(&self.link)?;
         lab.advance_to(moment);
-        let condition = parse(&[&self.condition]).map_err(|error| error.to_string())?;
+        let condition = parse(&[&self.condition])?;
         let model_check_input = Question::of_moment(&condition).zip(ModelSetup::of_run(&lab).ok());
         let model_check = model_check_input
-            .map(|(question, setting)| (question, Inquiry::new(&setting, question, LIMITS)));
+            .map(|(question, setup)| (question, Inquiry::new(&setup, question, LIMITS)));
         let scenario = scenario_of(&lab);
-        let query = Query::new(&scenario, condition, None).map_err(|error| error.to_string())?;
+        let query = Query::new(&scenario, condition, None)?;
         Ok((Scan::new(query, scenario.seed, self.seeds), model_check))
     }
 }

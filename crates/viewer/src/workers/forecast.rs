@@ -6,6 +6,8 @@ use ringside_lab::pbs::{
 };
 use serde::{Deserialize, Serialize};
 
+use super::WordedError;
+
 /// A prediction to compute: the model's parameters, the times and the trials.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Job {
@@ -57,7 +59,7 @@ pub(crate) struct Answer {
     /// The curve or the row that the answer is for.
     pub(crate) purpose: Purpose,
     /// The forecast, or the reason why the job is invalid.
-    pub(crate) outcome: Result<Forecast, String>,
+    pub(crate) outcome: Result<Forecast, WordedError>,
 }
 
 /// The final or intermediate result of a prediction.
@@ -105,7 +107,7 @@ pub(crate) struct RunningJob {
     job: Job,
     /// The prediction so far, or the reason why the job is invalid. It is `None` until the first slice, because a
     /// prediction needs more than a megabyte of memory.
-    prediction: Option<Result<Prediction, String>>,
+    prediction: Option<Result<Prediction, WordedError>>,
 }
 
 impl RunningJob {
@@ -140,12 +142,13 @@ impl Job {
     /// # Errors
     ///
     /// Returns the reason if the model or a time is invalid.
-    fn prediction(&self) -> Result<Prediction, String> {
+    fn prediction(&self) -> Result<Prediction, WordedError> {
         let wars = Wars::new(self.n, self.r, self.w, self.reads_to, self.legs.clone())
-            .map_err(|error| error.reason())?;
+            .map_err(|error| WordedError::new(error.reason()))?;
         let wars = wars.with_coordinator(self.coordinator);
         let wars = wars.with_levels(self.levels.read, self.levels.write);
-        Prediction::new(wars, &self.times_ms, self.seed).map_err(|error| error.reason())
+        Prediction::new(wars, &self.times_ms, self.seed)
+            .map_err(|error| WordedError::new(error.reason()))
     }
 }
 
@@ -199,7 +202,7 @@ mod tests {
     fn an_impossible_job_is_answered_with_the_reason() {
         let mut work = RunningJob::new(1, Purpose::Row(3), Job { r: 4, ..job() });
         assert!(work.run_slice());
-        let reason = work.answer().map(|answer| answer.outcome.expect_err("R above N"));
+        let reason = work.answer().map(|answer| answer.outcome.expect_err("R above N").to_string());
         assert_eq!(reason.as_deref(), Some("r is 4, but must be from 1 to 3"));
     }
 

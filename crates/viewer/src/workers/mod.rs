@@ -8,6 +8,9 @@ pub mod finder;
 pub mod forecast;
 pub mod predictor;
 pub mod prover;
+mod worded_error;
+
+pub use worded_error::WordedError;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -72,7 +72,7 @@ fn Acts(props: &ActsProps) -> Html {
             <p class="task-lesson">{ task.lesson() }</p>
             { match &*acts {
                 Ok(acts) => html! { <ol class="task-acts">{ for acts.iter().map(button) }</ol> },
-                Err(reason) => html! { <p class="task-reason">{ *reason }</p> },
+                Err(error) => html! { <p class="task-reason">{ error.to_string() }</p> },
             } }
         </>
     }

@@ -9,29 +9,34 @@ use yew::prelude::*;
 use crate::runtime::Runtime;
 
 /// Renders the buttons that partition the network and crash a replica, or undo that, and the one that adds a node.
-/// `partition` is the command of the first, if a partition is possible.
+/// `partition` is the command of the Partition button, if a partition is possible.
 pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
-    let button = |label: String, message: Result<Message, &'static str>| {
-        let reason = message.as_ref().err().copied();
-        let onclick = message.ok().map(|message| runtime.send_callback(message));
-        html! { <button type="button" disabled={reason.is_some()} title={reason} {onclick}>{ label }</button> }
-    };
+    let button =
+        |label: String, message: Option<Message>, hint_if_disabled: Option<&'static str>| {
+            let disabled = message.is_none();
+            let title = if disabled { hint_if_disabled } else { None };
+            let onclick = message.map(|message| runtime.send_callback(message));
+            html! { <button type="button" {disabled} {title} {onclick}>{ label }</button> }
+        };
     let network = if frame.cuts.is_empty() {
-        let command =
-            partition.map(Message::from).ok_or(text!("A partition needs nodes on both sides."));
-        button(text!("Partition").to_owned(), command)
+        let hint = text!("A partition needs nodes on both sides.");
+        button(text!("Partition").to_owned(), partition.map(Message::from), Some(hint))
     } else {
-        button(text!("Heal").to_owned(), Ok(Command::Heal.into()))
+        button(text!("Heal").to_owned(), Some(Command::Heal.into()), None)
     };
     let node =
         if let Some(down) = frame.nodes.iter().find(|node| !node.up && !node.status.is_gone()) {
-            button(text!("Restart {node}", node = down.id), Ok(Command::Restart(down.id).into()))
+            button(
+                text!("Restart {node}", node = down.id),
+                Some(Command::Restart(down.id).into()),
+                None,
+            )
         } else {
             let replica = frame.key.as_ref().and_then(|key| key.replicas.first());
             let command = replica.map(|replica| Command::Crash(replica.node).into());
-            button(text!("Crash a node").to_owned(), command.ok_or(text!("Type a key first.")))
+            button(text!("Crash a node").to_owned(), command, Some(text!("Type a key first.")))
         };
     html! {
-        <div class="hands">{ network }{ node }{ button(text!("Add a node").to_owned(), Ok(Message::AddNode)) }</div>
+        <div class="hands">{ network }{ node }{ button(text!("Add a node").to_owned(), Some(Message::AddNode), None) }</div>
     }
 }

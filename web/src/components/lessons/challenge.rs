@@ -2,7 +2,7 @@
 
 use ringside_language::{count, text, translated};
 use ringside_teaching::lesson::{CriterionVerdict, Grading, Lesson};
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
+use ringside_viewer::features::lessons::{ChallengeError, LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, ViewModel, format};
@@ -81,10 +81,10 @@ fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
     }
 }
 
-fn verdict(grade: &Result<Grading, String>) -> Html {
+fn verdict(grade: &Result<Grading, ChallengeError>) -> Html {
     let grading = match grade {
         Ok(grading) => grading,
-        Err(reason) => return html! { <p class="lesson-verdict">{ reason }</p> },
+        Err(error) => return html! { <p class="lesson-verdict">{ error.to_string() }</p> },
     };
     let text = match grading.first_failure() {
         None => text!("Solved: all criteria are met.").to_owned(),

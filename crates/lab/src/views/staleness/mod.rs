@@ -9,7 +9,7 @@ pub use crate::observers::metrics::{
     RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
 pub use changes::{ClusterChange, PartitionSpan};
-pub use model::ModelParameters;
+pub use model::{ModelError, ModelParameters};
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,

@@ -2,11 +2,12 @@
 
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
-use ringside_sim::{Channels, CoordinatorChoice, NodeView, Regions, Workload as SimLoad};
+use ringside_sim::{Channels, CoordinatorChoice, NodeView, Regions, Workload as SimWorkload};
 use ringside_sorted::SortedMap;
-use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars};
+use ringside_staleness::pbs::{Coordinator, Delay, Layout, Legs, ReadsTo, Wars, WarsError};
 use ringside_store::settings::{Ask, Order, ReadRepair, Settings};
 use ringside_store::{Duration, Level, Node, NodeId, PreferenceList, Quorum, Range, Status};
+use thiserror::Error;
 
 use crate::format::{Reason, joined};
 use crate::lab::Lab;
@@ -31,6 +32,11 @@ pub struct ModelParameters {
     pub caveats: Vec<String>,
 }
 
+/// The reason why the PBS model cannot represent a run.
+#[derive(Clone, Debug, PartialEq, Error)]
+#[error("{}", .0.reason())]
+pub struct ModelError(WarsError);
+
 impl Lab {
     /// Returns the parameters of the PBS model for the run's present settings.
     ///
@@ -39,8 +45,8 @@ impl Lab {
     ///
     /// # Errors
     ///
-    /// Returns a message if the model cannot represent the run's parameters.
-    pub fn model_parameters(&self) -> Result<ModelParameters, String> {
+    /// Fails if the model cannot represent the run's parameters.
+    pub fn model_parameters(&self) -> Result<ModelParameters, ModelError> {
         let wars = self.model(self.run.cluster.quorum())?;
         let mut caveats = network_caveats(self.run.cluster.channels());
         caveats.extend(self.client_caveats(&wars));
@@ -54,7 +60,7 @@ impl Lab {
     /// # Errors
     ///
     /// The same as for [`Lab::model_parameters`].
-    pub fn model(&self, quorum: Quorum) -> Result<Wars, String> {
+    pub fn model(&self, quorum: Quorum) -> Result<Wars, ModelError> {
         let levels = self.run.cluster.levels();
         // The predictor has its own type for consistency levels, with the same names.
         let level = |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
@@ -71,7 +77,7 @@ impl Lab {
             CoordinatorChoice::Any | CoordinatorChoice::Fixed => Coordinator::Any { nodes },
         };
         let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, self.legs());
-        let wars = wars.map_err(|error| error.reason())?.with_coordinator(coordinator);
+        let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
         Ok(wars.with_levels(level(levels.read), level(levels.write)))
     }
 
@@ -117,7 +123,7 @@ impl Lab {
         let nodes = ring.nodes().len() as u16;
         if workload.on && workload.keys <= MAX_RANKED_KEYS {
             let preference_list =
-                |number| ring.preference_list(SimLoad::key(number).position(), nodes);
+                |number| ring.preference_list(SimWorkload::key(number).position(), nodes);
             return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
         }
         let length = |range: Range| range.end.wrapping_sub(range.start) as f64;

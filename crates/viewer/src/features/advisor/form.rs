@@ -5,11 +5,13 @@ use std::rc::Rc;
 use ringside_lab::pbs::{Legs, Preset, ReadsTo};
 use ringside_lab::slo::Slo;
 use ringside_lab::staleness::QuorumFigures;
-use ringside_lab::{Duration, Lab, Quorum, Scenario};
+use ringside_lab::{Duration, Lab, ParseDurationError, Quorum, Scenario};
 use ringside_language::text;
-use ringside_planning::advisor::{Advice, AdviceRow, AdvisorSlo, Deployment};
+use ringside_planning::advisor::{Advice, AdviceRow, AdvisorSlo, AdvisorSloError, Deployment};
 use ringside_planning::latencies::{MeasuredLevel, MeasurementPoint, Models, Setting, Setup};
+use thiserror::Error;
 
+use crate::workers::WordedError;
 use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
 
 /// A field of the advisor's form.
@@ -84,9 +86,16 @@ pub(super) enum Edit {
     /// Sets the text of a field.
     Set(Field, String),
     /// Stores the advice, or the error that prevented it.
-    Advised(Result<Advice, String>),
+    Advised(Result<Advice, WordedError>),
     /// Selects a row of the advice.
     Select(Quorum),
+}
+
+/// The error for a text that is not a positive number of nodes.
+#[derive(Debug, Error)]
+#[error("{}", text!("\u{201c}{text}\u{201d} is not a number of nodes"))]
+pub struct NodeCountError {
+    text: String,
 }
 
 /// The state of the advisor.
@@ -99,7 +108,7 @@ pub struct AdvisorState {
     /// The latencies in use.
     pub latencies: Option<(LatencySource, Rc<Models>)>,
     /// The latest advice, or the error that prevented it.
-    pub advice: Option<Result<Rc<Advice>, String>>,
+    pub advice: Option<Result<Rc<Advice>, WordedError>>,
     selected_quorum: Option<Quorum>,
     /// The scenarios of the runs that were opened with the current latencies.
     opened_scenarios: Vec<Rc<Scenario>>,
@@ -130,36 +139,34 @@ impl AdvisorState {
         &self.fields[field as usize]
     }
 
-    fn slo(&self) -> Result<AdvisorSlo, String> {
-        self.text(Field::Slo).parse().map_err(|error| format!("{error}"))
+    fn slo(&self) -> Result<AdvisorSlo, AdvisorSloError> {
+        self.text(Field::Slo).parse()
     }
 
-    fn duration(&self, field: Field) -> Result<Duration, String> {
-        self.text(field).trim().parse().map_err(|error| format!("{error}"))
+    fn duration(&self, field: Field) -> Result<Duration, ParseDurationError> {
+        self.text(field).trim().parse()
     }
 
     /// Returns the number of nodes, or `None` if it is not known.
     ///
     /// # Errors
     ///
-    /// Returns a message if the text is not a positive number.
-    pub fn nodes(&self) -> Result<Option<u16>, String> {
+    /// Fails if the text is not a positive number.
+    pub fn nodes(&self) -> Result<Option<u16>, NodeCountError> {
         let text = self.text(Field::Nodes).trim();
         let parse_count = || text.parse().ok().filter(|count: &u16| *count > 0);
         match text {
             "" => Ok(None),
-            _ => parse_count()
-                .map(Some)
-                .ok_or_else(|| text!("\u{201c}{text}\u{201d} is not a number of nodes")),
+            _ => parse_count().map(Some).ok_or_else(|| NodeCountError { text: text.to_owned() }),
         }
     }
 
-    fn round_trip(&self) -> Result<Option<Duration>, String> {
+    fn round_trip(&self) -> Result<Option<Duration>, ParseDurationError> {
         let is_empty = self.text(Field::RoundTrip).trim().is_empty();
         if is_empty { Ok(None) } else { self.duration(Field::RoundTrip).map(Some) }
     }
 
-    fn level(&self) -> Result<Option<MeasuredLevel>, String> {
+    fn level(&self) -> Result<Option<MeasuredLevel>, <MeasuredLevel as std::str::FromStr>::Err> {
         Some(self.text(Field::Level).trim())
             .filter(|text| !text.is_empty())
             .map(str::parse)
@@ -189,11 +196,11 @@ impl AdvisorState {
     /// Returns the error message for a field, or `None` if its text is valid.
     pub fn field_error(&self, field: Field) -> Option<String> {
         match field {
-            Field::Slo => self.slo().err(),
-            Field::WriteEvery => self.duration(field).err(),
-            Field::Nodes => self.nodes().err(),
-            Field::RoundTrip => self.round_trip().err(),
-            Field::Level => self.level().err(),
+            Field::Slo => self.slo().err().map(|error| error.to_string()),
+            Field::WriteEvery => self.duration(field).err().map(|error| error.to_string()),
+            Field::Nodes => self.nodes().err().map(|error| error.to_string()),
+            Field::RoundTrip => self.round_trip().err().map(|error| error.to_string()),
+            Field::Level => self.level().err().map(|error| error.to_string()),
             Field::MinN
             | Field::MaxN
             | Field::ReplicasDown

@@ -95,7 +95,7 @@ impl Advisor {
             LatencySource::Preset(preset) => Edit::Use(source, preset.legs()),
             LatencySource::Network => match session.lab().model_parameters() {
                 Ok(model) => Edit::Use(source, model.wars.legs().clone()),
-                Err(reason) => return session.refuse(reason),
+                Err(error) => return session.refuse(error.to_string()),
             },
         };
         self.edit(session, edit);
@@ -114,7 +114,7 @@ impl Advisor {
                         session.layout.is_advisor_open = true;
                         session.show_view(ViewKind::Compare);
                     }
-                    Err(reason) => session.refuse_file(&job.name, &reason),
+                    Err(error) => session.refuse_file(&job.name, &error.to_string()),
                 }
             }
             AdvisorAnswer::Advised(advice) => {

@@ -6,10 +6,13 @@ mod quiz;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use ringside_lab::LinkError;
 use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{BuiltIn, Scenario, ScenarioError};
 use ringside_language::text;
+use ringside_teaching::lesson::GradeError;
 use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_mark};
+use thiserror::Error;
 
 use progress::Event;
 pub use progress::{Progress, QuestionStage};
@@ -66,9 +69,20 @@ pub struct LessonFrame {
     /// The answer to the open question, once it is known.
     pub solution: Option<Rc<Solution>>,
     /// The grade of the challenge, or the reason why the run can't be graded.
-    pub grade: Option<Rc<Result<Grading, String>>>,
+    pub grade: Option<Rc<Result<Grading, ChallengeError>>>,
     /// Whether the challenge is being run to its end or is being graded.
     pub is_checking: bool,
+}
+
+/// The reason why the run of a challenge cannot be graded.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum ChallengeError {
+    /// The run has no link.
+    #[error(transparent)]
+    Link(LinkError),
+    /// The grader refused the run's link.
+    #[error(transparent)]
+    Grade(GradeError),
 }
 
 /// The feature that leads through lessons and grades their challenges.
@@ -82,7 +96,7 @@ pub struct Lessons {
     /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the link
     /// afterwards.
     grade_at_end: Option<bool>,
-    grade: Option<Rc<Result<Grading, String>>>,
+    grade: Option<Rc<Result<Grading, ChallengeError>>>,
 }
 
 impl Lessons {
@@ -280,14 +294,13 @@ impl Lessons {
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
     fn begin_grading(&mut self, session: &mut Session, should_copy_link: bool) {
         let Some((lesson, _)) = self.current_lesson(session) else { return };
-        let grader =
-            session.run.timeline.link().map_err(|error| error.to_string()).and_then(|link| {
-                let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
-                Grader::new(lesson, &link).map_err(|refused| refused.to_string())
-            });
+        let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
+            let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
+            Grader::new(lesson, &link).map_err(ChallengeError::Grade)
+        });
         match grader {
             Ok(grader) => self.grader = Some((grader, should_copy_link)),
-            Err(reason) => self.grade = Some(Rc::new(Err(reason))),
+            Err(error) => self.grade = Some(Rc::new(Err(error))),
         }
     }
 

@@ -1,8 +1,9 @@
 //! Opening the run that a URL describes.
 
 use ringside_lab::story::opening;
-use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, clean_link};
+use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, LinkError, ScenarioError, clean_link};
 use ringside_language::text;
+use thiserror::Error;
 
 use crate::session::{Replay, Run};
 use crate::state::history::{HistoryEntry, Origin};
@@ -11,7 +12,18 @@ use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
 use crate::{Effect, Session};
 
-/// What a fragment describes.
+/// The reason why a URL's fragment opens no run. Its text completes a sentence for the user.
+#[derive(Debug, Error)]
+enum FragmentError {
+    #[error(transparent)]
+    Link(#[from] LinkError),
+    #[error(transparent)]
+    Scenario(#[from] ScenarioError),
+    #[error("{}", text!("there is no built-in scenario \u{201c}{name}\u{201d}"))]
+    UnknownScenario { name: String },
+}
+
+/// The run and the view that a URL's fragment describes.
 struct Link {
     /// The run at its beginning.
     lab: Lab,
@@ -22,12 +34,12 @@ struct Link {
 }
 
 impl Link {
-    /// Reads a fragment, which may have been passed on by mail or chat. The error is the end of a sentence for the user.
-    fn read(fragment: &str) -> Result<Self, String> {
+    /// Reads a fragment, which may have been passed on by mail or chat.
+    fn read(fragment: &str) -> Result<Self, FragmentError> {
         let link = clean_link(fragment);
         let mut view = ViewParams::parse(&link);
         if !link.starts_with('?') || view == ViewParams::default() {
-            let (lab, moment) = Lab::open_link(&link).map_err(|error| error.to_string())?;
+            let (lab, moment) = Lab::open_link(&link)?;
             // A link from the command line has no view. If it carries a typed example, that opens at its end.
             if view.view.is_none() && lab.scenario().example.is_some() {
                 view.example.get_or_insert(u32::MAX);
@@ -35,14 +47,14 @@ impl Link {
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });
         }
         if view.tour.is_some() || view.example.is_some() {
-            let lab = Lab::open(opening::scenario()).map_err(|error| error.to_string())?;
+            let lab = Lab::open(opening::scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
         let name = view.scenario.as_deref().unwrap_or(BUILT_IN[0].name);
         let Some(built_in) = BuiltIn::find(name) else {
-            return Err(text!("there is no built-in scenario \u{201c}{name}\u{201d}"));
+            return Err(FragmentError::UnknownScenario { name: name.to_owned() });
         };
-        let lab = built_in.scenario().and_then(Lab::open).map_err(|error| error.to_string())?;
+        let lab = built_in.scenario().and_then(Lab::open)?;
         Ok(Self { lab, origin: Origin::BuiltIn(built_in.name), moment: None, view })
     }
 

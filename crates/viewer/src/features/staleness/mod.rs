@@ -10,7 +10,7 @@ use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness::{
-    CurvePoint, Measured, ModelParameters, QuorumFigures, Timescale, Window,
+    CurvePoint, Measured, ModelError, ModelParameters, QuorumFigures, Timescale, Window,
 };
 use ringside_lab::{Instant, Lab, Quorum};
 use ringside_language::text;
@@ -67,7 +67,7 @@ pub struct Details {
     /// The read guarantee for each N, R and W in the Compare view.
     pub guarantees: Vec<(Quorum, ReadGuarantee)>,
     /// The model parameters that PBS derives from the run, or the reason why it can't.
-    pub model_parameters: Result<ModelParameters, String>,
+    pub model_parameters: Result<ModelParameters, ModelError>,
 }
 
 impl Details {

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
-use ringside_lab::staleness::ModelParameters;
+use ringside_lab::staleness::{ModelError, ModelParameters};
 
 use crate::state::compare;
 use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
-use crate::workers::{WorkerKind, encode};
+use crate::workers::{WordedError, WorkerKind, encode};
 use crate::{Effect, Session};
 
 /// The number of trials for the curve. Its uncertainty is then a tenth of a percentage point.
@@ -40,7 +40,7 @@ pub fn times_ms() -> Vec<f64> {
 }
 
 /// A forecast, or the error that prevented it.
-pub type ForecastResult = Result<Rc<Forecast>, String>;
+pub type ForecastResult = Result<Rc<Forecast>, WordedError>;
 
 /// The predictions received so far.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -112,16 +112,16 @@ impl WorkerRequests {
     pub(super) fn request_predictions(
         &mut self,
         session: &mut Session,
-        model: &Result<ModelParameters, String>,
+        model: &Result<ModelParameters, ModelError>,
         predictions: &mut Rc<Predictions>,
     ) {
         let wars = match model {
             Ok(model) => &model.wars,
-            Err(reason) => {
+            Err(error) => {
                 self.curve_model = None;
                 let predictions = Rc::make_mut(predictions);
                 predictions.curve_quorum = None;
-                predictions.curve = Some(Err(reason.clone()));
+                predictions.curve = Some(Err(WordedError::new(error)));
                 return;
             }
         };
