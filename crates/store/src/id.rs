@@ -75,6 +75,18 @@ pub struct ParseNodeIdError {
     first: [String; 3],
 }
 
+impl ParseNodeIdError {
+    /// Returns the text that was refused, cut to 40 characters.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns the names of the first three nodes, as examples of valid names.
+    pub const fn first_names(&self) -> &[String; 3] {
+        &self.first
+    }
+}
+
 impl fmt::Display for ParseNodeIdError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = self.first.join(", ");

@@ -118,5 +118,5 @@ pub use request::{Operation, Request, RequestOptions, Response, UnavailableReaso
 pub use ring::{PreferenceList, Ring, Token};
 pub use settings::{Settings, SettingsBound, SettingsError};
 pub use streaming::Fetch;
-pub use time::{Clock, Duration, Instant, ParseDurationError};
+pub use time::{Clock, Duration, DurationFault, Instant, ParseDurationError};
 pub use wire_size::{BucketSize, PayloadSize};

@@ -178,18 +178,41 @@ impl fmt::Display for Duration {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseDurationError {
     text: String,
-    is_too_long: bool,
+    fault: DurationFault,
+}
+
+/// The reason why a text is not a duration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DurationFault {
+    /// The microseconds do not fit in 64 bits.
+    TooLong,
+    /// The text starts with a minus sign.
+    Negative,
+    /// The text is not a number with a unit.
+    Malformed,
+}
+
+impl ParseDurationError {
+    /// Returns the text that was refused, cut to 40 characters.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns the reason why the text was refused.
+    pub const fn fault(&self) -> DurationFault {
+        self.fault
+    }
 }
 
 impl fmt::Display for ParseDurationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let reason = if self.is_too_long {
-            "is too long"
-        } else if self.text.trim_start().starts_with('-') {
-            "is negative, but a duration must be zero or more"
-        } else {
-            "is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
-             \"250ms\""
+        let reason = match self.fault {
+            DurationFault::TooLong => "is too long",
+            DurationFault::Negative => "is negative, but a duration must be zero or more",
+            DurationFault::Malformed => {
+                "is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
+                 \"250ms\""
+            }
         };
         write!(f, "{:?} {reason}", self.text)
     }
@@ -202,11 +225,13 @@ impl FromStr for Duration {
 
     /// Reads a decimal number and a unit: `250ms`, `1.5s`, `10 min`.
     fn from_str(text: &str) -> Result<Self, ParseDurationError> {
-        let duration = parse(text);
-        duration.and_then(Result::ok).ok_or_else(|| ParseDurationError {
-            text: text.chars().take(40).collect(),
-            is_too_long: duration.is_some(),
-        })
+        let fault = match parse(text) {
+            Some(Ok(duration)) => return Ok(duration),
+            Some(Err(TooLong)) => DurationFault::TooLong,
+            None if text.trim_start().starts_with('-') => DurationFault::Negative,
+            None => DurationFault::Malformed,
+        };
+        Err(ParseDurationError { text: text.chars().take(40).collect(), fault })
     }
 }
 

@@ -7,12 +7,40 @@ use ringside_sim::{ClusterError, MAX_NODES, MessageId};
 use ringside_staleness::pbs::{DelayError, MergeError, Prediction, TimesError, WarsError};
 use ringside_staleness::slo::{Slo, SloFault};
 use ringside_store::crdt::{DataType, LARGEST_AMOUNT, TypeError};
-use ringside_store::{QuorumError, SettingsBound};
+use ringside_store::{
+    DurationFault, ParseDurationError, ParseNodeIdError, QuorumError, SettingsBound,
+};
 
 /// An error that can explain itself in the reader's language.
 pub trait Reason {
     /// Returns the reason as a clause: "node B is already stopped".
     fn reason(&self) -> String;
+}
+
+impl Reason for ParseNodeIdError {
+    fn reason(&self) -> String {
+        if *self.first_names() != ["A", "B", "C"] {
+            return self.to_string();
+        }
+        let name = format!("{:?}", self.text());
+        text!("{name} is not a node name: nodes are called A, B, C and so on")
+    }
+}
+
+impl Reason for ParseDurationError {
+    fn reason(&self) -> String {
+        let written = format!("{:?}", self.text());
+        match self.fault() {
+            DurationFault::TooLong => text!("{written} is too long"),
+            DurationFault::Negative => {
+                text!("{written} is negative, but a duration must be zero or more")
+            }
+            DurationFault::Malformed => text!(
+                "{written} is not a valid duration: write a number and a unit (us, ms, s, min, h, d), \
+                 as in \"250ms\""
+            ),
+        }
+    }
 }
 
 impl Reason for QuorumError {

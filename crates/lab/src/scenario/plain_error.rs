@@ -1,14 +1,19 @@
 //! Rewords JSON errors so that they do not mention this program's types.
 
-use ringside_language::text;
+use std::fmt::Display;
+use std::str::FromStr;
 
-/// Returns the reason of an error of `serde` in plain words: what was expected, and what was found.
+use ringside_language::text;
+use ringside_store::{Duration, NodeId};
+use serde_json::Value;
+
+use super::Skew;
+use crate::format::Reason;
+
+/// Rewords the message of a `serde` error: what was expected, and what was found. Other messages stay as they are.
 ///
-/// Other reasons stay as they are, in the language of the reader.
+/// `serde_json` reports these errors only as text, so this function has to parse its messages.
 pub(super) fn plain_reason(reason: &str) -> String {
-    if let Some(reason) = reason_of_text(reason) {
-        return reason;
-    }
     let Some((found, expected)) = reason.rsplit_once(", expected ") else {
         return reason.to_owned();
     };
@@ -23,26 +28,26 @@ pub(super) fn plain_reason(reason: &str) -> String {
     text!("expected {expected}, but found {found}", expected = plain_type(expected))
 }
 
-/// Returns the reason why a text is no name or no time, which the store gives in English, in the language of the reader.
-fn reason_of_text(reason: &str) -> Option<String> {
-    let written = |after| reason.strip_suffix(after);
-    if let Some(name) = written(" is not a node name: nodes are called A, B, C and so on") {
-        return Some(text!("{name} is not a node name: nodes are called A, B, C and so on"));
+/// Returns the reason in the user's language if `message` came from a node name or a duration in `value`.
+///
+/// `serde` keeps only the message of a parser's error, so the strings are parsed again to recover the typed error.
+pub(super) fn parser_reason(value: &Value, message: &str) -> Option<String> {
+    match value {
+        Value::String(text) => reason_if_cause::<NodeId>(text, message)
+            .or_else(|| reason_if_cause::<Duration>(text, message))
+            .or_else(|| reason_if_cause::<Skew>(text, message)),
+        Value::Array(items) => items.iter().find_map(|item| parser_reason(item, message)),
+        Value::Object(fields) => fields.iter().find_map(|(name, field)| {
+            reason_if_cause::<NodeId>(name, message).or_else(|| parser_reason(field, message))
+        }),
+        _ => None,
     }
-    if let Some(written) = written(" is too long") {
-        return Some(text!("{written} is too long"));
-    }
-    if let Some(written) = written(" is negative, but a duration must be zero or more") {
-        return Some(text!("{written} is negative, but a duration must be zero or more"));
-    }
-    let written = written(
-        " is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
-         \"250ms\"",
-    )?;
-    Some(text!(
-        "{written} is not a valid duration: write a number and a unit (us, ms, s, min, h, d), as in \
-         \"250ms\""
-    ))
+}
+
+/// Parses `text` as a `T`, and returns the reason if that fails with the given message.
+fn reason_if_cause<T: FromStr<Err: Display + Reason>>(text: &str, message: &str) -> Option<String> {
+    let error = text.parse::<T>().err()?;
+    (error.to_string() == message).then(|| error.reason())
 }
 
 fn plain_value(found: &str) -> &str {
@@ -83,7 +88,23 @@ fn plain_type(expected: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::plain_reason;
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_error_of_a_name_or_a_duration_is_recovered_from_the_value() {
+        let value =
+            json!({ "title": "x", "events": [{ "at": "-5s", "crash": "7" }], "skew": "-1y" });
+        for message in [
+            "-5s".parse::<Duration>().unwrap_err().to_string(),
+            "7".parse::<NodeId>().unwrap_err().to_string(),
+            "-1y".parse::<Skew>().unwrap_err().to_string(),
+        ] {
+            assert_eq!(parser_reason(&value, &message), Some(message));
+        }
+        assert_eq!(parser_reason(&value, "missing field `apart`"), None);
+    }
 
     #[test]
     fn reasons_name_no_type_of_the_program() {

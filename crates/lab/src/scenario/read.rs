@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::json::read_json;
 use super::locate::path_at;
 use super::migrate::migrate;
-use super::plain_error::plain_reason;
+use super::plain_error::{parser_reason, plain_reason};
 use super::{Scenario, defaults, names};
 use crate::scenario::ScenarioError;
 use crate::story::Story;
@@ -115,7 +115,10 @@ pub fn deserialize<T: DeserializeOwned>(value: &Value) -> Result<T, ScenarioErro
                 text!("this takes exactly one field; a second command needs its own event");
             return ScenarioError::new(choice.map_or(&*path, |(choice, _)| choice), reason);
         }
-        ScenarioError::new(path, plain_reason(reason))
+        ScenarioError::new(
+            path,
+            parser_reason(value, reason).unwrap_or_else(|| plain_reason(reason)),
+        )
     })
 }
 
