@@ -24,6 +24,7 @@ mod lineage;
 mod messages;
 mod model_checking;
 mod model_parameters;
+mod naive_sessions;
 mod needs;
 mod pace;
 mod peer_views;

@@ -20,6 +20,8 @@ use ringside_sim::{EntryKind, Outcome};
 use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Key, Response};
 
+use crate::naive_sessions::{answered_operations, by_stamp, causally, guarantees_hold};
+
 /// A run with its transcript.
 pub(crate) struct Run {
     pub(crate) lab: Lab,
@@ -147,73 +149,6 @@ pub(crate) fn agree(run: &Run, context: &str) -> (u32, u32) {
     counts
 }
 
-/// A write or a read with its versions, in the naive record of every answer.
-#[derive(Clone, Debug)]
-struct Had {
-    client: ClientId,
-    is_write: bool,
-    versions: Siblings,
-    began: u64,
-    ended: u64,
-}
-
-/// Lists the operations on each key whose clients received an answer.
-fn had(entries: &[Entry]) -> BTreeMap<String, Vec<Had>> {
-    let mut open: BTreeMap<RequestId, (Key, u64)> = BTreeMap::new();
-    let mut had: BTreeMap<String, Vec<Had>> = BTreeMap::new();
-    for entry in entries {
-        match &entry.kind {
-            EntryKind::Invoked { request, key, .. } => {
-                open.insert(*request, (key.clone(), entry.number));
-            }
-            EntryKind::Returned { request, outcome: Outcome::Answered(response) } => {
-                let (key, began) = open[request].clone();
-                let (versions, is_write) = match response {
-                    Response::Found { siblings, .. } => (siblings.clone(), false),
-                    Response::Stored { version } => (Siblings::of(version.clone()), true),
-                    Response::Unavailable { .. } => continue,
-                };
-                let client = ClientId::of(*request);
-                let ended = entry.number;
-                let list = had.entry(key.name().to_owned()).or_default();
-                list.push(Had { client, is_write, versions, began, ended });
-            }
-            _ => {}
-        }
-    }
-    had
-}
-
-/// Whether the first set of versions includes the second, by the contexts of the writers.
-fn causally(newer: &Siblings, older: &Siblings) -> bool {
-    let has =
-        |dot: Dot| newer.iter().any(|version| version.dot == dot || version.past.contains(dot));
-    older.iter().all(|version| has(version.dot))
-}
-
-/// Whether the first set includes the second, where the highest rank wins, then the latest stamp, then a
-/// delete: all clocks are right here.
-fn by_stamp(newer: &Siblings, older: &Siblings) -> bool {
-    let standing =
-        |version: &Version| (version.rank, version.written, version.is_tombstone(), version.dot);
-    let latest = |set: &Siblings| set.iter().map(|version| standing(version)).max();
-    latest(newer) >= latest(older)
-}
-
-/// Returns for each guarantee, in the order of the verdicts, whether all pairs of operations keep it.
-fn guarantees_hold(list: &[Had], includes: fn(&Siblings, &Siblings) -> bool) -> [bool; 4] {
-    [(true, false), (false, false), (false, true), (true, true)].map(|(first, second)| {
-        let kept = |a: &Had, b: &Had| {
-            let concerns = a.client == b.client && a.ended < b.began;
-            !concerns
-                || a.is_write != first
-                || b.is_write != second
-                || includes(&b.versions, &a.versions)
-        };
-        list.iter().all(|a| list.iter().all(|b| kept(a, b)))
-    })
-}
-
 /// The rule by which one of two versions replaces the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
@@ -282,7 +217,7 @@ proptest! {
         prop_assert!(kind != Kind::Register || bad == 0, "a register is linearizable");
         let includes = if kind == Kind::Dotted { causally } else { by_stamp };
         let broken = run.broken();
-        for (key, list) in had(&run.entries) {
+        for (key, list) in answered_operations(&run.entries) {
             let verdict = run.lab.verdict(&key).expect("a client asked for the key");
             let found: Vec<bool> = verdict.sessions.iter().map(|session| session.holds).collect();
             let broken = broken.get(&key).copied().unwrap_or_default();
@@ -474,7 +409,7 @@ fn a_write_that_completes_after_its_client_gave_up_is_linearizable() {
     agree(&run, "a paused node");
     let verdict = run.lab.verdict("cart").expect("a client asked for the key");
     assert_eq!(verdict.linearizable, Some(true), "{verdict:#?}");
-    let seen = had(&run.entries)["cart"]
+    let seen = answered_operations(&run.entries)["cart"]
         .iter()
         .map(|operation| operation.versions.len())
         .collect::<Vec<_>>();
@@ -497,12 +432,14 @@ fn dropped_tombstones_break_no_session() {
         collected += serde_json::to_value(&report).expect("plain data")["tombstones"]["collected"]
             .as_u64()
             .expect("a number");
-        let had = had(&run.entries);
+        let had = answered_operations(&run.entries);
         for (key, verdict) in run.verdicts() {
             let ryw = &verdict.sessions[0];
             assert!(ryw.holds, "seed {seed} {key}: {ryw:#?}");
             let list = &had[&key];
-            let is_later = |a: &Had, b: &Had| a.client == b.client && a.ended < b.began;
+            let is_later = |a: &AnsweredOperation, b: &AnsweredOperation| {
+                a.client == b.client && a.ended < b.began
+            };
             let nothing = list
                 .iter()
                 .filter(|operation| !operation.is_write && operation.versions.is_empty());
@@ -532,7 +469,7 @@ fn a_read_of_nothing_without_deletes_breaks_read_your_writes() {
         let mut run = Run::open(scenario);
         run.advance(Instant::ZERO + Duration::from_secs(3));
         let broken = run.broken();
-        for (key, list) in &had(&run.entries) {
+        for (key, list) in &answered_operations(&run.entries) {
             let verdict = run.lab.verdict(key).expect("a client asked for the key");
             let is_broken = broken.get(key).is_some_and(|violations| violations[0]);
             assert_eq!(verdict.sessions[0].holds, !is_broken, "seed {seed} {key}");
