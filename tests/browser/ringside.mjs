@@ -122,11 +122,6 @@ export class Ringside {
     await (panel ? within(this.page, panel, click) : click());
   }
 
-  /** Does the same as `click`, under the name that picture/gallery.mjs uses. */
-  press(name) {
-    return this.click(name);
-  }
-
   async digestText() {
     return within(this.page, 'Log', () => this.digest.innerText());
   }

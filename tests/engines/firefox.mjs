@@ -197,7 +197,7 @@ export class Firefox extends WebDriver {
   }
 }
 
-/** A promise with its two ends. */
+/** Returns a `Promise` with the functions that resolve and reject it. */
 function deferred() {
   const ends = {};
   ends.promise = new Promise((resolve, reject) => Object.assign(ends, { resolve, reject }));

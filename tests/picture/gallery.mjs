@@ -33,23 +33,23 @@ async function exportCard(page, card) {
   await expect(ringside.button('Next step')).toBeEnabled({ timeout: 30_000 });
   while (!(await ringside.sentence.textContent()).includes(`Step ${step + 1} of`)) {
     const before = await ringside.sentence.textContent();
-    await ringside.press('Next step');
+    await ringside.click('Next step');
     await expect(ringside.sentence).not.toHaveText(before, { timeout: 30_000 });
   }
   await ringside.look(view);
   if (view === 'Staleness') {
-    await ringside.press('After a write');
+    await ringside.click('After a write');
     // At the moment of a single read, few others have been measured.
-    await ringside.press('Measure 1,000 reads');
+    await ringside.click('Measure 1,000 reads');
     await expect(page.getByRole('contentinfo')).toContainText(/% of \d\s\d+/, { timeout: 30_000 });
     await expect(page.getByText('line: predicted')).toBeVisible({ timeout: 60_000 });
     await page.waitForTimeout(500);
   }
   await show(page, 'This run');
-  await ringside.press('Export');
+  await ringside.click('Export');
   await page.getByRole('combobox', { name: 'Picture of' }).selectOption({ label: subject });
   const download = page.waitForEvent('download');
-  await ringside.press('Save as SVG');
+  await ringside.click('Save as SVG');
   const picture = readFileSync(await (await download).path(), 'utf8');
   mkdirSync(join(folder, 'gallery'), { recursive: true });
   writeFileSync(join(folder, 'gallery', `${card.scenario}.svg`), await withSmallChart(page, picture));
