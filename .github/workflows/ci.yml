@@ -128,10 +128,11 @@ jobs:
       # A program needs the C library that it was linked with, or a newer one. AlmaLinux 8 has glibc 2.28.
       - if: runner.os == 'Linux'
         run: |
-          docker run --rm -v "$HOME/.cargo:/root/.cargo" -v "$HOME/.rustup:/root/.rustup" -v "$PWD:/src" -w /src almalinux:8 sh -ec '
+          docker run --rm -v "$HOME/.cargo:/cargo" -v "$HOME/.rustup:/rustup" -v "$PWD:/src" -w /src \
+            -e CARGO_HOME=/cargo -e RUSTUP_HOME=/rustup almalinux:8 sh -ec '
             dnf install -y gcc git-core
             git config --global safe.directory /src
-            /root/.cargo/bin/cargo build --release --locked -p ringside-cli'
+            /cargo/bin/cargo build --release --locked -p ringside-cli'
       - run: tar -czf ringside-${{ matrix.name }}.tar.gz -C target/release ${{ matrix.program }}
       - uses: actions/upload-artifact@v7
         with:

@@ -245,6 +245,7 @@ pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -
 pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
     // Cargo compiles the programs of a package with each of its tests. The same selection of packages as for all tests
     // has the same dependencies, so that nothing is compiled twice.
+    let test = if name == "ringside" { "ringside" } else { "golden" };
     let cargo = Invocation::cargo(&context.project).args([
         "test",
         "--workspace",
@@ -252,7 +253,7 @@ pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
         "--profile",
         CHECKED,
         "--test",
-        "golden",
+        test,
     ]);
     context.times.compile(cargo, SEE_ABOVE)?;
     let program = context.packages()?.target.join(CHECKED).join(name);
