@@ -32,7 +32,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
         (model.layout.panel.is_some() || model.lesson.is_some()).then_some("has-panel"),
-        model.is_lesson_shown().then_some("is-taught"),
+        model.is_lesson_shown().then_some("has-lesson"),
         (!model.has_picture()).then_some("has-no-picture"),
     );
     html! {

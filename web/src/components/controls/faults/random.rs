@@ -32,9 +32,9 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
         if nodes.is_empty() { Vec::new() } else { vec![Command::Swizzle { nodes, every }] };
     html! {
         <>
-            <p class="sentence" id="chaos-words">{ describe_chaos(&props.snapshot.frame) }</p>
+            <p class="sentence" id="chaos-text">{ describe_chaos(&props.snapshot.frame) }</p>
             <DetentSlider label={text!("Chaos")} scale={&CHAOS} value={props.snapshot.frame.chaos}
-                described_by="chaos-words" on_set={on_chaos} />
+                described_by="chaos-text" on_set={on_chaos} />
             <p class="sentence">
                 { text!("A swizzle isolates the selected nodes one by one, and reconnects them in a \
                      different order.") }
