@@ -1,7 +1,9 @@
-//! Retired words in text that users read, each with the field's term that replaces it.
+//! Retired words, each with the field's term that replaces it.
 //!
-//! The rule reads the manual, the built-in scenarios and lessons, the program's texts, and the opening comments of
-//! modules. Names in code may keep a retired word, so backticks and placeholders are skipped.
+//! The rule reads the manual, the built-in scenarios and lessons, the program's texts, and the comments and names in
+//! the code. Stored spellings stay, so it skips backticks, placeholders, and strings that are not sentences.
+
+mod source;
 
 use proc_macro2::{TokenStream, TokenTree};
 
@@ -15,7 +17,7 @@ const RETIRED: [(&[&str], &str); 17] = [
     (&["belief", "beliefs"], "view"),
     (&["copies"], "replicas"),
     (&["instruments"], "metrics"),
-    (&["judge", "judged", "judges", "judging"], "check"),
+    (&["judge", "judged", "judgement", "judgements", "judges", "judging"], "check"),
     (&["knob", "knobs"], "setting"),
     (&["lamp", "lamps"], "vote"),
     (&["lens", "lenses"], "view"),
@@ -24,14 +26,15 @@ const RETIRED: [(&[&str], &str); 17] = [
     (&["objective", "objectives"], "SLO"),
     (&["part file", "part files"], "shard file"),
     (&["promise", "promised", "promises"], "guarantee"),
-    (&["repair debt"], "repair backlog"),
+    (&["debt", "debts"], "repair backlog"),
     (&["stand in", "stand ins"], "fallback"),
     (&["the page"], "the app"),
     (&["time stamp", "time stamps"], "timestamp"),
 ];
 
 /// The phrases in which a retired word is the field's own term, or a released spelling.
-const ALLOWED: [&str; 4] = ["service level objective", "copies >=", "slo.objectives", "objective="];
+const ALLOWED: [&str; 5] =
+    ["service level objective", "page object", "copies >=", "slo.objectives", "objective="];
 
 /// The macros whose literals the app shows.
 const TEXT_MACROS: [&str; 3] = ["text", "label", "count"];
@@ -40,10 +43,12 @@ const TEXT_MACROS: [&str; 3] = ["text", "label", "count"];
 const ENGLISH_ONLY: [&str; 4] =
     ["crates/checker/src/", "crates/cli/src/", "crates/planning/src/", "crates/teaching/src/"];
 
-/// Finds the retired words in a file's user-facing text.
+/// Finds the retired words in a file's user-facing text, comments and names.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
+    let texts =
+        user_text(file).into_iter().chain(source::comments(file)).chain(source::names(file));
     let mut findings = Vec::new();
-    for (line, text) in user_text(file) {
+    for (line, text) in texts {
         let words = words(&text);
         for (phrases, term) in RETIRED {
             for phrase in phrases.iter().filter(|phrase| words.contains(&format!(" {phrase} "))) {
@@ -73,24 +78,12 @@ fn user_text(file: &TextFile) -> Vec<(usize, String)> {
             });
             strings.collect()
         }
-        Some("rs") => {
-            let comment =
-                lines().map_while(|(number, line)| Some((number, line.strip_prefix("//!")?)));
-            let mut is_code = false;
+        Some("rs") if !is_test_data && !path.ends_with("tests.rs") => {
+            let source = file.text.split("\n#[cfg(test)]\nmod tests {").next().unwrap_or_default();
+            let is_english_only = ENGLISH_ONLY.iter().any(|folder| path.starts_with(folder));
             let mut texts = Vec::new();
-            for (number, line) in comment {
-                is_code ^= line.starts_with(" ```");
-                if !is_code {
-                    texts.push((number, line.to_owned()));
-                }
-            }
-            if !is_test_data && !path.ends_with("tests.rs") {
-                let source =
-                    file.text.split("\n#[cfg(test)]\nmod tests {").next().unwrap_or_default();
-                let is_english_only = ENGLISH_ONLY.iter().any(|folder| path.starts_with(folder));
-                // The compiler reports a file that is not Rust.
-                collect_literals(source.parse().unwrap_or_default(), is_english_only, &mut texts);
-            }
+            // The compiler reports a file that is not Rust.
+            collect_literals(source.parse().unwrap_or_default(), is_english_only, &mut texts);
             texts
         }
         _ => Vec::new(),
@@ -168,24 +161,50 @@ mod tests {
     }
 
     #[test]
-    fn the_texts_of_the_app_are_read_but_not_its_names() {
-        let source = "fn lens() {\nclasses!(\"lamp is-lit\");\ntext!(\"Set {knob}\");\nlabel!(\"Mend\");\n\
+    fn the_texts_of_the_app_are_read_without_their_placeholders() {
+        let source = "fn a() {\ntext!(\"Set {knob}\", knob = setting);\nlabel!(\"Mend\");\n\
                       count!(n, \"# copy\", \"# copies\");\n}";
-        assert_eq!(lines("web/src/a.rs", source), [4, 5]);
+        assert_eq!(lines("web/src/a.rs", source), [3, 4]);
     }
 
     #[test]
     fn every_sentence_of_the_command_line_is_read_but_not_its_tests() {
-        let source = "/// The judge.\nfn a() {\nprintln!(\"3 copies\");\njson(\"copies\");\n}\n\
+        let source = "fn a() {\nprintln!(\"3 copies\");\njson(\"copies\");\n}\n\
                       #[cfg(test)]\nmod tests {\nconst A: &str = \"3 copies\";\n}";
-        assert_eq!(lines("crates/cli/src/a.rs", source), [3]);
+        assert_eq!(lines("crates/cli/src/a.rs", source), [2]);
     }
 
     #[test]
-    fn opening_comments_are_read_without_their_examples() {
-        let source =
-            "//! A lens.\n//! ```\n//! let lens = 1;\n//! ```\n//! A [`Lens`].\n\n// A lens.\n";
-        assert_eq!(lines("crates/lab/tests/a.rs", source), [1]);
+    fn all_comments_are_read_without_their_examples() {
+        let source = "//! A lens.\n//! ```\n//! open(\"?lens=ring\");\n//! ```\n/// A knob.\n\
+                      const A: &str = \"http://a/lens\";\nconst B: u8 = 1; // A lamp.\n";
+        assert_eq!(lines("crates/lab/tests/a.rs", source), [1, 5, 7]);
+        assert_eq!(
+            lines("static/a.js", "// The page.\nnew Promise(done);\n/** A lens. */"),
+            [1, 3]
+        );
+        assert_eq!(lines("web/Cargo.toml", "# The page.\nlens = 1"), [1]);
+    }
+
+    #[test]
+    fn names_are_read_word_by_word() {
+        let source = "struct LensFrame;\nconst STAND_INS: u8 = 1;\nfn clamp(amend: u8) {}\n\
+                      fn a() { html! { <b>{ is_judged }</b> } }";
+        assert_eq!(lines("web/src/a.rs", source), [1, 2, 4]);
+        assert_eq!(lines("static/a.css", ".a { width: clamp(1px) }\n.is-stand-in {}"), [2]);
+    }
+
+    #[test]
+    fn deprecated_aliases_keep_their_names() {
+        let source = "#[deprecated(note = \"renamed\")]\npub type Objective = SloTarget;\n\
+                      #[deprecated]\npub fn mend(&self) { self.heal() }\npub struct Knob;";
+        assert_eq!(lines("crates/sim/src/a.rs", source), [5]);
+    }
+
+    #[test]
+    fn a_released_field_is_allowed_but_not_a_variable_of_that_name() {
+        let source = "fn a() {\nf(totals.debt, Tallies { debt: 1 });\nlet debt = 1;\n}";
+        assert_eq!(lines("crates/lab/src/a.rs", source), [3]);
     }
 
     #[test]
