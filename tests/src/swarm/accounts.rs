@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use anyhow::{Context, Result, ensure};
 use ringside_lab::sorted::SortedMap;
 use ringside_lab::staleness::{Measured, SummaryReport};
 use ringside_lab::timeline::MarkKind;
@@ -32,7 +33,7 @@ impl Accounts {
     /// # Errors
     ///
     /// If one is broken; the text names it and its numbers.
-    pub fn check(&mut self, lab: &mut Lab) -> Result<(), String> {
+    pub fn check(&mut self, lab: &mut Lab) -> Result<()> {
         let report = lab.summary().report();
         let measured = lab.measured();
         balance(&self.books(lab, &report, &measured))?;
@@ -84,10 +85,10 @@ impl Accounts {
                 ],
             ),
             (
-                "debt accrued",
+                "pairs that entered the repair backlog",
                 backlog.accrued,
                 vec![
-                    ("paid", backlog.paid),
+                    ("repaired", backlog.paid),
                     ("written off", backlog.written_off),
                     ("open", backlog.pairs),
                 ],
@@ -114,7 +115,7 @@ impl Accounts {
 
     /// Checks that a key was not linearizable if a read of it was stale, went back, or lacked its client's own
     /// write.
-    fn check_violations(&mut self, lab: &mut Lab) -> Result<(), String> {
+    fn check_violations(&mut self, lab: &mut Lab) -> Result<()> {
         for mark in lab.take_marks() {
             let is_violation = matches!(
                 mark.kind,
@@ -126,41 +127,43 @@ impl Accounts {
             }
         }
         for (key, (at, kind)) in &self.violated {
-            let verdict = lab.verdict(key).ok_or_else(|| format!("{key} has no verdict"))?;
-            if verdict.linearizable == Some(true) && verdict.left_out == 0 {
-                return Err(format!("{key} is linearizable, but it had a {} at {at}", kind.name()));
-            }
+            let verdict = lab.verdict(key).with_context(|| format!("{key} has no verdict"))?;
+            let is_linearizable = verdict.linearizable == Some(true) && verdict.left_out == 0;
+            ensure!(
+                !is_linearizable,
+                "{key} is linearizable, but it had a {} at {at}",
+                kind.name()
+            );
         }
         Ok(())
     }
 }
 
-/// Checks that nothing is owed and nothing waits, as it must be once all replicas agree for good.
+/// Checks that the repair backlog is empty and nothing waits, as it must be once all replicas agree for good.
 ///
 /// # Errors
 ///
-/// If something does.
-pub fn check_quiescent(lab: &Lab) -> Result<(), String> {
+/// Returns an error that says what is left.
+pub fn check_quiescent(lab: &Lab) -> Result<()> {
     let measured = lab.measured();
     let open = [
-        ("pairs of key and replica in debt", measured.debt.pairs),
+        ("pairs of key and replica in the repair backlog", measured.debt.pairs),
         ("writes that have not converged", measured.convergence_ms.pending),
         ("hints", measured.hint_queue.held),
     ];
-    match open.iter().find(|(_, count)| *count > 0) {
-        Some((what, count)) => Err(format!("the replicas agree, but there are {count} {what}")),
-        None => Ok(()),
+    for (what, count) in open {
+        ensure!(count == 0, "the replicas agree, but there are {count} {what}");
     }
+    Ok(())
 }
 
 /// A quantity that was counted in, its count, and the counts of its outcomes.
 type Book = (&'static str, u64, Vec<(&'static str, u64)>);
 
-fn balance(books: &[Book]) -> Result<(), String> {
+fn balance(books: &[Book]) -> Result<()> {
     for (what, count, parts) in books {
-        if *count != parts.iter().map(|(_, part)| part).sum::<u64>() {
-            return Err(format!("{count} {what} are not the sum of {parts:?}"));
-        }
+        let sum: u64 = parts.iter().map(|(_, part)| part).sum();
+        ensure!(*count == sum, "{count} {what} are not the sum of {parts:?}");
     }
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! The laws of the checkers: all checkers of a guarantee agree or are undecided, no run breaks a guarantee that
 //! applies, and the app and the command line say the same about an operation.
 
+use anyhow::{Context, Result, bail, ensure};
 use ringside_lab::checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
@@ -41,7 +42,7 @@ impl Checkers {
     /// # Errors
     ///
     /// Returns a description of the first violation, which names the guarantee and the checkers that disagree.
-    pub fn check(&self, lab: &mut Lab) -> Result<(), String> {
+    pub fn check(&self, lab: &mut Lab) -> Result<()> {
         let invariants = lab.invariants_of_all_keys();
         self.check_agreement(lab, &invariants)?;
         self.check_front_ends(lab)?;
@@ -50,8 +51,8 @@ impl Checkers {
 
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
     /// many anomalies as the app counts, and each operation must have the anomalies that the app shows.
-    fn check_front_ends(&self, app: &mut Lab) -> Result<(), String> {
-        let (command, end) = Lab::open_link(&app.link()).map_err(|error| error.to_string())?;
+    fn check_front_ends(&self, app: &mut Lab) -> Result<()> {
+        let (command, end) = Lab::open_link(&app.link()).context("cannot open the run's link")?;
         let mut command = command.for_interest(Interest::Operations);
         command.advance_to(end);
         let marks = command.take_marks();
@@ -63,9 +64,7 @@ impl Checkers {
             (MarkKind::LostUpdate, measured.convergence_ms.lost),
         ] {
             let listed = marks.iter().filter(|mark| mark.kind == kind).count() as u64;
-            if listed != counted {
-                return Err(format!("{}: {counted} are counted, {listed} listed", kind.name()));
-            }
+            ensure!(listed == counted, "{}: {counted} are counted, {listed} listed", kind.name());
         }
         for request in self.ended.iter().rev().take(OPERATIONS_COMPARED) {
             let focus = Focus { key: None, operation: Some(*request) };
@@ -80,23 +79,20 @@ impl Checkers {
                 .collect();
             let marked = marks.iter().filter(|mark| mark.request == Some(*request));
             let marked: Vec<_> = marked.map(|mark| mark.kind).collect();
-            if shown != marked {
-                return Err(format!("{request:?}: the page has {shown:?}, the command {marked:?}"));
-            }
+            ensure!(shown == marked, "{request:?}: the app has {shown:?}, the CLI {marked:?}");
         }
         Ok(())
     }
 
-    fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
+    fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<()> {
         // Without a successful operation there is nothing to check.
         let Ok(record) = read(&self.history) else { return Ok(()) };
         let updates = updates::check(&record.history, &Datum::Nil, Datum::as_list);
         let lost = lab.updates().lost;
-        if lost > 0 && updates.conflicting + updates.undecided == 0 {
-            return Err(format!(
-                "the run counts {lost} lost updates, and the check of its history none"
-            ));
-        }
+        ensure!(
+            lost == 0 || updates.conflicting + updates.undecided > 0,
+            "the run counts {lost} lost updates, and the check of its history none"
+        );
         let checked = sessions::check_with_siblings(&record.history, &Datum::Nil, Datum::as_list);
         let counted = lab.measured().sessions;
         let guarantees = [
@@ -124,9 +120,7 @@ impl Checkers {
                     _ => String::new(),
                 };
                 let name = guarantee.name();
-                return Err(format!(
-                    "{name}: {kept} say that it holds, {broken} that it does not{why}"
-                ));
+                bail!("{name}: {kept} say that it holds, {broken} that it does not{why}");
             }
         }
         Ok(())
@@ -142,7 +136,7 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 }
 
 /// Checks that each broken invariant had an exception at some time during the operation that broke it.
-fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(), String> {
+fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
     let longest = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();
     let mut moments = Vec::new();
@@ -165,10 +159,11 @@ fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<(),
             }
         }
     }
-    unexcused.first().map_or(Ok(()), |(invariant, evidence)| {
+    if let Some((invariant, evidence)) = unexcused.first() {
         let name = invariant.name();
         let at = evidence.at;
         let why = &evidence.why;
-        Err(format!("{name}: it was promised until it broke at {at}: {why}"))
-    })
+        bail!("{name}: it was guaranteed until it broke at {at}: {why}");
+    }
+    Ok(())
 }

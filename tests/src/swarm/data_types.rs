@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use ringside_lab::crdt::{DataType, State};
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::scenario::DeclaredKey;
@@ -55,7 +56,7 @@ struct Model {
 /// # Errors
 ///
 /// Returns a description of the property that was violated.
-pub fn check(seed: u64) -> Result<(), String> {
+pub fn check(seed: u64) -> Result<()> {
     let mut plan = Plan::draw(seed);
     let scenario = &mut plan.scenario;
     scenario.workload.keys = scenario.workload.keys.min(MAX_KEYS);
@@ -79,12 +80,12 @@ pub fn check(seed: u64) -> Result<(), String> {
     for command in plan.heal(lab.cluster().nodes().count() as u16) {
         model.command(&mut lab, command);
     }
-    let mut result = Err(String::new());
+    let mut result = Err(anyhow!("the cluster was never checked"));
     while result.is_err() && lab.now() < plan.end + QUIESCENCE_TIMEOUT {
         lab.advance_with(lab.now() + CHECK_PERIOD, u64::MAX, &mut |entry| model.observe(entry));
         result = quiescence::check(lab.cluster()).and_then(|()| model.check(&lab, &plan));
     }
-    result.map_err(|reason| format!("with counters and sets: {reason}"))
+    result.context("with counters and sets")
 }
 
 impl Model {
@@ -187,21 +188,18 @@ impl Model {
         self.updates.values().filter(move |update| update.key == *key)
     }
 
-    fn check(&self, lab: &Lab, plan: &Plan) -> Result<(), String> {
+    fn check(&self, lab: &Lab, plan: &Plan) -> Result<()> {
         let counted = lab.measured().staleness.stale;
-        if counted != self.stale_reads {
-            return Err(format!(
-                "the oracle counts {counted} stale reads, and the model {}",
-                self.stale_reads
-            ));
-        }
+        ensure!(
+            counted == self.stale_reads,
+            "the oracle counts {counted} stale reads, and the model {}",
+            self.stale_reads
+        );
         for declared in &plan.scenario.keys {
             let key = lab.key(&declared.key);
             let mut held = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
             let agreed = held.next().cloned().unwrap_or_default();
-            if held.any(|other| *other != agreed) {
-                return Err(format!("the replicas of {key} differ"));
-            }
+            ensure!(held.all(|other| *other == agreed), "the replicas of {key} differ");
             self.check_value(&key, &agreed)?;
             self.check_durability(&key, &agreed, plan)?;
         }
@@ -209,14 +207,14 @@ impl Model {
             .invariants(None)
             .into_iter()
             .find(|status| status.invariant == Invariant::Agreement);
-        match agreement.map(|status| status.finding) {
-            Some(Finding::Broken(evidence)) => Err(evidence.why),
-            _ => Ok(()),
+        if let Some(Finding::Broken(evidence)) = agreement.map(|status| status.finding) {
+            bail!("{}", evidence.why);
         }
+        Ok(())
     }
 
     /// Checks that the agreed value equals the value computed from the updates in its clock.
-    fn check_value(&self, key: &Key, agreed: &Siblings) -> Result<(), String> {
+    fn check_value(&self, key: &Key, agreed: &Siblings) -> Result<()> {
         let Some(state) = agreed.state() else { return Ok(()) };
         let clock = agreed.clock();
         let included: Vec<(&Update, Dot)> = self
@@ -243,21 +241,22 @@ impl Model {
                 members.into_iter().collect()
             }
         };
-        if state.values() != expected {
-            return Err(format!(
-                "{key} is {:?}, but its updates give {expected:?}",
-                state.values()
-            ));
-        }
+        ensure!(
+            state.values() == expected,
+            "{key} is {:?}, but its updates give {expected:?}",
+            state.values()
+        );
         let dots: u64 = clock.iter().map(|(_, updates)| updates).sum();
-        if dots != included.len() as u64 {
-            return Err(format!("{key} has {dots} dots for {} updates", included.len()));
-        }
+        ensure!(
+            dots == included.len() as u64,
+            "{key} has {dots} dots for {} updates",
+            included.len()
+        );
         Ok(())
     }
 
     /// Checks that a state lacks an acknowledged update only if every disk that held it was lost.
-    fn check_durability(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<(), String> {
+    fn check_durability(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<()> {
         // A node drops the keys that it hands over, and the journal does not say which node holds them afterwards.
         let keys_move = plan.steps.iter().any(|(_, step)| {
             matches!(
@@ -271,13 +270,10 @@ impl Model {
         let clock = agreed.clock();
         let may_be_lost =
             |update: &Update| update.disks.is_empty() || (keys_move && update.any_disk_lost_since);
-        let mut acknowledged =
-            self.updates_of(key).filter(|update| update.acknowledged_entry.is_some());
-        match acknowledged.find(|update| {
-            !update.dot.is_some_and(|dot| clock.contains(dot)) && !may_be_lost(update)
-        }) {
-            Some(update) => Err(format!("{key} lacks {update:?}")),
-            None => Ok(()),
+        for update in self.updates_of(key).filter(|update| update.acknowledged_entry.is_some()) {
+            let is_included = update.dot.is_some_and(|dot| clock.contains(dot));
+            ensure!(is_included || may_be_lost(update), "{key} lacks {update:?}");
         }
+        Ok(())
     }
 }

@@ -15,6 +15,7 @@ pub mod quiescence;
 pub mod rules;
 pub mod sometimes;
 
+use anyhow::{Context, Result, anyhow};
 use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 
 use accounts::Accounts;
@@ -37,7 +38,7 @@ const RUN_TWICE_EVERY: u64 = 32;
 /// The result of one seed.
 #[derive(Clone, Debug)]
 pub struct SeedReport {
-    /// The broken property, in a sentence, or `None` if all hold.
+    /// The broken property with all its causes, or `None` if all properties hold.
     pub failure: Option<String>,
     /// The rare cases that it reached.
     pub case_counts: CaseCounts,
@@ -62,13 +63,20 @@ pub fn run(seed: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> S
         report.failure = (!same).then(failure);
     }
     if runs_slow_checks && report.failure.is_none() {
-        match proofs::check(seed) {
-            Ok(confirmed) => report.case_counts.count_confirmed(confirmed),
-            Err(failure) => report.failure = Some(failure),
-        }
-        report.failure = report.failure.or_else(|| data_types::check(seed).err());
+        report.failure = describe_failure(check_other_runs(seed, &mut report.case_counts));
     }
     report
+}
+
+/// Tests the model checker and the data types, each on separate runs of the seed.
+fn check_other_runs(seed: u64, case_counts: &mut CaseCounts) -> Result<()> {
+    case_counts.count_confirmed(proofs::check(seed)?);
+    data_types::check(seed)
+}
+
+/// Returns the whole chain of a failure as text, or `None` if the check has passed.
+fn describe_failure(result: Result<()>) -> Option<String> {
+    result.err().map(|error| format!("{error:#}"))
 }
 
 fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
@@ -83,7 +91,7 @@ fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Ent
         slice,
     };
     run.checkers = runs_slow_checks.then(|| Checkers::new(&run.lab));
-    let failure = run.play(&plan).err();
+    let failure = describe_failure(run.play(&plan));
     let digest = run.lab.digest();
     let handled = run.lab.cluster().handled();
     SeedReport { failure, case_counts: run.case_counts, digest, handled }
@@ -102,34 +110,34 @@ struct SwarmRun<'a> {
 
 impl SwarmRun<'_> {
     /// Applies the plan, heals the cluster, and waits until it is quiescent.
-    fn play(&mut self, plan: &Plan) -> Result<(), String> {
+    fn play(&mut self, plan: &Plan) -> Result<()> {
         for (at, step) in &plan.steps {
             self.advance(*at)?;
             self.command(step.clone())?;
         }
         self.advance(plan.end)?;
         self.accounts.check(&mut self.lab)?;
-        self.checkers.take().map_or(Ok(()), |checkers| checkers.check(&mut self.lab))?;
+        if let Some(checkers) = self.checkers.take() {
+            checkers.check(&mut self.lab)?;
+        }
         let nodes = self.lab.cluster().nodes().count() as u16;
         for command in plan.heal(nodes) {
             self.command(command)?;
         }
         let give_up = plan.end + QUIESCENCE_TIMEOUT;
-        let mut quiescent = Err(String::from("it was never checked"));
+        let mut quiescent = Err(anyhow!("it was never checked"));
         while quiescent.is_err() && self.lab.now() < give_up {
             self.advance(self.lab.now() + CHECK_PERIOD)?;
             quiescent = quiescence::check(self.lab.cluster())
                 .and_then(|()| accounts::check_quiescent(&self.lab));
         }
-        quiescent.map_err(|reason| {
-            format!("not quiescent {QUIESCENCE_TIMEOUT} after healing: {reason}")
-        })?;
+        quiescent.with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;
         self.rules.check_quiescent(self.lab.cluster())?;
         self.accounts.check(&mut self.lab)
     }
 
     /// Executes a command. One that the state of the cluster does not allow is refused, and changes nothing.
-    fn command(&mut self, command: Command) -> Result<(), String> {
+    fn command(&mut self, command: Command) -> Result<()> {
         let before = self.lab.entries_written();
         let _ = self.lab.command(command);
         let entries: Vec<Entry> =
@@ -138,7 +146,7 @@ impl SwarmRun<'_> {
     }
 
     /// Runs until `until`, and checks each entry against the rules.
-    fn advance(&mut self, until: Instant) -> Result<(), String> {
+    fn advance(&mut self, until: Instant) -> Result<()> {
         loop {
             let mut entries = Vec::new();
             let arrived =
@@ -150,12 +158,13 @@ impl SwarmRun<'_> {
         }
     }
 
-    fn observe(&mut self, entry: &Entry) -> Result<(), String> {
+    fn observe(&mut self, entry: &Entry) -> Result<()> {
         self.case_counts.observe(entry);
         self.accounts.observe(entry);
-        self.checkers.iter_mut().for_each(|checkers| checkers.observe(entry));
+        if let Some(checkers) = &mut self.checkers {
+            checkers.observe(entry);
+        }
         (self.sink)(entry);
-        let location = || format!("entry {} at {}", entry.number, entry.at);
-        self.rules.observe(entry).map_err(|broken| format!("{broken} ({})", location()))
+        self.rules.observe(entry).with_context(|| format!("entry {} at {}", entry.number, entry.at))
     }
 }

@@ -5,6 +5,7 @@
 //! vectors or registers. The requests run many times with random delays. The model checker is then asked only about the
 //! anomalies that some run has shown, which tests the same property and is much faster.
 
+use anyhow::{Context, Result, anyhow, bail};
 use ringside_lab::model_checking::{
     Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question,
 };
@@ -45,7 +46,7 @@ struct Request {
 /// # Errors
 ///
 /// Returns a description of an anomaly that a run shows although model checking says "never" or cannot check it.
-pub fn check(seed: u64) -> Result<u64, String> {
+pub fn check(seed: u64) -> Result<u64> {
     let draws = &mut Seed::new(seed).child(STREAM_ID).draws();
     let mut scenario = draw_scenario(draws);
     let chosen_question = pick(draws, &Question::ALL);
@@ -69,19 +70,22 @@ pub fn check(seed: u64) -> Result<u64, String> {
     let mut confirmed = 0;
     for (question, mut lab) in observed_anomalies {
         let inquiry = if is_scheduled {
-            let scheduled = Lab::open(lab.to_scenario()).map_err(|error| error.to_string())?;
-            Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)?
+            let scheduled =
+                Lab::open(lab.to_scenario()).context("cannot open the run as a scenario")?;
+            Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)
+                .map_err(|reason| anyhow!(reason))?
         } else {
-            Inquiry::new(&ModelSetup::of_run(&lab)?, question, LIMITS)
+            let setup = ModelSetup::of_run(&lab).map_err(|reason| anyhow!(reason))?;
+            Inquiry::new(&setup, question, LIMITS)
         };
         match inquiry.finish() {
             ModelCheckResult::Never { scope, .. } => {
                 let anomaly = question.describe();
                 let link = lab.link();
-                return Err(format!("{anomaly}: never within {scope:?}, but in the run #{link}"));
+                bail!("{anomaly}: never within {scope:?}, but in the run #{link}");
             }
             ModelCheckResult::Unsupported(reason) => {
-                return Err(format!("{}: {reason} #{}", question.describe(), lab.link()));
+                bail!("{}: {reason} #{}", question.describe(), lab.link());
             }
             ModelCheckResult::Possible { .. } => confirmed += 1,
             ModelCheckResult::Undecided { .. } => {}

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use anyhow::{Result, bail, ensure};
 use ringside_sim::{Cluster, NodeView};
 use ringside_store::version::{Dot, Siblings};
 use ringside_store::{Key, Member, Node, NodeId, Ring, Status};
@@ -12,17 +13,15 @@ use ringside_store::{Key, Member, Node, NodeId, Ring, Status};
 /// # Errors
 ///
 /// If it is not; the text names the first fault, or the first activity that is still in progress.
-pub fn check(cluster: &Cluster) -> Result<(), String> {
+pub fn check(cluster: &Cluster) -> Result<()> {
     let nodes: Vec<NodeView<'_>> = cluster.nodes().filter(|node| node.up).collect();
     // Administrators on both sides of a partition can remove every node.
     let Some(ring) = common_ring(&nodes)? else { return Ok(()) };
     for node in &nodes {
         if let Some((target, count)) = node.disk.hints().targets().next() {
-            return Err(format!("{} keeps {count} hints for {target}", node.id));
+            bail!("{} keeps {count} hints for {target}", node.id);
         }
-        if node.coordinating > 0 {
-            return Err(format!("{} coordinates {} operations", node.id, node.coordinating));
-        }
+        ensure!(node.coordinating == 0, "{} coordinates {} operations", node.id, node.coordinating);
     }
     check_replicas(cluster, &nodes, &ring)
 }
@@ -32,7 +31,7 @@ pub fn check(cluster: &Cluster) -> Result<(), String> {
 /// # Errors
 ///
 /// If their views differ, or a membership change or a suspicion is not resolved.
-fn common_ring(nodes: &[NodeView<'_>]) -> Result<Option<Ring>, String> {
+fn common_ring(nodes: &[NodeView<'_>]) -> Result<Option<Ring>> {
     let mut views: BTreeMap<NodeId, BTreeMap<NodeId, (Status, u32)>> = BTreeMap::new();
     let mut ring = None;
     let count = member_count(nodes);
@@ -52,13 +51,13 @@ fn common_ring(nodes: &[NodeView<'_>]) -> Result<Option<Ring>, String> {
         let is_moving =
             |member: &&Member| matches!(member.status, Status::Joining | Status::Leaving);
         if let Some(member) = node.members().filter(is_moving).find(|member| !is_last(member)) {
-            return Err(format!("{} believes {} to be {:?}", view.id, member.node, member.status));
+            bail!("{} believes {} to be {:?}", view.id, member.node, member.status);
         }
         let suspect = node
             .members()
             .find(|member| !member.status.is_gone() && !node.believes_up(member.node));
         if let Some(member) = suspect {
-            return Err(format!("{} suspects {}", view.id, member.node));
+            bail!("{} suspects {}", view.id, member.node);
         }
         views.insert(view.id, node.members().map(standing).collect());
         ring = Some(Ring::clone(node.ring()));
@@ -67,7 +66,7 @@ fn common_ring(nodes: &[NodeView<'_>]) -> Result<Option<Ring>, String> {
     if let Some((first, theirs)) = all.next()
         && let Some((other, _)) = all.find(|(_, view)| *view != theirs)
     {
-        return Err(format!("{first} and {other} see different members"));
+        bail!("{first} and {other} see different members");
     }
     Ok(ring)
 }
@@ -84,7 +83,7 @@ fn member_count(nodes: &[NodeView<'_>]) -> usize {
 }
 
 /// Checks that all replicas of each key have the same versions, and that no other node has any.
-fn check_replicas(cluster: &Cluster, nodes: &[NodeView<'_>], ring: &Ring) -> Result<(), String> {
+fn check_replicas(cluster: &Cluster, nodes: &[NodeView<'_>], ring: &Ring) -> Result<()> {
     let keys: BTreeSet<&Key> =
         nodes.iter().flat_map(|node| node.disk.iter().map(|(key, _)| key)).collect();
     for key in keys {
@@ -93,9 +92,7 @@ fn check_replicas(cluster: &Cluster, nodes: &[NodeView<'_>], ring: &Ring) -> Res
         for node in nodes {
             let held = node.disk.get(key);
             if !owners.contains(&node.id) {
-                if held.is_some() {
-                    return Err(format!("{} still holds {key}, which is not its own", node.id));
-                }
+                ensure!(held.is_none(), "{} still holds {key}, which is not its own", node.id);
                 continue;
             }
             let held = live_dots(held);
@@ -106,12 +103,12 @@ fn check_replicas(cluster: &Cluster, nodes: &[NodeView<'_>], ring: &Ring) -> Res
                     let dots = |dots: &BTreeSet<Dot>| {
                         dots.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
                     };
-                    return Err(format!(
+                    bail!(
                         "{key} is [{}] on {first} and [{}] on {}",
                         dots(other),
                         dots(&held),
                         node.id
-                    ));
+                    );
                 }
             }
         }

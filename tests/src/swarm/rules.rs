@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use anyhow::{Result, bail, ensure};
 use ringside_sim::{
     Cluster, Endpoint, Entry, EntryKind, Envelope, Intervention, MessageKind, Outcome,
 };
@@ -67,7 +68,7 @@ impl Rules {
     /// # Errors
     ///
     /// Returns a description of the broken rule and its cause.
-    pub fn observe(&mut self, entry: &Entry) -> Result<(), String> {
+    pub fn observe(&mut self, entry: &Entry) -> Result<()> {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 self.on_invoked(*request, *operation, key, value.as_ref());
@@ -103,7 +104,7 @@ impl Rules {
         self.operations.insert(request, state);
     }
 
-    fn on_node_event(&mut self, node: NodeId, event: &Event) -> Result<(), String> {
+    fn on_node_event(&mut self, node: NodeId, event: &Event) -> Result<()> {
         match event {
             Event::Coordinating { request, operation, level, .. } => {
                 let needed = self.needed(*operation, *level, node);
@@ -113,7 +114,8 @@ impl Rules {
                         // acknowledgements.
                         state.answered.clear();
                     }
-                    (state.coordinator, state.needed) = (Some(node), needed);
+                    state.coordinator = Some(node);
+                    state.needed = needed;
                 }
             }
             Event::Stored { request, .. } => self.on_stored(*request, node),
@@ -162,17 +164,17 @@ impl Rules {
         }
     }
 
-    fn on_returned(&mut self, request: RequestId, outcome: &Outcome) -> Result<(), String> {
+    fn on_returned(&mut self, request: RequestId, outcome: &Outcome) -> Result<()> {
         let Some(state) = self.operations.remove(&request) else { return Ok(()) };
         match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
                 let answered: Vec<NodeId> = state.answered.into_iter().collect();
-                if !state.needed.is_met_by(&answered) {
-                    return Err(format!(
-                        "a get of {} succeeded with the answers of {answered:?}, but needs {:?}",
-                        state.key, state.needed
-                    ));
-                }
+                ensure!(
+                    state.needed.is_met_by(&answered),
+                    "a read of {} succeeded with the answers of {answered:?}, but needs {:?}",
+                    state.key,
+                    state.needed
+                );
                 self.check_siblings(siblings)?;
                 self.check_values(&state.key, siblings)
             }
@@ -184,12 +186,13 @@ impl Rules {
                     .chain(state.coordinator.filter(|node| !state.answered.contains(node)))
                     .filter(|node| state.stored.contains(node))
                     .collect();
-                if !state.needed.is_met_by(&voters) {
-                    return Err(format!(
-                        "a {} of {} succeeded with the acknowledgements of {voters:?}, but needs {:?}",
-                        state.operation, state.key, state.needed
-                    ));
-                }
+                ensure!(
+                    state.needed.is_met_by(&voters),
+                    "a {} of {} succeeded with the acknowledgements of {voters:?}, but needs {:?}",
+                    state.operation,
+                    state.key,
+                    state.needed
+                );
                 self.acknowledged.push((state.key, Arc::clone(version)));
                 Ok(())
             }
@@ -198,34 +201,28 @@ impl Rules {
     }
 
     /// Checks that no sibling supersedes another under dotted vectors, and that last write wins leaves no siblings.
-    fn check_siblings(&self, siblings: &Siblings) -> Result<(), String> {
+    fn check_siblings(&self, siblings: &Siblings) -> Result<()> {
         if self.order != Order::Dotted {
             let is_valid = self.order == Order::Plain || siblings.len() <= 1;
-            return if is_valid {
-                Ok(())
-            } else {
-                Err(format!("the last write wins, but there are {} versions", siblings.len()))
-            };
+            ensure!(is_valid, "the last write wins, but there are {} versions", siblings.len());
+            return Ok(());
         }
         for version in siblings.iter() {
             if let Some(newer) = siblings.iter().find(|other| other.supersedes(version)) {
-                return Err(format!(
-                    "{} is a sibling of {}, which supersedes it",
-                    version.dot, newer.dot
-                ));
+                bail!("{} is a sibling of {}, which supersedes it", version.dot, newer.dot);
             }
         }
         Ok(())
     }
 
     /// Checks that every value of a key was written by some client.
-    fn check_values(&self, key: &Key, siblings: &Siblings) -> Result<(), String> {
+    fn check_values(&self, key: &Key, siblings: &Siblings) -> Result<()> {
         let written = self.written_values.get(key);
-        match siblings.values().find(|value| written.is_none_or(|written| !written.contains(value)))
-        {
-            Some(value) => Err(format!("{key} was read as {value}, which no client put there")),
-            None => Ok(()),
+        for value in siblings.values() {
+            let was_written = written.is_some_and(|written| written.contains(value));
+            ensure!(was_written, "{key} was read as {value}, which no client wrote");
         }
+        Ok(())
     }
 
     /// Checks that a quiescent cluster holds every acknowledged write, or a version that supersedes it.
@@ -233,7 +230,7 @@ impl Rules {
     /// # Errors
     ///
     /// Returns an error if a write is lost, or if a node holds invalid siblings or values.
-    pub fn check_quiescent(&self, cluster: &Cluster) -> Result<(), String> {
+    pub fn check_quiescent(&self, cluster: &Cluster) -> Result<()> {
         let mut held: BTreeMap<&Key, Siblings> = BTreeMap::new();
         for node in cluster.nodes().filter(|node| node.up) {
             for (key, siblings) in node.disk.iter() {
@@ -253,12 +250,7 @@ impl Rules {
                     .iter()
                     .any(|sibling| sibling.last_write_rank() >= version.last_write_rank()),
             });
-            if !is_kept {
-                return Err(format!(
-                    "the write {} of {key} was acknowledged and is lost",
-                    version.dot
-                ));
-            }
+            ensure!(is_kept, "the write {} of {key} was acknowledged and is lost", version.dot);
         }
         Ok(())
     }
