@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result};
 use proc_macro2::{TokenStream, TokenTree};
 use ringside_lab::{BUILT_IN, Scenario};
 use ringside_teaching::{gallery, lesson};
@@ -89,11 +90,11 @@ impl Texts {
 /// # Errors
 ///
 /// Returns an error if a file cannot be read, or is not a JSON object of strings.
-pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, String>>, String> {
-    let read = |file: PathBuf| {
+pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, String>>> {
+    let read = |file: PathBuf| -> Result<_> {
         let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        let text = fs::read_to_string(&file).map_err(|error| format!("{name}: {error}"))?;
-        let texts = serde_json::from_str(&text).map_err(|error| format!("{name}: {error}"))?;
+        let text = fs::read_to_string(&file).with_context(|| name.clone())?;
+        let texts = serde_json::from_str(&text).with_context(|| name.clone())?;
         Ok((name, texts))
     };
     files(&root.join("static/languages")).into_iter().map(read).collect()

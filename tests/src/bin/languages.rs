@@ -15,7 +15,7 @@ fn main() -> std::process::ExitCode {
     let languages = match translations(&root) {
         Ok(languages) => languages,
         Err(error) => {
-            eprintln!("error: static/languages/{error}");
+            eprintln!("error: static/languages/{error:#}");
             return ExitCode::FAILURE;
         }
     };
