@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use anyhow::ensure;
 use serde_json::Value;
 
 use crate::command_line::CommandLine;
@@ -18,11 +19,11 @@ fn command_lines_are_accepted() {
         let out = scratch.folder();
         let line = CommandLine::read(&call.line, &out);
         line.accepted()?;
-        let named = line.arguments.iter().filter(|word| word.starts_with(&out));
-        match named.into_iter().find(|path| !is_written(Path::new(path))) {
-            Some(path) => Err(format!("it does not write {}", path.replace(&out, "{out}"))),
-            None => Ok(()),
+        for path in line.arguments.iter().filter(|word| word.starts_with(&out)) {
+            let shown = path.replace(&out, "{out}");
+            ensure!(is_written(Path::new(path)), "it does not write {shown}");
         }
+        Ok(())
     });
 }
 
@@ -42,11 +43,8 @@ fn options_mean_what_they_meant() {
             name.parse::<usize>().ok().and_then(|index| value.get(index)).unwrap_or(&value[name])
         });
         let wanted: Value = serde_json::from_str(wanted).expect("calls.txt has JSON");
-        if is_same(value, &wanted) {
-            Ok(())
-        } else {
-            Err(format!("{path} is {value}, not {wanted}"))
-        }
+        ensure!(is_same(value, &wanted), "{path} is {value}, not {wanted}");
+        Ok(())
     });
 }
 
@@ -55,11 +53,8 @@ fn exit_statuses_stay() {
     all_hold("status", |call| {
         let ended = run(&CommandLine::read(&call.line, "").arguments, None);
         let wanted = call.status();
-        if ended.status == Some(wanted) {
-            Ok(())
-        } else {
-            Err(format!("{}; it was status {wanted}", ended.describe()))
-        }
+        ensure!(ended.status == Some(wanted), "{}; it was status {wanted}", ended.describe());
+        Ok(())
     });
 }
 
@@ -67,12 +62,11 @@ fn exit_statuses_stay() {
 fn a_log_for_shiviz_has_hosts_with_clocks() {
     all_hold("shiviz", |call| {
         let log = CommandLine::read(&call.line, "").accepted()?;
-        let mut hosts = log.lines().step_by(2).peekable();
-        hosts.peek().ok_or("the log is empty")?;
-        match hosts.find(|line| !is_host_with_clock(line)) {
-            Some(line) => Err(format!("this line is no host with its clock: {line}")),
-            None => Ok(()),
+        ensure!(!log.is_empty(), "the log is empty");
+        for line in log.lines().step_by(2) {
+            ensure!(is_host_with_clock(line), "this line is not a host with its clock: {line}");
         }
+        Ok(())
     });
 }
 

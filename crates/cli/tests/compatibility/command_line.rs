@@ -1,5 +1,7 @@
 //! A command line of `calls.txt`, as a shell reads it.
 
+use anyhow::Result;
+
 use crate::{corpus, program};
 
 /// The arguments of a command line, and its files.
@@ -29,7 +31,7 @@ impl CommandLine {
     }
 
     /// Runs it and returns the output.
-    pub(crate) fn accepted(&self) -> Result<String, String> {
+    pub(crate) fn accepted(&self) -> Result<String> {
         program::accepted(&self.arguments, self.input.as_deref())
     }
 }

@@ -64,7 +64,7 @@ pub(crate) fn calls(kind: &str) -> Vec<Call> {
     let text = text("calls.txt");
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let calls = lines.map(|line| {
-        let (guarantee, line) = line.split_once("  ").expect("a promise and a command line");
+        let (guarantee, line) = line.split_once("  ").expect("a guarantee and a command line");
         let (kind, name) = guarantee.split_once(' ').unwrap_or((guarantee, ""));
         Call { kind: kind.to_owned(), name: name.to_owned(), line: line.trim().to_owned() }
     });

@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
+use anyhow::Result;
 use serde_json::Value;
 
 use crate::corpus::{Call, calls};
@@ -22,7 +23,7 @@ pub(crate) struct Found {
 }
 
 /// A tested guarantee: its name, with either the result or the reason why the guarantee is broken.
-pub(crate) type Tried = (String, Result<Found, String>);
+pub(crate) type Tried = (String, Result<Found>);
 
 /// The difference between what is expected and what was found.
 #[derive(Default)]
@@ -34,12 +35,12 @@ pub(crate) struct Compared {
 }
 
 /// Tries each call of a kind. Fails with a list of the calls whose guarantee is broken.
-pub(crate) fn all_hold(kind: &str, attempt: impl Fn(&Call) -> Result<(), String> + Sync) {
+pub(crate) fn all_hold(kind: &str, attempt: impl Fn(&Call) -> Result<()> + Sync) {
     let calls = calls(kind);
     let tried = in_threads(&calls, attempt);
     let broken = calls.iter().zip(tried).filter_map(|(call, tried)| {
         let reason = tried.err()?;
-        Some(format!("{kind} {}: {reason}", call.line))
+        Some(format!("{kind} {}: {reason:#}", call.line))
     });
     report(&broken.collect::<Vec<_>>());
 }
@@ -64,7 +65,7 @@ pub(crate) fn check_against_records(
         let found = match found {
             Ok(found) => found,
             Err(reason) => {
-                broken.push(format!("{name}: {reason}"));
+                broken.push(format!("{name}: {reason:#}"));
                 continue;
             }
         };
@@ -95,7 +96,7 @@ pub(crate) fn check_against_records(
 pub(crate) fn report(broken: &[String]) {
     let count = broken.len();
     let lines = broken.join("\n  ");
-    assert!(broken.is_empty(), "promises that are broken: {count}\n  {lines}\n");
+    assert!(broken.is_empty(), "broken guarantees: {count}\n  {lines}\n");
 }
 
 /// Joins the first reasons, and counts the others.

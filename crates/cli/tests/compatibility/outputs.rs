@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use anyhow::{Context, Result};
 use serde_json::Value;
 
 use crate::command_line::CommandLine;
@@ -14,7 +15,7 @@ use crate::program::parse;
 use crate::scratch::Scratch;
 
 /// The function that adds an output to the fields.
-type Add = fn(&mut Fields, &str) -> Result<(), String>;
+type Add = fn(&mut Fields, &str) -> Result<()>;
 
 #[test]
 fn json_outputs_keep_their_fields() {
@@ -33,8 +34,7 @@ fn lines_of_journals_and_histories_keep_their_fields() {
 fn tables_keep_their_columns() {
     keeps("csv", |fields, output| {
         let mut table = csv::Reader::from_reader(output.as_bytes());
-        let columns =
-            table.headers().map_err(|error| format!("the output is no table: {error}"))?;
+        let columns = table.headers().context("the output is not a table")?;
         columns.iter().for_each(|column| fields.count(column, "column"));
         Ok(())
     });
@@ -49,25 +49,25 @@ fn rules_keep_the_names_of_metrics_and_alerts() {
 }
 
 /// Adds the JSON object in each line.
-pub(crate) fn add_lines(fields: &mut Fields, output: &str) -> Result<(), String> {
-    output.lines().try_for_each(|line| {
+pub(crate) fn add_lines(fields: &mut Fields, output: &str) -> Result<()> {
+    for line in output.lines() {
         fields.add(&parse(line)?);
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 /// Tries the outputs of one kind. Calls with the same name have their fields together.
 fn keeps(kind: &str, add: Add) {
     let calls = calls(kind);
     let scratch = Scratch::new(kind);
-    let outputs = in_threads(&calls, |call| {
+    let outputs = in_threads(&calls, |call| -> Result<Fields> {
         let mut fields = Fields::default();
         output(&call.line, &scratch)
             .and_then(|output| add(&mut fields, &output))
-            .map_err(|reason| format!("ringside {}: {reason}", call.line))?;
+            .with_context(|| format!("ringside {}", call.line))?;
         Ok(fields)
     });
-    let mut by_name: BTreeMap<&str, Result<Fields, String>> = BTreeMap::new();
+    let mut by_name: BTreeMap<&str, Result<Fields>> = BTreeMap::new();
     for (call, fields) in calls.iter().zip(outputs) {
         let all = by_name.entry(&call.name).or_insert_with(|| Ok(Fields::default()));
         match (all, fields) {
@@ -84,9 +84,11 @@ fn keeps(kind: &str, add: Add) {
 }
 
 /// Runs a call, and returns the content of the file that it names, or else what it has printed.
-fn output(line: &str, scratch: &Scratch) -> Result<String, String> {
+fn output(line: &str, scratch: &Scratch) -> Result<String> {
     let line = CommandLine::read(line, &scratch.folder());
     let printed = line.accepted()?;
-    let file = line.output.map(fs::read_to_string).transpose();
-    Ok(file.map_err(|error| format!("it does not write the file: {error}"))?.unwrap_or(printed))
+    match line.output {
+        Some(path) => fs::read_to_string(path).context("it does not write the file"),
+        None => Ok(printed),
+    }
 }

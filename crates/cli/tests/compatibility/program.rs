@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::fs::File;
 use std::process::{Command, Stdio};
 
+use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 
 use crate::corpus;
@@ -53,21 +54,19 @@ pub(crate) fn run(arguments: &[impl AsRef<OsStr>], input: Option<&str>) -> Ended
 }
 
 /// Runs a call whose input must be accepted, and returns the output.
-pub(crate) fn accepted(
-    arguments: &[impl AsRef<OsStr>],
-    input: Option<&str>,
-) -> Result<String, String> {
+pub(crate) fn accepted(arguments: &[impl AsRef<OsStr>], input: Option<&str>) -> Result<String> {
     let ended = run(arguments, input);
     let is_accepted = ended.status.is_some_and(|status| ACCEPTED.contains(&status));
-    if is_accepted { Ok(ended.output) } else { Err(ended.describe()) }
+    ensure!(is_accepted, "{}", ended.describe());
+    Ok(ended.output)
 }
 
 /// Runs a call whose input must be accepted, and reads the output as JSON.
-pub(crate) fn json(arguments: &[impl AsRef<OsStr>]) -> Result<Value, String> {
+pub(crate) fn json(arguments: &[impl AsRef<OsStr>]) -> Result<Value> {
     parse(&accepted(arguments, None)?)
 }
 
 /// Reads JSON that the program has written.
-pub(crate) fn parse(text: &str) -> Result<Value, String> {
-    serde_json::from_str(text).map_err(|error| format!("the output is no JSON: {error}"))
+pub(crate) fn parse(text: &str) -> Result<Value> {
+    serde_json::from_str(text).context("the output is not JSON")
 }

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
 use crate::corpus::{self, entries, text};
@@ -90,18 +91,18 @@ fn stored_sweeps_are_merged_and_continued() {
     });
 }
 
-fn merged(parts: &[&str]) -> Result<Found, String> {
+fn merged(parts: &[&str]) -> Result<Found> {
     let merged = program::json(&[&["merge"], parts, &["--partial", "--json"]].concat())?;
-    let rows = merged["rows"].as_array().ok_or("the table has no rows")?;
+    let rows = merged["rows"].as_array().context("the table has no rows")?;
     let counts: Vec<Value> = rows.iter().map(|row| selected(row, &COUNTS)).collect();
     let must = json!({ "runs": merged["runs"], "rows": counts });
     Ok(Found { must, may: json!({ "rows": rows }) })
 }
 
-fn continued(scenario: &str, name: &str, folder: &str) -> Result<Found, String> {
+fn continued(scenario: &str, name: &str, folder: &str) -> Result<Found> {
     let table = format!("{folder}/{name}.csv");
     let part = corpus::folder().join(format!("sweeps/{name}.csv.runs.jsonl"));
-    fs::copy(part, format!("{table}.runs.jsonl")).expect("the part file can be copied");
+    fs::copy(part, format!("{table}.runs.jsonl")).expect("the shard file can be copied");
     let vary = ["--vary", "duration=1s,2s,30s", "--seeds", "2", "--trials", "2000"];
     let sweep = ["sweep", scenario, "--out", &table, "--json"];
     let runs = &program::json(&[&sweep[..], &vary].concat())?["runs"];

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use anyhow::Result;
 use serde_json::{Value, json};
 
 use crate::corpus::{links, scenarios};
@@ -27,7 +28,7 @@ fn links_and_scenario_files_open_the_same_runs_as_before() {
 }
 
 /// Opens a run; returns what identifies it, and its digest.
-fn open(arguments: &[String]) -> Result<Found, String> {
+fn open(arguments: &[String]) -> Result<Found> {
     let command_line = [&["run".to_owned()], arguments, &["--json".to_owned()]].concat();
     let run = program::json(&command_line)?;
     let must = json!({

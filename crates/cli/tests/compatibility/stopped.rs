@@ -4,6 +4,8 @@ use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
 use std::time::Duration;
 
+use anyhow::{Context, ensure};
+
 use crate::command_line::CommandLine;
 use crate::guarantees::all_hold;
 use crate::program::command;
@@ -20,11 +22,9 @@ fn a_signal_stops_a_run_with_its_exit_status() {
         let line = CommandLine::read(&call.line, "");
         let attempts = (0..ATTEMPTS).map(|doublings| Duration::from_millis(100 << doublings));
         let status = attempts.into_iter().find_map(|start| stop(&line.arguments, start));
-        match status {
-            Some(status) if status == call.status() => Ok(()),
-            Some(status) => Err(format!("status {status}; it was status {}", call.status())),
-            None => Err("it does not end by itself after a signal".to_owned()),
-        }
+        let status = status.context("it does not end by itself after a signal")?;
+        ensure!(status == call.status(), "status {status}; it was status {}", call.status());
+        Ok(())
     });
 }
 

@@ -1,5 +1,6 @@
 //! Stories, lessons, and links that solve a challenge, as teachers and students have saved them.
 
+use anyhow::{Context, Result, ensure};
 use ringside_teaching::lesson::Lesson;
 use serde_json::{Value, json};
 
@@ -19,7 +20,7 @@ fn tell_accepts_the_stories_of_scenario_files() {
         let quiet: &[&str] =
             if BUSY.iter().any(|name| file.ends_with(name)) { &QUIET } else { &[] };
         let story = program::json(&[&["tell", file, "--json"], quiet].concat())?;
-        let steps = story["steps"].as_array().ok_or("the story has no steps")?;
+        let steps = story["steps"].as_array().context("the story has no steps")?;
         let moments: Vec<&Value> = steps.iter().map(|step| &step["at_ms"]).collect();
         let must = json!({
             "title": story["title"],
@@ -40,7 +41,7 @@ fn lesson_files_ask_the_same_questions() {
     };
     all_open(entries("lessons").into_iter().map(named), |file| {
         // `ringside lesson check` would run the whole lesson. It reads the file in the same way.
-        let lesson = Lesson::parse(&text(file)).map_err(|error| error.to_string())?;
+        let lesson = Lesson::parse(&text(file))?;
         let questions = lesson.runs.iter().flat_map(|run| &run.questions).map(|question| {
             let choices = question.choices.iter().map(|choice| lesson.text.get(&choice.id));
             json!([lesson.text.get(&question.id), choices.collect::<Vec<_>>()])
@@ -62,20 +63,17 @@ fn homework_is_graded_for_the_built_in_lesson_and_for_its_file() {
     all_open(homework, |(lesson, link)| {
         let table = program::accepted(&["grade", lesson, link, "--csv"], None)?;
         let row = csv::Reader::from_reader(table.as_bytes()).into_records().next();
-        let row = row.and_then(Result::ok).ok_or("the table has no row")?;
-        match [1, 2, 3].map(|column| row.get(column).unwrap_or_default()) {
-            ["refused", reason, _] => Err(format!("refused: {reason}")),
-            [result, _, score] => {
-                Ok(Found { must: Value::Null, may: json!({ "result": result, "score": score }) })
-            }
-        }
+        let row = row.context("the table has no row")?.context("the first row cannot be read")?;
+        let [result, reason, score] = [1, 2, 3].map(|column| row.get(column).unwrap_or_default());
+        ensure!(result != "refused", "refused: {reason}");
+        Ok(Found { must: Value::Null, may: json!({ "result": result, "score": score }) })
     });
 }
 
 /// Opens what is stored under each name, and compares it with what is recorded.
 pub(crate) fn all_open<T: Sync>(
     stored: impl Iterator<Item = (String, T)>,
-    open: impl Fn(&T) -> Result<Found, String> + Sync,
+    open: impl Fn(&T) -> Result<Found> + Sync,
 ) {
     let stored: Vec<(String, T)> = stored.collect();
     let opened = in_threads(&stored, |(_, item)| open(item));

@@ -45,7 +45,7 @@ fn both_examples_in_the_help_of_every_command_succeed() {
         let examples: Vec<&str> = examples.lines().take_while(|line| !line.is_empty()).collect();
         assert_eq!(examples.len(), 2, "{help}");
         for example in examples {
-            folder.run(example).unwrap_or_else(|error| panic!("{error}"));
+            folder.run(example).unwrap_or_else(|error| panic!("{error:#}"));
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::samples::Folder;
 #[test]
 fn every_field_and_column_of_the_outputs_is_described() {
     let folder = Folder::new("outputs");
-    let run = |script: &str| folder.run(script).unwrap_or_else(|error| panic!("{error}"));
+    let run = |script: &str| folder.run(script).unwrap_or_else(|error| panic!("{error:#}"));
     let summary = run("ringside run lost-update --json");
     let series = run("ringside run healthy --until 1s --series s.csv > /dev/null; head -1 s.csv");
     let sweep = run("ringside sweep healthy --until 1s --out t.csv > /dev/null; head -1 t.csv");

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use anyhow::Result;
 use ringside_lab::scenario::set;
 use ringside_lab::{Duration, Scenario};
 use serde_json::{Value, json};
@@ -44,16 +45,17 @@ pub(super) fn commands() -> Vec<Command> {
 }
 
 /// Reads the default scenario with one field set.
-fn with(path: &str, value: &str) -> Result<Scenario, String> {
+fn with(path: &str, value: &str) -> Result<Scenario> {
     let mut file = json!({ "load": { "on": false } });
     set(&mut file, path, value).expect("a valid path");
-    Scenario::from_value(file).map_err(|error| error.to_string())
+    Ok(Scenario::from_value(file)?)
 }
 
 /// Lists the names that the reader proposes in place of an unknown name.
 fn proposed_names(path: &str, value: &str) -> Vec<String> {
     let error = with(path, value).expect_err("the name is unknown");
-    let (_, names) = error.split_once("expected").unwrap_or_else(|| panic!("{path}: {error}"));
+    let message = format!("{error:#}");
+    let (_, names) = message.split_once("expected").unwrap_or_else(|| panic!("{path}: {message}"));
     names.split('`').skip(1).step_by(2).map(str::to_owned).collect()
 }
 
@@ -71,8 +73,9 @@ impl Field {
         // Some defaults are left out of files.
         written.or_else(|| {
             let candidates = [json!(null), json!(0), json!(true), json!(false), json!([])];
-            let is_default =
-                |value: &Value| with(self.path, &value.to_string()) == Ok(scenario.clone());
+            let is_default = |value: &Value| {
+                with(self.path, &value.to_string()).is_ok_and(|changed| changed == scenario)
+            };
             candidates.into_iter().find(is_default)
         })
     }
@@ -131,7 +134,7 @@ fn every_command_has_a_valid_example() {
     assert_eq!(known, commands.iter().map(|command| command.name.clone()).collect());
     for Command { example, .. } in commands {
         let events = format!(r#"[{{"do": {example}}}]"#);
-        with("events", &events).unwrap_or_else(|error| panic!("{example}: {error}"));
+        with("events", &events).unwrap_or_else(|error| panic!("{example}: {error:#}"));
     }
 }
 
@@ -148,7 +151,7 @@ fn the_manual_lists_the_fields_the_latency_models_and_the_commands() {
     let models = rows(include_str!("latencies.txt"));
     assert_eq!(models.len(), proposed_names("network.latency", "unknown").len());
     let models = models.into_iter().map(|[example, meaning]| {
-        with("network.latency", example).unwrap_or_else(|error| panic!("{example}: {error}"));
+        with("network.latency", example).unwrap_or_else(|error| panic!("{example}: {error:#}"));
         [code_list([example]), meaning.to_owned()]
     });
     let mut commands = commands();

@@ -7,6 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Result, bail};
+
 use super::{assert_current, in_repository};
 
 /// A temporary folder with the files that samples expect their reader to have.
@@ -26,7 +28,7 @@ impl Folder {
     }
 
     /// Runs a script with `ringside` on the path, and returns its output, or its errors if a status is unexpected.
-    pub(crate) fn run(&self, script: &str) -> Result<String, String> {
+    pub(crate) fn run(&self, script: &str) -> Result<String> {
         let expect_status = |line: &str| match line.split_once("# exits with ") {
             Some((command, status)) => format!("{command} && exit 1 || test $? = {status}"),
             None => line.to_owned(),
@@ -48,7 +50,7 @@ impl Folder {
             printed += &String::from_utf8_lossy(&output.stdout);
             if !output.status.success() {
                 let errors = String::from_utf8_lossy(&output.stderr);
-                return Err(format!("{script}\n{}\n{printed}{errors}", output.status));
+                bail!("{script}\n{}\n{printed}{errors}", output.status);
             }
         }
         Ok(printed)
@@ -75,7 +77,7 @@ fn the_samples_of_the_manual_succeed_and_print_what_follows_them() {
         let page = fs::read_to_string(&path).expect("a page is text");
         let expected = with_output(&page, |script| {
             samples += 1;
-            folder.run(script).unwrap_or_else(|error| panic!("{}:\n{error}", path.display()))
+            folder.run(script).unwrap_or_else(|error| panic!("{}:\n{error:#}", path.display()))
         });
         assert_current(&path, &expected);
     }
