@@ -44,7 +44,7 @@ pub fn scenario(rate: f64) -> Scenario {
 /// The same as [`scenario`].
 pub fn cluster(rate: f64) -> Cluster {
     let config = scenario(rate).to_config().expect("the scenario is possible");
-    Cluster::new(config).expect("the load is possible")
+    Cluster::new(config).expect("the workload is possible")
 }
 
 /// Runs the cluster for `seconds` of virtual time, dropping its journal in batches, and returns the

@@ -172,7 +172,8 @@ mod work {
                 })
             });
             for worker in workers.collect::<Vec<_>>() {
-                merged.merge(&worker.join().expect("it does not panic")).expect("they are parts");
+                let shard = worker.join().expect("it does not panic");
+                merged.merge(&shard).expect("they are shards of one prediction");
             }
         });
         black_box(merged.report());

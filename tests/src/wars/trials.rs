@@ -125,7 +125,7 @@ impl<'setup> TrialBatch<'setup> {
         Self {
             setup,
             times_us,
-            cluster: cluster.expect("a cluster without a load"),
+            cluster: cluster.expect("a cluster without a workload"),
             draws: seed.child(1).draws(),
             keys: Vec::new(),
             pending: BTreeMap::new(),
