@@ -88,8 +88,15 @@ fn a_run_that_is_repeated_has_the_same_ticks() {
 fn a_task_that_the_settings_rule_out_says_why() {
     let mut lab = lab("last-write-wins");
     let focus = Focus { key: Some("colour".to_owned()), operation: None };
-    assert!(actions(Task::Siblings, &lab.frame(&focus)).unwrap_err().contains("Last write wins"));
+    assert!(
+        actions(Task::Siblings, &lab.frame(&focus))
+            .unwrap_err()
+            .to_string()
+            .contains("Last write wins")
+    );
     lab.command(Command::Quorum { n: 1, r: 1, w: 1 }).unwrap();
-    assert!(actions(Task::FailedPut, &lab.frame(&focus)).unwrap_err().contains("raise N"));
+    assert!(
+        actions(Task::FailedPut, &lab.frame(&focus)).unwrap_err().to_string().contains("raise N")
+    );
     assert!(actions(Task::ReadBack, &lab.frame(&Focus::default())).is_err(), "no key is selected");
 }

@@ -9,11 +9,11 @@ use ringside_store::{Key, RequestId, Response};
 /// A write or a read with its versions, in the naive record of every answer.
 #[derive(Clone, Debug)]
 pub(crate) struct AnsweredOperation {
-    client: ClientId,
-    is_write: bool,
-    versions: Siblings,
-    began: u64,
-    ended: u64,
+    pub(crate) client: ClientId,
+    pub(crate) is_write: bool,
+    pub(crate) versions: Siblings,
+    pub(crate) began: u64,
+    pub(crate) ended: u64,
 }
 
 /// Lists the operations on each key whose clients received an answer.

@@ -69,10 +69,10 @@ fn a_setting_that_needs_another_one_changes_no_answer_without_it() {
         let plain = answers(lab(without, quorum));
         assert!(plain.0.len() > 400 && plain.1 == 0);
         assert!(answers(lab(with, quorum)) == plain, "{of:?} has an effect of its own");
-        let mut remedied = lab(with, quorum);
-        apply_remedy(&mut remedied, of);
-        assert_eq!(need(&remedied, of), None, "{of:?} is mended");
-        assert!(answers(remedied) != plain, "{of:?} has no effect yet");
+        let mut fixed_lab = lab(with, quorum);
+        apply_remedy(&mut fixed_lab, of);
+        assert_eq!(need(&fixed_lab, of), None, "{of:?} is mended");
+        assert!(answers(fixed_lab) != plain, "{of:?} has no effect yet");
     }
 }
 
@@ -97,12 +97,12 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
     assert_eq!(need(&whole, DependentSetting::Sloppy), None);
     let fewest = failed_writes(whole);
     for (hints, remedy) in remedies {
-        let mut remedied = lab(&store(hints), (3, 2, 2));
+        let mut fixed_lab = lab(&store(hints), (3, 2, 2));
         if hints.contains("count") || hints.contains("holder") {
-            assert!(failed_writes(remedied.clone()) > fewest + 10, "{hints}");
+            assert!(failed_writes(fixed_lab.clone()) > fewest + 10, "{hints}");
         }
-        assert_eq!(apply_remedy(&mut remedied, DependentSetting::Sloppy).remedy, remedy);
-        assert_eq!(failed_writes(remedied), fewest, "{hints}");
+        assert_eq!(apply_remedy(&mut fixed_lab, DependentSetting::Sloppy).remedy, remedy);
+        assert_eq!(failed_writes(fixed_lab), fewest, "{hints}");
     }
     // One button sets both.
     let mut strict = lab(r#"{ "quorum": { "sloppy": true } }"#, (3, 2, 2));
@@ -116,9 +116,9 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
 fn fallbacks_deliver_nothing_without_hinted_handoff() {
     let store =
         r#"{ "quorum": { "sloppy": true }, "gossip": { "on": true }, "read_repair": "off" }"#;
-    let held = |remedied: bool| {
+    let held = |fixed_lab: bool| {
         let mut lab = lab(store, (3, 2, 2));
-        if remedied {
+        if fixed_lab {
             apply_remedy(&mut lab, DependentSetting::Sloppy);
         }
         lab.advance_to(Instant::from_us(8_000_000));

@@ -16,11 +16,11 @@ use ringside_lab::{
     BuiltIn, ClientId, Command, CoordinatorChoice, Duration, Entry, Instant, Lab, NodeId,
     Operation, Person, RequestId, Scenario,
 };
-use ringside_sim::{EntryKind, Outcome};
-use ringside_store::version::{Dot, Siblings, Version};
-use ringside_store::{Key, Response};
+use ringside_sim::EntryKind;
 
-use crate::naive_sessions::{answered_operations, by_stamp, causally, guarantees_hold};
+use crate::naive_sessions::{
+    AnsweredOperation, answered_operations, by_stamp, causally, guarantees_hold,
+};
 
 /// A run with its transcript.
 pub(crate) struct Run {

@@ -72,10 +72,9 @@ pub fn check(seed: u64) -> Result<u64> {
         let inquiry = if is_scheduled {
             let scheduled =
                 Lab::open(lab.to_scenario()).context("cannot open the run as a scenario")?;
-            Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)
-                .map_err(|reason| anyhow!(reason))?
+            Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)?
         } else {
-            let setup = ModelSetup::of_run(&lab).map_err(|reason| anyhow!(reason))?;
+            let setup = ModelSetup::of_run(&lab)?;
             Inquiry::new(&setup, question, LIMITS)
         };
         match inquiry.finish() {

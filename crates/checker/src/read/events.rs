@@ -22,7 +22,7 @@ struct OpenCall {
 /// The events that have been read from a file.
 #[derive(Default)]
 pub(super) struct Events {
-    client_events: Vec<EventFields>,
+    from_clients: Vec<EventFields>,
     /// The line and the process of the first event that does not belong to a client, such as a nemesis event.
     first_non_client: Option<(u32, Datum)>,
     non_client_count: u32,
@@ -36,7 +36,7 @@ impl Events {
         match EventFields::new(line, datum).map_err(|problem| ReadError { line, problem })? {
             Ok(mut fields) => {
                 self.ignored_fields.extend(std::mem::take(&mut fields.ignored_fields));
-                self.client_events.push(fields);
+                self.from_clients.push(fields);
             }
             Err(process) => {
                 self.non_client_count += 1;
@@ -48,26 +48,24 @@ impl Events {
 
     /// Pairs the events into the operations of a history. Operations without a result have an unknown outcome.
     pub(super) fn into_history(mut self, order: EventOrder) -> Result<RecordedHistory, ReadError> {
-        if self.client_events.is_empty() {
+        if self.from_clients.is_empty() {
             return Err(self.no_operations_error());
         }
         match order {
             EventOrder::Checked => {}
-            EventOrder::Lines => {
-                self.client_events.iter_mut().for_each(|fields| fields.time = None)
-            }
+            EventOrder::Lines => self.from_clients.iter_mut().for_each(|fields| fields.time = None),
             EventOrder::Times => self.sort_by_time()?,
         }
-        let keys_in_values = keys_in_values(&self.client_events)?;
+        let keys_in_values = keys_in_values(&self.from_clients)?;
         let mut builder = HistoryBuilder {
             // Few files have read-modify-writes, and only those files need the IDs of ended operations.
             has_read_modify_writes: self
-                .client_events
+                .from_clients
                 .iter()
                 .any(|fields| fields.modifies.is_some()),
             ..HistoryBuilder::default()
         };
-        for mut fields in self.client_events {
+        for mut fields in self.from_clients {
             let line = fields.line;
             let (key, value) = if keys_in_values {
                 // A failed operation's value need not be a pair. Often it is the reason for the failure.
@@ -87,14 +85,14 @@ impl Events {
     }
 
     fn sort_by_time(&mut self) -> Result<(), ReadError> {
-        if let Some(event) = self.client_events.iter().find(|event| event.time.is_none()) {
+        if let Some(event) = self.from_clients.iter().find(|event| event.time.is_none()) {
             return Err(ReadError {
                 line: event.line,
                 problem: "this event has no time to sort it by".to_owned(),
             });
         }
         // Every time is a finite number or a string, so any two times can be compared.
-        self.client_events
+        self.from_clients
             .sort_by(|one, other| one.time.partial_cmp(&other.time).unwrap_or(Ordering::Equal));
         Ok(())
     }

@@ -125,15 +125,7 @@ impl EventFields {
         if is_nemesis(&process) {
             return Ok(Err(process));
         }
-        let phase = match parse_name(fields.take("type"), "type")?.as_str() {
-            "invoke" => Phase::Invoke,
-            "ok" => Phase::Ok,
-            "fail" => Phase::Fail,
-            "info" => Phase::Info,
-            other => {
-                return Err(format!("an event's type is invoke, ok, fail or info, not {other}"));
-            }
-        };
+        let phase = parse_phase(fields.take("type"))?;
         let key = fields.take("key").or_else(|| fields.take("k"));
         let value = fields.take("value");
         let mut id = fields.take("op");
@@ -245,6 +237,17 @@ impl FieldMap {
     fn take(&mut self, name: &str) -> Option<Datum> {
         let keyword = self.map.remove(&Datum::Word(format!(":{}{name}", self.namespace)));
         keyword.or_else(|| self.map.remove(&Datum::Text(name.to_owned())))
+    }
+}
+
+/// Parses the `type` field of an event.
+fn parse_phase(field: Option<Datum>) -> Result<Phase, String> {
+    match parse_name(field, "type")?.as_str() {
+        "invoke" => Ok(Phase::Invoke),
+        "ok" => Ok(Phase::Ok),
+        "fail" => Ok(Phase::Fail),
+        "info" => Ok(Phase::Info),
+        other => Err(format!("an event's type is invoke, ok, fail or info, not {other}")),
     }
 }
 

@@ -43,7 +43,7 @@ impl Run {
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
             Command::Quorum { n, r, w } => {
-                cluster.set_quorum(check::checked_quorum(*n, *r, *w)?)?
+                cluster.set_quorum(check::checked_quorum(*n, *r, *w)?)?;
             }
             Command::Levels { read, write } => {
                 cluster.set_levels(Levels { read: *read, write: *write })?;

@@ -279,9 +279,6 @@ impl Moment {
             (Self::HintsExpired(filter), Event::HintsExpired { target, .. }) => {
                 passes(filter, Some(*target), None)
             }
-            (Self::ReadRepair(filter), Event::Repaired { key, changed: true, .. }) => {
-                passes(filter, None, Some(key))
-            }
             (Self::DigestMismatch(filter), Event::DigestMismatch { .. }) => {
                 filter.matches(node, None, request_key)
             }
@@ -303,7 +300,8 @@ impl Moment {
             | (Self::Left(filter), Event::MemberChanged { member, status: Status::Left }) => {
                 passes(filter, Some(*member), None)
             }
-            (Self::Expired(filter), Event::Expired { key })
+            (Self::ReadRepair(filter), Event::Repaired { key, changed: true, .. })
+            | (Self::Expired(filter), Event::Expired { key })
             | (Self::TombstoneDropped(filter), Event::TombstoneCollected { key, .. })
             | (Self::Truncated(filter), Event::Truncated { key, .. }) => {
                 passes(filter, None, Some(key))

@@ -60,73 +60,75 @@ impl Moment {
             }
             Self::Alert(_) => text!("an alert begins or ends").to_owned(),
             Self::Changed(change) => describe_change(*change).to_owned(),
-            Self::HintKept(filter) => {
-                describe_node_event(filter, text!("keeps a hint"), text!("for" in "node"))
-            }
+            Self::HintKept(_)
+            | Self::HintRefused(_)
+            | Self::HintDelivered(_)
+            | Self::HintsExpired(_)
+            | Self::ReadRepair(_)
+            | Self::DigestMismatch(_)
+            | Self::Speculation(_)
+            | Self::Difference(_)
+            | Self::Exchanged(_)
+            | Self::Suspects(_)
+            | Self::Recovers(_)
+            | Self::Streamed(_)
+            | Self::Joined(_)
+            | Self::Left(_)
+            | Self::Expired(_)
+            | Self::TombstoneDropped(_)
+            | Self::Truncated(_)
+            | Self::MailboxFull(_) => self.describe_node_condition(),
+        }
+    }
+
+    /// Describes a condition about an event at a node.
+    fn describe_node_condition(&self) -> String {
+        let (filter, action, preposition) = match self {
+            Self::HintKept(filter) => (filter, text!("keeps a hint"), text!("for" in "node")),
             Self::HintRefused(filter) => {
-                describe_node_event(filter, text!("refuses to keep a hint"), text!("for" in "node"))
+                (filter, text!("refuses to keep a hint"), text!("for" in "node"))
             }
             Self::HintDelivered(filter) => {
-                describe_node_event(filter, text!("delivers a hint"), text!("to" in "node"))
+                (filter, text!("delivers a hint"), text!("to" in "node"))
             }
             Self::HintsExpired(filter) => {
-                describe_node_event(filter, text!("drops expired hints"), text!("for" in "node"))
+                (filter, text!("drops expired hints"), text!("for" in "node"))
             }
             Self::ReadRepair(filter) => {
-                describe_node_event(filter, text!("is repaired by a read"), text!("by" in "node"))
+                (filter, text!("is repaired by a read"), text!("by" in "node"))
             }
-            Self::DigestMismatch(filter) => describe_node_event(
-                filter,
-                text!("finds that digests differ"),
-                text!("with" in "node"),
-            ),
-            Self::Speculation(filter) => {
-                describe_node_event(filter, text!("asks one more replica"), ":")
+            Self::DigestMismatch(filter) => {
+                (filter, text!("finds that digests differ"), text!("with" in "node"))
             }
-            Self::Difference(filter) => describe_node_event(
-                filter,
-                text!("finds a difference in a Merkle exchange"),
-                text!("with" in "node"),
-            ),
-            Self::Exchanged(filter) => describe_node_event(
-                filter,
-                text!("is repaired by a Merkle exchange"),
-                text!("with" in "node"),
-            ),
-            Self::Suspects(filter) => {
-                describe_node_event(filter, text!("suspects another node"), ":")
+            Self::Speculation(filter) => (filter, text!("asks one more replica"), ":"),
+            Self::Difference(filter) => {
+                (filter, text!("finds a difference in a Merkle exchange"), text!("with" in "node"))
             }
-            Self::Recovers(filter) => {
-                describe_node_event(filter, text!("trusts another node again"), ":")
+            Self::Exchanged(filter) => {
+                (filter, text!("is repaired by a Merkle exchange"), text!("with" in "node"))
             }
-            Self::Streamed(filter) => describe_node_event(
-                filter,
-                text!("has fetched a range of the ring"),
-                text!("from" in "node"),
-            ),
-            Self::Joined(filter) => {
-                describe_node_event(filter, text!("learns that a node has joined"), ":")
+            Self::Suspects(filter) => (filter, text!("suspects another node"), ":"),
+            Self::Recovers(filter) => (filter, text!("trusts another node again"), ":"),
+            Self::Streamed(filter) => {
+                (filter, text!("has fetched a range of the ring"), text!("from" in "node"))
             }
-            Self::Left(filter) => {
-                describe_node_event(filter, text!("learns that a node has left"), ":")
+            Self::Joined(filter) => (filter, text!("learns that a node has joined"), ":"),
+            Self::Left(filter) => (filter, text!("learns that a node has left"), ":"),
+            Self::Expired(filter) => {
+                (filter, text!("has a value that expires"), text!("from" in "node"))
             }
-            Self::Expired(filter) => describe_node_event(
-                filter,
-                text!("has a value that expires"),
-                text!("from" in "node"),
-            ),
             Self::TombstoneDropped(filter) => {
-                describe_node_event(filter, text!("drops a tombstone"), text!("of" in "node"))
+                (filter, text!("drops a tombstone"), text!("of" in "node"))
             }
-            Self::Truncated(filter) => {
-                describe_node_event(filter, text!("truncates a clock"), text!("of" in "node"))
-            }
-            Self::MailboxFull(filter) => describe_node_event(
+            Self::Truncated(filter) => (filter, text!("truncates a clock"), text!("of" in "node")),
+            Self::MailboxFull(filter) => (
                 filter,
                 text!("refuses a message because its mailbox is full"),
                 text!("from" in "node"),
             ),
-        }
+            _ => unreachable!("`describe` passes only conditions about a node"),
+        };
+        describe_node_event(filter, action, preposition)
     }
 }
 

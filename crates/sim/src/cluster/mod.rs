@@ -363,7 +363,7 @@ impl Cluster {
                 }
             }
             QueuedEvent::Arrival { epoch } if epoch == self.workload_epoch => {
-                self.start_next_operation()
+                self.start_next_operation();
             }
             QueuedEvent::Arrival { .. } => {}
             QueuedEvent::ClientDeadline => self.end_overdue_operations(),

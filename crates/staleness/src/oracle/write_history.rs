@@ -346,7 +346,7 @@ impl<S: StoreModel> WriteHistory<S> {
             Some(index) if self.comparison_cache[index].compared_up_to > entry.compared_up_to => {}
             Some(index) => *self.comparison_cache[index] = entry,
             None if self.comparison_cache.len() < CACHED_COMPARISONS_MAX => {
-                self.comparison_cache.push(Box::new(entry))
+                self.comparison_cache.push(Box::new(entry));
             }
             None => {
                 *self.comparison_cache[self.next_cache_slot] = entry;

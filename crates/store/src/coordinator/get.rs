@@ -185,7 +185,7 @@ impl Node {
     /// Counts a replica's acknowledgement of a get's write-back.
     pub(crate) fn count_write_back(&mut self, now: Instant, request: RequestId, from: NodeId) {
         self.with_operation(request, from, |node, operation| {
-            node.count_holder(now, operation, from)
+            node.count_holder(now, operation, from);
         });
     }
 

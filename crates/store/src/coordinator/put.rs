@@ -145,7 +145,7 @@ impl Node {
     /// Counts a node that stored a write or keeps it as a hint.
     pub(crate) fn count_write(&mut self, now: Instant, request: RequestId, from: NodeId) {
         self.with_operation(request, from, |node, operation| {
-            node.count_write_ack(now, operation, from)
+            node.count_write_ack(now, operation, from);
         });
     }
 

@@ -254,14 +254,8 @@ impl<'script> ActionRunner<'script> {
                     .filter(|node| **node != coordinator && !listed_nodes.contains(node)),
             );
         }
-        if let Some(name) = request.from.first()
-            && recipients.contains(&coordinator)
-            && !from.contains(&coordinator)
-        {
-            let reason = text!(
-                "{coordinator} coordinates the read and is a replica, so its own answer comes first."
-            );
-            return Err(line.error_with_fix(name, reason, &format!("{coordinator} {}", name.text)));
+        if recipients.contains(&coordinator) && !from.contains(&coordinator) {
+            refuse_from_clause(line, request, coordinator)?;
         }
         Ok(Command::Request(Box::new(DetailedRequest {
             person,
@@ -348,6 +342,19 @@ pub(super) fn finish(
         }
     }
     scheduler.wait_for_messages()
+}
+
+/// Refuses a `from` clause that leaves out a coordinator that is also a replica, because its own answer comes first.
+fn refuse_from_clause(
+    line: &Line,
+    request: &Request,
+    coordinator: NodeId,
+) -> Result<(), ExampleError> {
+    let Some(name) = request.from.first() else { return Ok(()) };
+    let reason = text!(
+        "{coordinator} coordinates the read and is a replica, so its own answer comes first."
+    );
+    Err(line.error_with_fix(name, reason, &format!("{coordinator} {}", name.text)))
 }
 
 /// Checks the R or W that a single request sets for itself, and returns its value.

@@ -101,18 +101,7 @@ impl TextbookHistory {
                 && !rest_of_line.is_empty()
             {
                 if line_numbers.len() == MAX_OPERATIONS {
-                    return Err(ExampleError {
-                        suggestion: Suggestion::Nothing,
-                        ..error(
-                            line_number,
-                            rest_of_line,
-                            &text!(
-                                "A typed history can have up to {MOST_OPERATIONS} operations.",
-                                MOST_OPERATIONS = MAX_OPERATIONS
-                            ),
-                            "",
-                        )
-                    });
+                    return Err(too_many_operations(line_number, rest_of_line));
                 }
                 let Some(operation) = Operation::parse(rest_of_line) else {
                     let reason = text!(
@@ -282,6 +271,15 @@ fn strip_decoration(line: &str) -> &str {
 fn strip_keyword<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
     let (first, rest) = line.split_once(char::is_whitespace)?;
     first.eq_ignore_ascii_case(keyword).then(|| rest.trim())
+}
+
+/// Returns the error for the operation at the start of `rest`, which is one more than a history can have.
+fn too_many_operations(line: u32, rest: &str) -> ExampleError {
+    let reason = text!(
+        "A typed history can have up to {MOST_OPERATIONS} operations.",
+        MOST_OPERATIONS = MAX_OPERATIONS
+    );
+    ExampleError { suggestion: Suggestion::Nothing, ..error(line, rest, &reason, "") }
 }
 
 fn error(line: u32, rest: &str, reason: &str, sample: &str) -> ExampleError {

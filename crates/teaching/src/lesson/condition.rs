@@ -176,7 +176,7 @@ impl Condition {
     pub(super) fn collect_leaves<'a>(&'a self, leaves: &mut Vec<&'a Self>) {
         match self {
             Self::All(conditions) | Self::Any(conditions) => {
-                conditions.iter().for_each(|condition| condition.collect_leaves(leaves))
+                conditions.iter().for_each(|condition| condition.collect_leaves(leaves));
             }
             Self::Not(condition) => condition.collect_leaves(leaves),
             leaf => leaves.push(leaf),

@@ -62,12 +62,12 @@ impl Observer for Exchanges {
                     return;
                 };
                 self.update_record(sent.message.request, |record| {
-                    record.add_message(at, from, to, sent)
+                    record.add_message(at, from, to, sent);
                 });
             }
             ObservationKind::KeyDiffers(differing_key) => {
                 self.update_record(differing_key.exchange, |record| {
-                    record.add_differing_key(at, (**differing_key).clone())
+                    record.add_differing_key(at, (**differing_key).clone());
                 });
             }
             ObservationKind::Copy { .. }
@@ -116,7 +116,7 @@ impl Exchanges {
         match event {
             Event::HashesCompared { exchange, hashes, .. } => {
                 self.update_record(*exchange, |record| {
-                    record.add_hash_comparison(at, node, hashes)
+                    record.add_hash_comparison(at, node, hashes);
                 });
             }
             Event::KeysCompared { exchange, same, differing, .. } => {
@@ -127,7 +127,7 @@ impl Exchanges {
             }
             Event::Exchanged { exchange, key, changed, .. } => {
                 self.update_record(*exchange, |record| {
-                    record.add_key_transfer(at, node, key, *changed)
+                    record.add_key_transfer(at, node, key, *changed);
                 });
             }
             Event::ExchangeThrottled { exchange, left } => {

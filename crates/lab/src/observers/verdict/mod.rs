@@ -274,12 +274,12 @@ impl Histories {
             _ => {
                 match dot {
                     Some(dot) => {
-                        self.push_record(at, request, key_index, RecordKind::DotAssigned(dot))
+                        self.push_record(at, request, key_index, RecordKind::DotAssigned(dot));
                     }
                     None => {
                         _ = self
                             .open_operations
-                            .insert(request, OpenOperation { has_client_given_up: true, ..open })
+                            .insert(request, OpenOperation { has_client_given_up: true, ..open });
                     }
                 }
                 RecordKind::Unknown

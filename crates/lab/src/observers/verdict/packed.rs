@@ -187,7 +187,7 @@ impl DeltaCodec {
         (self.at, self.entry) = (record.at, record.entry);
         match &record.kind {
             RecordKind::Requested { value, .. } => {
-                self.requests.push((record.request, value.clone()))
+                self.requests.push((record.request, value.clone()));
             }
             RecordKind::Found(version) | RecordKind::Stored(version) => self.add_version(version),
             RecordKind::FoundMany(versions) => {

@@ -72,7 +72,7 @@ impl Lab {
                 );
             }
             Some((entry, outcome)) => {
-                explanation.explain_failure(&evidence, &frame, entry, &outcome)
+                explanation.explain_failure(&evidence, &frame, entry, &outcome);
             }
             None => explanation.explain_in_progress(&evidence, &frame),
         }

@@ -177,7 +177,7 @@ impl OperationFrame {
                 self.hints.push(HintFrame { target: *target, holder: *holder, why, stage });
             }
             Event::HintKept { target, .. } => {
-                self.set_hint_stage(node, *target, HintStage::Kept(at))
+                self.set_hint_stage(node, *target, HintStage::Kept(at));
             }
             Event::HintRefused { target, why, .. } => {
                 let why = hint_refusal_reason(*why);
@@ -238,7 +238,7 @@ impl OperationFrame {
                 asked.iter().for_each(|&node| self.update_vote(node, |vote| *vote = Vote::Waiting));
             }
             Event::Speculating { replica, .. } => {
-                self.add_replica(node, *replica, ReplicaRequest::Versions)
+                self.add_replica(node, *replica, ReplicaRequest::Versions);
             }
             Event::Hinting { holder, .. } => {
                 self.add_replica(node, *holder, ReplicaRequest::Hint);
