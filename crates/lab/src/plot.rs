@@ -54,13 +54,13 @@ impl Line {
 /// A threshold, drawn as a horizontal line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Threshold {
-    /// The label, such as `page above 5 s`.
+    /// The label. For example, `page above 5 s` marks the value above which an alert pages someone.
     pub name: String,
     /// The value at which the threshold lies.
     pub value: f64,
 }
 
-/// A value with its interval.
+/// A measured value with its interval of uncertainty, such as a confidence interval.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Point {
     /// The position on the horizontal axis.
@@ -82,7 +82,7 @@ pub struct Point {
 pub struct PointSeries {
     /// The name of the series in the legend.
     pub name: String,
-    /// The stroke of the line that the points belong to.
+    /// The stroke of the line with which these points are associated.
     pub stroke: Stroke,
     /// The points.
     pub points: Vec<Point>,
@@ -108,11 +108,11 @@ pub struct Plot {
 /// The values of a chart as a table, newest row first.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Table {
-    /// The column headers. The first column identifies the rows.
+    /// The column headers. The first column holds the x values, and each further column holds the values of one line.
     pub headers: Vec<String>,
     /// The cells of each row.
     pub rows: Vec<Vec<String>>,
-    /// The number of rows that were left out.
+    /// The number of older rows that were left out because of the limit on rows.
     pub left_out: usize,
 }
 
@@ -134,7 +134,7 @@ impl Plot {
             && self.lines.iter().all(|line| line.measured_points().next().is_none())
     }
 
-    /// Describes the latest value of each line that has one, for screen readers.
+    /// Lists the name and the last measured value of each line, for screen readers. Lines without values are left out.
     pub fn summary(&self) -> String {
         let describe_latest = |line: &Line| {
             let (_, value) = line.measured_points().next_back()?;
@@ -143,7 +143,8 @@ impl Plot {
         self.lines.iter().filter_map(describe_latest).collect::<Vec<_>>().join(", ")
     }
 
-    /// Builds a table of at most `max_rows` rows, newest first. All lines must have the same x values.
+    /// Builds a table with one row for each x value, but at most `max_rows` rows. The x values are treated as times, so
+    /// the last value comes first. All lines must have the same x values.
     pub fn table(&self, max_rows: usize) -> Table {
         let names = self.lines.iter().map(|line| line.name.clone());
         let first_line = self.lines.first().map_or(&[][..], |line| &line.values);
@@ -155,6 +156,7 @@ impl Plot {
             std::iter::once(self.x_axis.format_value(first_line[index].0)).chain(values).collect()
         };
         Table {
+            // Each x value is the end of a measured period, so the first column is headed "until".
             headers: std::iter::once(text!("until").to_owned()).chain(names).collect(),
             rows: (0..first_line.len()).rev().take(max_rows).map(row).collect(),
             left_out: first_line.len().saturating_sub(max_rows),
@@ -163,7 +165,8 @@ impl Plot {
 }
 
 /// Returns the value that a vertical axis must reach: the highest measured value, or 10% above a threshold if that is
-/// higher. A threshold of more than three times the highest value is ignored, because it would flatten the lines.
+/// higher. A threshold of more than three times the highest value is ignored, because the lines would then be squeezed
+/// against the bottom of the chart.
 pub fn y_axis_max(values: impl Iterator<Item = f64>, thresholds: &[Threshold]) -> f64 {
     let max_measured = values.fold(0.0, f64::max);
     let is_near_values =

@@ -1,4 +1,5 @@
-//! The history of the versions of keys, in bounded memory.
+//! Records what happens to the versions of each key: their creation, replication and acknowledgement. Memory is
+//! bounded, so old events are dropped.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,11 +12,11 @@ use ringside_store::{
 
 use super::{Anomalies, Observer};
 
-/// The maximum number of events in the log that all keys share.
+/// The maximum number of events in the shared log, which holds the events of all keys that have no log of their own.
 const MAX_SHARED_EVENTS: usize = 4_000;
-/// The maximum number of events of the shared log that a checkpoint keeps.
+/// The maximum number of events of the shared log that are kept in a checkpoint (a saved state for rewinding the run).
 const MAX_SHARED_EVENTS_AT_CHECKPOINT: usize = 500;
-/// The maximum number of keys that have their own log because the user sent requests for them.
+/// The maximum number of keys that have their own log. A key gets its own log when the user sends a request for it.
 const MAX_USER_KEYS: usize = 8;
 /// The maximum number of events in one key's own log.
 const MAX_EVENTS_PER_USER_KEY: usize = 256;
@@ -46,7 +47,7 @@ pub(crate) enum VersionEvent {
     },
     /// A node now holds these siblings.
     Held(NodeId, Siblings),
-    /// A read returned siblings.
+    /// A read returned two or more siblings. Other reads are not logged.
     Found(Siblings),
     /// A node received a write, but the versions that it holds did not change.
     Unchanged(NodeId, Dot),
@@ -101,7 +102,7 @@ pub(crate) struct Lineages {
     shared_log: EventLog,
     /// The logs of the keys that the user has sent requests for, the most recently used last.
     user_logs: Vec<(Key, EventLog)>,
-    /// The operations that have not ended, with the values that they write.
+    /// The operations that have not ended, each with its key, its kind, and the value that it writes.
     open_operations: HashTable<RequestId, (Key, Operation, Option<Value>)>,
 }
 
@@ -153,6 +154,7 @@ impl Observer for Lineages {
 
     fn record(&mut self, observation: &Observation) {
         match &observation.kind {
+            // The simulator reports `Copy` when the versions that a node holds of a key have changed.
             ObservationKind::Copy { node, key, siblings } => {
                 self.push_event(observation.at, key, VersionEvent::Held(*node, siblings.clone()));
             }
@@ -171,7 +173,7 @@ impl Observer for Lineages {
         }
     }
 
-    /// Drops the older events of the shared log. The logs of the user's keys stay complete.
+    /// Keeps only the latest events of the shared log. The logs of the user's keys are cloned in full.
     fn clone_for_checkpoint(&self) -> Self {
         let shared_log = self.shared_log.clone_latest(MAX_SHARED_EVENTS_AT_CHECKPOINT);
         Self {
@@ -183,6 +185,7 @@ impl Observer for Lineages {
 }
 
 impl Lineages {
+    /// Appends an event to the key's own log if it has one, or else to the shared log.
     fn push_event(&mut self, at: Instant, key: &Key, kind: VersionEvent) {
         let event = TimedEvent { key: Some(key.clone()), at, kind };
         match self.user_logs.iter_mut().find(|(user_key, _)| user_key == key) {

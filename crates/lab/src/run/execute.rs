@@ -1,4 +1,4 @@
-//! The execution of commands.
+//! Executes commands on a run's cluster. [`Command`] documents the effect of each command.
 
 use ringside_sim::Regions;
 use ringside_store::{Instant, Levels, Operation, RequestId, Value};
@@ -35,11 +35,15 @@ impl Run {
             Command::Preload { key, value } => {
                 _ = cluster.preload(&cluster.key(key), Value::new(value))?;
             }
+            // A request can have a fault that holds one of its messages back. This releases those messages.
             Command::Deliver(receivers) => cluster.deliver_late(receivers),
             Command::HoldHints => cluster.hold_hints(),
             Command::DeliverHints => cluster.deliver_hints(),
             Command::Sync(node, peer) => cluster.sync(*node, *peer)?,
+            // These commands only ask for output. They do not change the cluster.
             Command::Show(_) | Command::ShowClocks(_) => {}
+            // Both commands let clients learn of the key's versions without a read, so that their next writes replace
+            // those versions. The first informs one of the user's clients, and the second informs every person.
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
             Command::Quorum { n, r, w } => {
@@ -74,10 +78,12 @@ impl Run {
             Command::Heal => cluster.heal(),
             Command::Cut(links) => cluster.cut(&link_endpoints(links))?,
             Command::HealLinks(links) => cluster.heal_links(&link_endpoints(links))?,
+            // A clogged link holds its messages until it is unclogged.
             Command::Clog(link) => cluster.clog(link.from, link.to)?,
             Command::Unclog(link) => cluster.unclog(link.from, link.to)?,
             Command::SlowLink { from, to, by } => cluster.slow_link(*from, *to, *by)?,
             Command::LossyLink { from, to, share } => cluster.lossy_link(*from, *to, *share)?,
+            // Isolates the nodes one after another, and then reconnects them in a different order.
             Command::Swizzle { nodes, every } => cluster.swizzle(nodes, *every)?,
             Command::Hold(message) => cluster.hold(*message)?,
             Command::Release(message) => cluster.release(*message)?,
@@ -90,7 +96,8 @@ impl Run {
         Ok(None)
     }
 
-    /// Starts the request of a command, and remembers it for a retry.
+    /// Sends the client request that `command` describes. If the client is a person, such as Ann in a typed example,
+    /// also remembers the command for [`Command::Retry`].
     fn start_request(&mut self, command: &Command) -> Result<RequestId, CommandError> {
         let Some(UserRequest { client, operation, key, value, through, ttl }) = command.request()
         else {
@@ -98,6 +105,8 @@ impl Run {
         };
         let key = self.cluster.key(key);
         let value = value.map(Value::new);
+        // A `Command::Request` may have its own R or W, and faults such as lost messages. `handling` passes these to
+        // the cluster. A retry repeats the request without the faults.
         let (request, retry) = if let Command::Request(detailed) = command {
             let request = self.cluster.request_with(
                 client,
@@ -130,6 +139,7 @@ impl Run {
 
     fn set_workload(&mut self, workload: &Workload) -> Result<(), CommandError> {
         let result = self.cluster.set_workload(workload.to_sim());
+        // Scenario files call the workload `load`.
         result.map_err(|error| ScenarioError::new("load", error.reason()))?;
         self.workload = workload.clone();
         Ok(())
@@ -147,6 +157,8 @@ impl Run {
         Ok(())
     }
 
+    /// Sets separate delays for the four legs of an operation: write, acknowledgement, read and answer. A preset of
+    /// these delays may also define regions, so the cluster's regions are updated too.
     fn set_legs(&mut self, models: Option<&Legs>) -> Result<(), CommandError> {
         let regions = legs::effective_regions(models, self.regions);
         self.check_regions_match_centres(regions)?;
@@ -158,6 +170,7 @@ impl Run {
         Ok(())
     }
 
+    /// Sets the network's regions. With `None`, the regions come from the preset of the legs' delays, if it has any.
     fn set_regions(&mut self, explicit_regions: Option<Regions>) -> Result<(), CommandError> {
         let regions = legs::effective_regions(self.legs.as_ref(), explicit_regions);
         self.check_regions_match_centres(regions)?;
@@ -166,13 +179,14 @@ impl Run {
         Ok(())
     }
 
-    /// Checks that there is one region for each data centre. Having no regions is also valid, and means that there is
-    /// no extra delay between data centres.
+    /// Checks that the network has as many regions as the cluster has data centres. A network with one region or none
+    /// is also valid, and means that there is no extra delay between data centres.
     fn check_regions_match_centres(&self, regions: Option<Regions>) -> Result<(), CommandError> {
         let centre_count = self.cluster.placement().map(|placement| placement.replicas.len());
         let region_count = regions.map_or(1, |regions| regions.count);
         match centre_count {
             Some(centre_count) if region_count > 1 && usize::from(region_count) != centre_count => {
+                // This error tells the user that the regions must be the same as the data centres.
                 Err(CommandError::RegionsAreCentres(centre_count))
             }
             _ => Ok(()),
@@ -194,6 +208,7 @@ impl Run {
             return Err(CommandError::ScheduleFull);
         }
         self.schedule.add(at, (*planned.command).clone());
+        // `record` returns the English description for the journal, and remembers its translation for display.
         self.cluster
             .note_plan(at, &self.journal_translations.record(|| planned.command.describe()));
         Ok(())

@@ -4,7 +4,8 @@
 //!   base64url( format: 1 byte | checksum: 4 bytes | deflate( postcard( Packed ) ) ) [?anything]
 //! ```
 //!
-//! The part after a question mark says how the app shows the run. It does not affect the run.
+//! This file calls the base64url text the "run" part of a link. The optional part after the question mark is the "view"
+//! part. It says how the app shows the run, such as which key is selected, and does not affect the run.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -18,8 +19,8 @@ use crate::scenario::Command;
 use crate::scenario::Scenario;
 
 /// The version of the link format. It covers only the encoding, not the behaviour of the run: a fix in the store may
-/// change a run's journal, and the run's link still opens. A new version is needed only if the decoder could not tell
-/// old bytes from new bytes. Links of this version must stay readable even then.
+/// change a run's journal, and the run's link still opens. Raise the version only if the decoder could not otherwise
+/// tell old bytes from new bytes. Even then, the decoder must continue to read version 3.
 pub(crate) const FORMAT: u8 = 3;
 
 /// The maximum length of a link that is accepted.
@@ -41,7 +42,7 @@ impl LinkContent {
         Self::pack_bytes(&self.to_bytes())
     }
 
-    /// Packs a run, unless the link would be too long to be read again.
+    /// Like [`LinkContent::pack`], but fails if the link would exceed the size limits of [`LinkContent::unpack`].
     pub(crate) fn try_pack(&self) -> Result<String, LinkError> {
         let uncompressed = self.to_bytes();
         let is_within_limit = uncompressed.len() <= MAX_UNPACKED_BYTES;
@@ -70,12 +71,13 @@ impl LinkContent {
     /// Fails if the link is damaged or has an unsupported format. This does not validate the scenario.
     pub(crate) fn unpack(link: &str) -> Result<Self, LinkError> {
         let link = clean_link(link);
-        // The part after the question mark is for the app.
+        // Drop the view part, which only the app reads.
         let link = link.split_once('?').map_or(&*link, |(run, _)| run);
         if link.len() > MAX_LINK_BYTES {
             return Err(LinkError::Damaged);
         }
         let bytes = URL_SAFE_NO_PAD.decode(link).map_err(|_| LinkError::Damaged)?;
+        // The header is the format byte and the four bytes of the checksum.
         let (header, body) = bytes.split_at_checked(5).ok_or(LinkError::Damaged)?;
         if header[1..] != checksum(body) {
             return Err(LinkError::Damaged);
@@ -103,12 +105,13 @@ pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>)
     format!("#{link}{separator}{}", view.join("&"))
 }
 
-/// Recovers a link in the app's own form, `run` or `run?view`, from text that was passed on by mail or chat. The text
-/// may include the URL before the link.
+/// Recovers a link from text that was passed on by mail or chat. The text may include the app's URL before the `#`. The
+/// result is the run part, followed by `?` and the view part if there is one.
 ///
-/// This removes the redirect URL that a mail service may have wrapped around the link. It also removes spaces, line
-/// breaks, quote markers, invisible characters and percent-encoding from the run. Punctuation or a closing bracket ends
-/// the link. Unpacking later uses the checksum to detect whether the run is complete.
+/// This removes the redirect URL that a mail service may have wrapped around the link. From the run part, it also
+/// removes spaces, line breaks, the `>` of quoted mail, invisible characters and percent-encoding. Punctuation or a
+/// closing bracket ends the link. The result may still be incomplete, which the checksum reveals when the link is
+/// unpacked.
 ///
 /// ```
 /// use ringside_lab::clean_link;
@@ -123,7 +126,7 @@ pub fn clean_link(text: &str) -> String {
     let link = fragment(unwrapped.as_deref().unwrap_or(text));
     match link.split_once('?') {
         Some((run, view)) => clean_run_and_view(&percent_decode_str(run).decode_utf8_lossy(), view),
-        // An encoded question mark means that the whole link was percent-encoded a second time.
+        // The question mark may be hidden as `%3F` if the whole link was percent-encoded, so decode it and look again.
         None => match percent_decode_str(link).decode_utf8_lossy().split_once('?') {
             Some((run, view)) => clean_run_and_view(run, view),
             None => clean_run(&percent_decode_str(link).decode_utf8_lossy()),
@@ -140,6 +143,7 @@ pub fn has_link(text: &str) -> bool {
         tail.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte)).count()
             >= 20
     };
+    // `%23` is a percent-encoded `#`.
     ["#", "%23"].iter().any(|separator| text.split(separator).skip(1).any(starts_with_run))
 }
 
@@ -148,7 +152,7 @@ fn unwrap_redirect(text: &str) -> Option<String> {
     if text.contains('#') {
         return None;
     }
-    // Proofpoint puts a star in place of the `#`.
+    // The mail filter Proofpoint wraps a URL as `/v3/__URL__;`, and puts a star in place of the `#`.
     if let Some((_, inner)) = text.split_once("/v3/__") {
         return Some(inner.split("__;").next()?.replacen('*', "#", 1));
     }
@@ -162,10 +166,11 @@ fn unwrap_redirect(text: &str) -> Option<String> {
         } else {
             value.to_owned()
         };
-        // A mail that was forwarded may be wrapped more than once.
+        // A forwarded mail may have been wrapped more than once, so decode up to three times, until the `#` appears.
         for _ in 0..3 {
             inner = percent_decode_str(&inner).decode_utf8_lossy().into_owned();
             if let Some((url, _)) = inner.split_once('#') {
+                // A `?` before the `#` means that this is another redirect URL. Keep only its parameter with the link.
                 let is_nested = url.contains('?');
                 return Some(if is_nested {
                     inner.split('&').find(|part| part.contains('#'))?.to_owned()
@@ -178,7 +183,7 @@ fn unwrap_redirect(text: &str) -> Option<String> {
     })
 }
 
-/// Returns the part of a text after the `#`, which may be encoded, or the whole text if it has none.
+/// Returns the part of a text after the `#` or its encoded form `%23`. Returns the whole text if it has neither.
 fn fragment(text: &str) -> &str {
     let before_query = text.split('?').next().unwrap_or_default();
     let after_encoded_hash = before_query.find("%23").map(|at| &text[at + "%23".len()..]);
@@ -187,8 +192,9 @@ fn fragment(text: &str) -> &str {
 
 /// Cleans both parts of a link, and joins them with a question mark.
 fn clean_run_and_view(run: &str, view: &str) -> String {
-    // Trailing punctuation is not part of the link: the app percent-encodes all such characters except the dot, and
-    // never ends a link with a dot or an encoded space.
+    // Remove trailing punctuation and encoded white space, which come from the surrounding text. This is safe because
+    // the app percent-encodes all punctuation in values except the dot, and never ends a link with a dot or an encoded
+    // space.
     let is_trailing_junk =
         |character: char| !character.is_ascii_alphanumeric() && !"-_~%=&".contains(character);
     let mut view = view.trim_end_matches(is_trailing_junk);
@@ -201,12 +207,14 @@ fn clean_run_and_view(run: &str, view: &str) -> String {
     format!("{}?{view}", clean_run(run))
 }
 
+/// Extracts the base64url characters of a link's run part. Skips line breaks and the quote markers of mail, and stops
+/// at the first other character.
 fn clean_run(run: &str) -> String {
     let is_base64 =
         |character: char| character.is_ascii_alphanumeric() || matches!(character, '-' | '_');
     let run = run.trim_start_matches(|character| !is_base64(character));
     let lines = run.lines().map(|line| line.trim_start_matches(['>', '|', ' ']));
-    // Quoted-printable mail puts an equals sign at the end of each line that it wraps.
+    // Quoted-printable mail puts an equals sign at the end of each line that it wraps, so those signs are skipped too.
     let characters = lines
         .flat_map(str::chars)
         .filter(|character| !is_invisible(*character) && *character != '=');

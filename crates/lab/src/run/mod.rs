@@ -1,7 +1,7 @@
 //! A run: a scenario with its seed, its cluster in virtual time, and the commands given to it.
 //!
-//! A run does not depend on its observers. The same scenario, seed and commands give the same journal, however the time
-//! is divided into steps.
+//! Observers only read a run, so they cannot change it. The same scenario, seed and commands give the same journal,
+//! however the time is divided into steps.
 
 mod error;
 mod execute;
@@ -36,22 +36,27 @@ pub(crate) struct Run {
     /// The workload's settings, which are kept while the workload is off.
     pub(crate) workload: Workload,
     pub(crate) latency: LatencyModel,
+    /// Separate delays for the four legs of an operation (write, acknowledgement, read and answer), if any are set.
     pub(crate) legs: Option<Legs>,
-    /// The regions that were set explicitly. If this is `None`, the regions of the legs' preset apply.
+    /// The regions that were set explicitly. If this is `None` and `legs` is a preset with regions, those regions
+    /// apply.
     pub(crate) regions: Option<Regions>,
+    /// The time that a node takes per message, and the size of its mailbox.
     pub(crate) service: Service,
     /// The scenario's commands and the user's planned commands that are still to be executed.
     pub(crate) schedule: Schedule,
-    /// Translations of the commands and refusals that the journal describes in English.
+    /// The journal describes planned and refused commands in English. This holds the translations of those texts.
     pub(crate) journal_translations: JournalTranslations,
-    /// The user's commands: first the executed commands, then any future commands that are still to be replayed.
+    /// The user's commands with their times. After a rewind, or when a link was just opened, the list includes future
+    /// commands that are still to be replayed.
     commands: Vec<(Instant, Command)>,
+    /// The number of commands at the start of `commands` that have been executed.
     executed_commands: usize,
-    /// The lowest R that any single request has chosen for itself.
+    /// The lowest R that a request has used in place of the cluster's R, or `u16::MAX` if no request has done so.
     pub(crate) min_request_r: u16,
-    /// The lowest W that any single request has chosen for itself.
+    /// The lowest W that a request has used in place of the cluster's W, or `u16::MAX` if no request has done so.
     pub(crate) min_request_w: u16,
-    /// The command that repeats each person's last request.
+    /// For each person (a named client, such as Ann), the command that repeats that person's last request.
     last_requests: SortedMap<Person, Command>,
 }
 
@@ -70,6 +75,7 @@ impl Run {
     /// Returns an error that names the invalid field of the scenario.
     pub(crate) fn open(scenario: Scenario) -> Result<Self, ScenarioError> {
         let config = scenario.to_config()?;
+        // Only the workload can still be invalid at this point. Scenario files call it `load`.
         let cluster =
             Cluster::new(config).map_err(|error| ScenarioError::new("load", error.reason()))?;
         let events = scenario.events.iter().map(|event| (event.at, event.command.clone()));
@@ -99,16 +105,18 @@ impl Run {
     /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub(crate) fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
         let LinkContent { scenario, commands, moment } = LinkContent::unpack(link)?;
-        // A command may name a node that joins through the schedule or through an earlier command. The cluster itself
-        // refuses a node that is named before it has joined.
+        // A command may name a node that joins later, so `node_count` includes the nodes that join through the schedule
+        // or through earlier commands. If a command runs before its node has joined, the cluster refuses it then.
         let scheduled = scenario.events.iter().map(|event| &event.command);
         let mut nodes =
             scheduled.fold(scenario.cluster.nodes, |nodes, command| command.nodes_after(nodes));
         for (index, (at, command)) in commands.iter().enumerate() {
             let locate = |error: ScenarioError| error.within(format!("commands[{index}]"));
             command.check(nodes).map_err(locate)?;
+            // Checks that a request fits the type of its key, which may be a counter or a set.
             scenario.check_type(command).map_err(locate)?;
             nodes = command.nodes_after(nodes);
+            // The commands must be in order of time, and none may be later than the time at which the link was copied.
             let previous_at = index.checked_sub(1).map(|previous| commands[previous].0);
             if previous_at.is_some_and(|previous_at| previous_at > *at) || *at > moment {
                 return Err(LinkError::Damaged);
@@ -131,8 +139,8 @@ impl Run {
         LinkContent { scenario, commands, moment: self.now() }
     }
 
-    /// Like [`Run::link`], but includes future commands. The link opens at `furthest`, or at the last command if that
-    /// is later.
+    /// Like [`Run::link`], but includes future commands. `furthest` is the latest time that the run reached before any
+    /// rewind. The link opens at that time, or at the last command if that is later.
     pub(crate) fn whole_link(&self, furthest: Instant) -> LinkContent {
         let scenario = self.scenario.clone();
         let commands = self.commands.clone();
@@ -153,7 +161,8 @@ impl Run {
         let user_count = user_events.len() as u32;
         scenario.events.extend(user_events);
         for event in &mut scenario.events {
-            // Planned commands are numbered after the scenario's events, so adding events shifts their numbers.
+            // `Cancel` refers to a command by number. The scenario's events are numbered first, and commands planned
+            // during the run come after them. Adding events therefore shifts the numbers of the planned commands.
             if let Command::Cancel(number) = &mut event.command
                 && *number >= scheduled_count
             {
@@ -164,7 +173,8 @@ impl Run {
         scenario
     }
 
-    /// Returns a copy from which the run can continue. It has only the journal entries from `first_entry` on.
+    /// Returns a clone from which the run can continue. Its journal has only the entries from `first_entry` on. `self`
+    /// is borrowed mutably, but is unchanged afterwards.
     pub(crate) fn copy_since(&mut self, first_entry: u64) -> Self {
         // Take the journal out before cloning, because it is the largest part of a run.
         let journal = std::mem::take(self.cluster.journal_mut());
@@ -231,7 +241,7 @@ impl Run {
         }
     }
 
-    /// Writes into the journal that a command was refused.
+    /// Records that a command was refused, both in the journal and in the schedule's list of refusals.
     fn record_refusal(&mut self, command: &Command, error: &CommandError) {
         self.cluster.note_refusal(&self.journal_translations.record(|| error.to_string()));
         let reason = error.to_string();

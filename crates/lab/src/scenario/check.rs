@@ -31,9 +31,10 @@ const MAX_TEXT_BYTES: usize = 2_000;
 pub const MAX_EVENTS: usize = 10_000;
 /// The maximum number of messages that may wait at a node.
 const MAX_MAILBOX_SIZE: u32 = 1_000_000;
-/// The maximum number of equal partitions of the ring.
+/// The maximum number of equal-sized ranges (partitions) into which the ring can be divided.
 const MAX_PARTITIONS: u32 = 4_096;
-/// The maximum drift of a clock in either direction: 1.5 times as fast, or half as fast.
+/// The maximum drift of a clock in either direction, in parts per million. At this limit, a clock runs 1.5 times as
+/// fast as true time, or half as fast.
 const MAX_DRIFT_PPM: i32 = 500_000;
 
 impl Scenario {
@@ -41,7 +42,7 @@ impl Scenario {
     ///
     /// # Errors
     ///
-    /// Returns the first invalid field and the reason.
+    /// Returns an error with the path of the first invalid field, such as `cluster.nodes`, and the reason.
     pub fn check(&self) -> Result<(), ScenarioError> {
         if self.format != FORMAT {
             let reason = text!(
@@ -53,6 +54,8 @@ impl Scenario {
         check_length("title", &self.title, MAX_TEXT_BYTES)?;
         check_length("description", &self.description, MAX_TEXT_BYTES)?;
         check_positive("duration", self.duration)?;
+        // `within` prepends a field's name to the error's path. The names are spelled as in files, where the workload
+        // is `load` and an event's command is `do`.
         self.cluster.check().map_err(|error| error.within("cluster"))?;
         names::check(&self.names).map_err(|error| error.within("names"))?;
         self.check_keys().map_err(|error| error.within("keys"))?;
@@ -61,6 +64,7 @@ impl Scenario {
         }
         check_settings(&self.store).map_err(|error| error.within("store"))?;
         self.network.check(self.cluster.nodes).map_err(|error| error.within("network"))?;
+        // The legs are separate delays for the messages of writes and reads. A preset of legs may define regions.
         let regions = legs::effective_regions(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
         self.workload.check().map_err(|error| error.within("load"))?;
@@ -85,7 +89,9 @@ impl Scenario {
             let locate = |error: ScenarioError| error.within(format!("events[{index}]"));
             check_max_duration("at", event.at).map_err(locate)?;
             event.command.check(node_count).map_err(|error| locate(error.within("do")))?;
+            // Checks that a request fits the type of its key, which may be a counter or a set.
             self.check_type(&event.command).map_err(|error| locate(error.within("do")))?;
+            // Checks that the command is compatible with the cluster's data centres.
             let placement_check = self.cluster.check_command(&event.command);
             placement_check
                 .map_err(|error| locate(error.within(event.command.name()).within("do")))?;
@@ -107,6 +113,8 @@ impl Scenario {
         let Cluster { nodes, partitions, request_timeout, coordinator, .. } = self.cluster;
         let equal_partitions =
             partitions.map(|partitions| Partitioning::EqualPartitions { partitions });
+        // A scenario may give a key explicit replicas, which can need extra tokens on the ring. `declare_keys`
+        // therefore returns the partitioning along with the keys.
         let (declared_keys, partitioning) = self.declare_keys(
             equal_partitions.unwrap_or_else(|| self.cluster.tokens.to_partitioning()),
         );
@@ -149,6 +157,7 @@ impl Cluster {
             return Err(ScenarioError::new("n", reason));
         }
         check_positive("request_timeout", self.request_timeout)?;
+        // The conversion validates the service's values. Its result is not needed here.
         self.service.to_sim().map_err(|error| error.within("service"))?;
         for (index, clock) in self.clocks.iter().enumerate() {
             let locate = |error: ScenarioError| error.within(format!("clocks[{index}]"));
@@ -192,7 +201,7 @@ impl Clock {
 }
 
 impl Service {
-    /// Returns the simulator's form of the service.
+    /// Converts the nodes' processing time and mailbox size into the simulator's form.
     ///
     /// # Errors
     ///
@@ -218,9 +227,11 @@ impl Network {
             check_range("loss", link.loss.unwrap_or(0.0), 0.0..=1.0).map_err(locate)?;
         }
         check_regions(self.regions).map_err(|error| error.within("regions"))?;
+        // The conversion validates the latency models. Its result is not needed here.
         self.to_channels().map(|_| ())
     }
 
+    /// Converts the network into the simulator's form, or returns an error that names the invalid latency model.
     fn to_channels(&self) -> Result<Channels, ScenarioError> {
         let links = self.links.iter().enumerate().map(|(index, link)| {
             let latency =

@@ -24,6 +24,9 @@ use crate::scenario::ScenarioError;
 /// the commands with their times.
 ///
 /// In files a command is written as `{"crash": "A"}` or `"heal"`.
+///
+/// A link in this file is the network connection from one node to another. A person is a named client, such as Ann in a
+/// typed example.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[strum(serialize_all = "snake_case")]
@@ -57,8 +60,9 @@ pub enum Command {
         #[serde(default)]
         through: Option<NodeId>,
     },
-    /// Change N, R and W of the running cluster. This clears the consistency levels, so any R or W replicas count. With
-    /// data centres, N is the sum of their replicas and can't be changed.
+    /// Change N, R and W of the running cluster. This clears the consistency levels, so the answers of any R or W
+    /// replicas form a quorum. If the cluster has data centres, N is the sum of their replica counts and can't be
+    /// changed.
     Quorum {
         /// Replicas of a key.
         n: u16,
@@ -114,11 +118,12 @@ pub enum Command {
     HealLinks(Vec<DirectedLink>),
     /// Make messages wait on a link, in one direction, until it is unclogged.
     Clog(DirectedLink),
-    /// Free a clogged link.
+    /// Let the messages that wait on a clogged link continue, and stop holding new messages.
     Unclog(DirectedLink),
     /// Change the share of messages between nodes that arrive twice, from 0 to 1.
     Duplication(f64),
-    /// Change the share of messages between nodes that take a second delay, from 0 to 1.
+    /// Change the share of messages between nodes that are delayed twice, so that later messages overtake them. The
+    /// share is from 0 to 1.
     Reordering(f64),
     /// Isolate nodes one after another, and then reconnect them in a different order.
     Swizzle {
@@ -135,7 +140,8 @@ pub enum Command {
     Coordinator(CoordinatorChoice),
     /// Change the settings of the store.
     Settings(Box<Settings>),
-    /// Let a node join the cluster. It must have the next free name, or be a node that left or was removed.
+    /// Let a node join the cluster. The node must either have the next unused name (F after A to E), or be a former
+    /// member.
     Join(NodeId),
     /// Let a node leave the cluster.
     Leave(NodeId),
@@ -147,10 +153,11 @@ pub enum Command {
         #[serde(default)]
         by: Option<NodeId>,
     },
-    /// Give the messages of writes and reads their own delays; `None` makes them use the general latency model.
+    /// Set separate delays for the four legs of an operation: write, acknowledgement, read and answer. `None` makes
+    /// these messages use the general latency model.
     Legs(Option<Legs>),
-    /// Change the regions of the nodes; `None` puts all nodes into one region, unless the preset of the legs has
-    /// regions.
+    /// Change the network's regions. Messages between regions take extra time. `None` puts all nodes into one region,
+    /// unless [`Command::Legs`] has selected a preset that defines regions.
     Regions(Option<Regions>),
     /// Duplicate a message between nodes that is in flight or held.
     Duplicate(MessageId),
@@ -182,14 +189,16 @@ pub enum Command {
     },
     /// Plan another command for later.
     Plan(Planned),
-    /// Cancel the planned command with this number, whether the user or the scenario planned it.
+    /// Cancel a scheduled command by its number. The scenario's events are numbered first, from zero, and the commands
+    /// of [`Command::Plan`] follow.
     Cancel(u32),
-    /// Tell the user's client at a node which versions of a key the user has read through other nodes, as far as the
-    /// network allows the clients to talk. That client's next write also replaces these versions.
+    /// Share what the user has seen of a key between the user's clients. The user has a separate client for each node
+    /// that requests are sent through. One of these clients learns the versions that the others saw while they could
+    /// reach it, so its next write replaces those versions too.
     Inform {
         /// The key.
         key: String,
-        /// The node whose client is informed; `None` means the client that may use any node.
+        /// The node whose client learns the versions; `None` means the user's client that is not tied to a node.
         #[serde(default)]
         through: Option<NodeId>,
     },
@@ -210,7 +219,7 @@ pub enum Command {
         operation: Operation,
         /// The key.
         key: String,
-        /// The value of a put, or the amount or member of an update.
+        /// The value to write. For a counter this is the amount, and for a set it is the member to add or remove.
         #[serde(default)]
         value: Option<String>,
         /// The node that is asked to coordinate; `None` leaves the choice to the client.
@@ -226,7 +235,8 @@ pub enum Command {
         /// The key.
         key: String,
     },
-    /// Read or write a key as a person, with a quorum and faults that apply only to this request.
+    /// Read or write a key as a person, with its own R or W, or with faults such as a lost or late message. These apply
+    /// only to this request.
     Request(Box<DetailedRequest>),
     /// Send a person's last request again, as a new request and without its faults.
     Retry(Person),
@@ -237,7 +247,8 @@ pub enum Command {
         /// The value.
         value: String,
     },
-    /// Release the messages to these nodes that requests marked as late. An empty list means all nodes.
+    /// Release the messages to these nodes that a [`Command::Request`] has held back as late. An empty list means all
+    /// nodes.
     Deliver(Vec<NodeId>),
     /// Make hints wait for [`Command::DeliverHints`] from now on.
     HoldHints,
@@ -245,7 +256,8 @@ pub enum Command {
     DeliverHints,
     /// Let the first node begin one Merkle exchange with the second.
     Sync(NodeId, NodeId),
-    /// Add a list of each node's values for a key to the run's answers. This has no effect on the run.
+    /// List each node's values for this key in the run's output, next to the answers to requests. This has no effect on
+    /// the cluster.
     Show(String),
     /// Like [`Command::Show`], but also list the vector clock or the timestamp of each version.
     ShowClocks(String),
@@ -267,7 +279,8 @@ impl Command {
         self.into()
     }
 
-    /// Returns the number of nodes after the command, given the number before it. Only a new node's join adds one.
+    /// Returns the number of nodes after the command, given the number before it. The number grows by one if the
+    /// command lets a new node join, or plans such a join.
     pub(crate) fn nodes_after(&self, nodes: u16) -> u16 {
         match self {
             Self::Join(node) if node.0 == nodes => nodes.saturating_add(1).min(MAX_NODES),
@@ -276,15 +289,17 @@ impl Command {
         }
     }
 
-    /// Checks the command's values against a cluster of `nodes` nodes.
+    /// Checks the command's values against a cluster of `node_count` nodes.
     ///
     /// # Errors
     ///
-    /// Returns an error that names a value that is invalid regardless of the cluster's state.
+    /// Returns an error that names the invalid value. Errors that depend on the cluster's state, such as a node that is
+    /// already down, are found only when the command is executed.
     pub(crate) fn check(&self, nodes: u16) -> CheckResult {
         self.check_values(nodes).map_err(|error| error.within(self.name()))
     }
 
+    /// Does the checks of [`Command::check`]. Where the command has a single unnamed value, the field name is `""`.
     fn check_values(&self, nodes: u16) -> CheckResult {
         match self {
             Self::Deliver(receivers) => {
@@ -343,7 +358,8 @@ impl Command {
         }
     }
 
-    /// Checks a command that names a key. Any other command that gets here has no values to check.
+    /// Checks the commands that name a key. Accepts all other commands, because `check_values` passes on only those
+    /// that need no check.
     fn check_key_command(&self, nodes: u16) -> CheckResult {
         self.request().map_or(Ok(()), |request| check_user_request(&request, nodes))?;
         match self {
@@ -482,6 +498,7 @@ fn describe_request(request: UserRequest<'_>) -> String {
     let key = client_text(request.key);
     let order = match request.value {
         Some(value) if request.operation.is_update() => {
+            // Describes an update of a counter or a set, such as `add 2 to likes`.
             update_order(request.operation, &client_text(value), &key)
         }
         Some(value) => {
@@ -493,6 +510,7 @@ fn describe_request(request: UserRequest<'_>) -> String {
         Some(node) => text!("{order} through {node}"),
         None => order,
     };
+    // Person 0 is the user.
     let is_other_person = request.client.person().is_some_and(|person| person > 0);
     if is_other_person { text!("{order}, as another person") } else { order }
 }
@@ -533,6 +551,7 @@ fn check_replicas(n: u16, nodes: u16) -> CheckResult {
     Err(ScenarioError::new("n", text!("n is {n}, but there are only {nodes} nodes")))
 }
 
+/// Checks that a joining node is an existing node or the next new node. Nodes are numbered from zero without gaps.
 fn check_join(node: NodeId, nodes: u16) -> CheckResult {
     if node.0 >= MAX_NODES {
         return Err(ScenarioError::new("", text!("the maximum is {MAX_NODES} nodes")));

@@ -1,4 +1,7 @@
-//! The delays of the messages of writes and reads, in the form of scenario files.
+//! The delays of the legs of writes and reads, as scenario files specify them.
+//!
+//! A leg is one of the four messages between a coordinator and a replica: the write (W), its acknowledgement (A), the
+//! read (R), and its answer (S). The PBS paper (Bailis et al., 2012) calls this the WARS model.
 
 use std::fmt;
 
@@ -20,15 +23,15 @@ use crate::scenario::ScenarioError;
 /// The number of regions in the WAN preset: one for each of the PBS paper's three replicas.
 const WAN_REGION_COUNT: u16 = 3;
 
-/// The delays of the four message legs in the WARS model (write, acknowledgement, read, response). In files this is a
-/// preset's name or an object: `"LNKD-DISK"`, or `{"w": {"exponential": {"mean": "20ms"}}}`.
-// Links store the variant's number instead. `remote = "Self"` turns the derived code into inherent functions, which the
-// trait implementations below call for links.
+/// The delays of the four legs. In files this is either a preset's name, such as `"LNKD-DISK"`, or an object, such as
+/// `{"w": {"exponential": {"mean": "20ms"}}}`.
+// Links use a binary format, for which the derived serde code is right. `remote = "Self"` turns that code into inherent
+// functions, so that the handwritten trait implementations below can call it.
 #[derive(Clone, Debug, PartialEq, Serialize, serde::Deserialize)]
 #[serde(remote = "Self")]
 pub enum Legs {
-    /// The delays of a production system as fitted by the PBS paper, in full precision. WAN also puts the
-    /// nodes into three regions, 75 ms apart, unless the scenario names regions itself.
+    /// The delays that the PBS paper fitted to a production system. The preset WAN also puts the nodes into three
+    /// regions, 75 ms apart, unless the scenario defines its own regions.
     Preset(Preset),
     /// A custom latency model for each leg.
     Own(LegModels),
@@ -64,6 +67,7 @@ impl Legs {
     /// Returns the regions of the preset, or `None` if the preset has no regions or the legs are custom.
     pub fn regions(&self) -> Option<Regions> {
         let Self::Preset(preset) = self else { return None };
+        // `remote_ms` is the preset's extra delay between regions. It is zero if the preset has no regions.
         let apart = duration(preset.legs().remote_ms);
         (apart > Duration::ZERO).then_some(Regions { count: WAN_REGION_COUNT, apart })
     }
@@ -116,7 +120,7 @@ fn preset_to_sim(legs: &pbs::Legs) -> SimLegs {
     SimLegs { w: leg(&legs.w), a: leg(&legs.a), r: leg(&legs.r), s: leg(&legs.s) }
 }
 
-/// Returns the simulator's form of legs. Without legs, their messages take as long as other messages.
+/// Returns the simulator's form of optional legs. With `None`, writes and reads take as long as other messages.
 pub(crate) fn to_sim(legs: Option<&Legs>) -> Result<SimLegs, ScenarioError> {
     legs.map_or(Ok(SimLegs::default()), Legs::to_sim)
 }
@@ -138,6 +142,7 @@ pub(crate) fn check_regions(regions: Option<Regions>) -> CheckResult {
 impl Serialize for Legs {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
+            // This is not recursion: it calls the inherent function that `remote = "Self"` derives.
             _ if !serializer.is_human_readable() => Self::serialize(self, serializer),
             Self::Preset(preset) => serializer.collect_str(preset),
             Self::Own(models) => models.serialize(serializer),
@@ -150,6 +155,7 @@ impl<'de> Deserialize<'de> for Legs {
         if deserializer.is_human_readable() {
             deserializer.deserialize_any(LegsVisitor)
         } else {
+            // This is not recursion: it calls the inherent function that `remote = "Self"` derives.
             Self::deserialize(deserializer)
         }
     }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::json::{blank_out_extensions, string_length};
 use crate::scenario::{ErrorLocation, ScenarioError};
 
-/// A step of a path, from a value to a value inside it.
+/// One step of a path into a JSON value: a field of an object, or an item of an array.
 #[derive(Debug, PartialEq)]
 enum PathStep<'a> {
     Field(&'a str),
@@ -40,6 +40,7 @@ impl JsonCursor<'_> {
         self.text.get(self.offset).copied()
     }
 
+    /// Skips white space, and a byte order mark at the start of the text.
     fn skip_space(&mut self) {
         if self.offset == 0 && self.text.starts_with("\u{feff}".as_bytes()) {
             self.offset = "\u{feff}".len();
@@ -60,7 +61,7 @@ impl JsonCursor<'_> {
         is_present
     }
 
-    /// Skips a string, and returns its position without the quotation marks.
+    /// Skips a string, and returns the byte range of its content, without the quotation marks.
     fn skip_string(&mut self) -> Range<usize> {
         let start = self.offset;
         self.offset += string_length(self.text.get(start..).unwrap_or_default());
@@ -68,7 +69,7 @@ impl JsonCursor<'_> {
         inside..self.offset.saturating_sub(1).max(inside)
     }
 
-    /// Skips a value with everything inside it, and returns its position.
+    /// Skips a value with everything inside it, and returns the value's byte range.
     fn skip_value(&mut self) -> Range<usize> {
         let start = self.offset;
         let mut depth = 0_usize;
@@ -99,8 +100,8 @@ impl JsonCursor<'_> {
         start..self.offset
     }
 
-    /// Descends one step of a path, and stops at the start of the value there. Returns the offset at which the item or
-    /// the field's name begins, or `None` if there is no such value.
+    /// Moves from the start of an object or array to the start of the value that `step` selects in it. Returns the
+    /// offset of the field's name, or of the array item. Returns `None` if there is no such field or item.
     fn enter(&mut self, step: &PathStep<'_>) -> Option<usize> {
         let opening_bracket = if matches!(step, PathStep::Field(_)) { b'{' } else { b'[' };
         if !self.skip_byte(opening_bracket) {
@@ -132,9 +133,9 @@ impl JsonCursor<'_> {
     }
 }
 
-/// Finds the position of the value at a path in the text of a file, or returns `None` if there is no such
-/// value.
+/// Returns the byte range of the value at `path` in the text of a file, or `None` if there is no such value.
 fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
+    // Scenario files may have comments and trailing commas. This replaces them with spaces, which preserves offsets.
     let text = blank_out_extensions(text);
     let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
     cursor.skip_space();
@@ -144,13 +145,16 @@ fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
     Some(cursor.skip_value())
 }
 
-/// Returns the path of the field or item that ends or begins at `position`, such as `events[2].do.crash`. The JSON must
-/// contain no white space. At the end of an object or a list, returns the path of that object or list.
+/// Converts the byte offset of a parser error into a path, such as `events[2].do.crash`. The path names the field or
+/// item that ends or begins at `position`. At the end of an object or an array, it names that object or array. The JSON
+/// in `text` must contain no white space.
 pub(super) fn path_at(text: &str, position: usize) -> String {
     let prefix = text.get(..position).unwrap_or(text);
-    // When the parser reports an error in an item, it has already consumed the comma after the item.
+    // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,
+    // so that the path does not name the next item.
     let prefix = prefix.strip_suffix(',').unwrap_or(prefix);
     let mut cursor = JsonCursor { text: prefix.as_bytes(), offset: 0 };
+    // One segment for each open object or array: `.name` for the current field, or `[index]` for the current item.
     let mut path: Vec<String> = Vec::new();
     while let Some(byte) = cursor.peek() {
         let is_name = matches!(prefix.as_bytes()[..cursor.offset].last(), Some(b'{' | b','));
@@ -160,6 +164,7 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
             b'{' => path.push(String::new()),
             b'}' | b']' => _ = path.pop(),
             b',' => {
+                // In an array, move to the next index. In an object, go back to the placeholder until the next name.
                 let index = path
                     .last()
                     .and_then(|segment| segment.strip_prefix('[')?.strip_suffix(']')?.parse().ok());
@@ -181,7 +186,8 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
         cursor.offset += 1;
     }
     if prefix.ends_with(['[', '{']) {
-        // The error is in the object or list that begins here, not in its contents.
+        // The error is about the object or array that begins here, not about its contents, so drop the segment that its
+        // bracket added.
         path.pop();
     }
     path.concat().trim_start_matches('.').to_owned()
@@ -199,8 +205,8 @@ pub fn field_value(text: &str, path: &str) -> Option<String> {
 
 /// Replaces the value at a path in the text of a file, and leaves the rest unchanged.
 ///
-/// A number, a Boolean or `null` is inserted as it is, unless `as_text` is set. Anything else is inserted as
-/// a JSON string. Returns the new text, or `None` if there is no value at that path.
+/// If `value` is a number, a Boolean or `null`, it is inserted without quotation marks, unless `force_string` is set.
+/// Anything else is inserted as a JSON string. Returns the new text, or `None` if there is no value at that path.
 pub fn replace_value(text: &str, path: &str, value: &str, as_text: bool) -> Option<String> {
     let range = find_value(text, path)?;
     let is_scalar = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
@@ -223,6 +229,7 @@ impl ScenarioError {
             ErrorLocation::Field(path) => path,
             ErrorLocation::Position { line, .. } => return Some(*line),
         };
+        // Replaces comments and trailing commas with spaces, so that the cursor sees plain JSON on the same lines.
         let text = blank_out_extensions(text);
         let mut cursor = JsonCursor { text: text.as_bytes(), offset: 0 };
         cursor.skip_space();

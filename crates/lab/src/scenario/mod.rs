@@ -58,7 +58,8 @@ use crate::story::Story;
 pub const FORMAT: u32 = 2;
 
 /// A scenario, in the form of its file. Every field has a default: see `defaults.rs`.
-// `remote = "Self"` limits the derived code to files. `packed.rs` has the binary form that links use.
+// `remote = "Self"` turns the derived serde code into inherent functions. The trait implementations in `packed.rs` call
+// them for JSON files, and use a binary form for links.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Scenario {
@@ -72,11 +73,11 @@ pub struct Scenario {
     pub seed: u64,
     /// The virtual time at which a non-interactive run ends, for example on the command line.
     pub duration: Duration,
-    /// The names of the nodes and of the people. A named person coordinates her own requests, unless a request names a
-    /// node.
+    /// The names of the nodes, and of the people: the named clients of a typed example, such as Ann. If a person's
+    /// request names no coordinator, a hidden node that belongs to that person coordinates it.
     #[serde(skip_serializing_if = "Names::is_empty")]
     pub names: Names,
-    /// The keys that need a declaration: counters, sets, and keys with an explicit position or explicit replicas.
+    /// The keys that need a declaration: counters, sets, and keys whose ring position or replicas are set explicitly.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<DeclaredKey>,
     /// The nodes, their tokens, and the quorum sizes.
@@ -95,9 +96,10 @@ pub struct Scenario {
     /// The typed example that the scenario was made from, if any. It does not affect the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub example: Option<ExampleText>,
-    /// The story of the scenario, or `None` if it has none. In files it is the field `story`, but built-in scenarios
-    /// keep their stories separately ([`BuiltIn::story`]). Links do not contain the story, because it does not affect
-    /// the run.
+    /// The story: a series of captions that narrate the run. `None` if the scenario has no story.
+    ///
+    /// Files have it in the field `story`, which is read separately, so serde skips it here. Built-in scenarios keep
+    /// their stories in [`BuiltIn::story`]. Links do not contain the story, because it does not affect the run.
     #[serde(skip)]
     pub story: Option<Arc<Story>>,
 }
@@ -108,22 +110,22 @@ pub struct Scenario {
 pub struct ExampleText {
     /// The example as the user typed it.
     pub text: String,
-    /// The line that each of the scenario's events comes from, counted from 1.
+    /// For each of the scenario's events, the number of the line in `text` that produced it, counted from 1.
     pub lines: Vec<u32>,
 }
 
 /// The nodes of a scenario.
-// `remote = "Self"` limits the derived code to files. `packed.rs` has the binary form that links use.
+// `remote = "Self"` has the same purpose as on `Scenario`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Cluster {
     /// The number of nodes, 1 to 100.
     pub nodes: u16,
-    /// Either the number of random tokens per node, 1 to 256, or one explicit position per node. Ignored if
-    /// `partitions` is set.
+    /// The nodes' tokens, which are their positions on the ring: either the number of random tokens per node, 1 to 256,
+    /// or one explicit position per node. Ignored if `partitions` is set.
     pub tokens: Tokens,
-    /// The number of equal partitions of the ring, which the nodes share evenly, or `None` for random tokens.
-    /// At least the number of nodes, at most 4096.
+    /// The number of equal-sized ranges into which the ring is divided, and which the nodes share evenly. It must be at
+    /// least the number of nodes, and at most 4096. With `None`, `tokens` divides the ring.
     pub partitions: Option<u32>,
     /// The number of replicas of a key.
     pub n: u16,
@@ -139,9 +141,9 @@ pub struct Cluster {
     pub service: Service,
     /// The wall clocks that have skew or drift.
     pub clocks: Vec<Clock>,
-    /// The replicas of each data centre and the racks of the nodes: `{"replicas": [3, 3], "racks": [0, 0, 1, 1]}`.
-    /// `None` if the replicas of a key are the next N nodes on the ring. The data centres are the regions of the
-    /// network.
+    /// The number of replicas in each data centre, and the rack of each node, such as
+    /// `{"replicas": [3, 3], "racks": [0, 0, 1, 1]}`. Each data centre is one of the network's regions. With `None`,
+    /// the replicas of a key are simply the next N nodes on the ring.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub placement: Option<Placement>,
     /// The consistency level of reads, such as `LOCAL_QUORUM`, or `None` if any R answers count.
@@ -159,7 +161,8 @@ pub struct Cluster {
 pub struct Service {
     /// The time that a node takes per message, or `None` for no delay. A node processes one message at a time.
     pub time: Option<LatencyModel>,
-    /// The number of messages that may wait at a node with a service time. Further messages are refused.
+    /// The number of messages that may wait at a node while it is busy. Further messages are refused. This applies only
+    /// if `time` is set.
     pub mailbox: u32,
 }
 
@@ -169,11 +172,11 @@ pub struct Service {
 pub struct Network {
     /// The time that messages between nodes take.
     pub latency: LatencyModel,
-    /// The delays of the messages of writes and reads, as the name of a preset or as models, or `None` if
-    /// they take as long as other messages.
+    /// Separate delays for the four legs of an operation: write, acknowledgement, read and answer. With `None`, these
+    /// messages use `latency`.
     pub legs: Option<Legs>,
-    /// The regions of the nodes, or `None` to use the regions of the legs' preset. With no regions or one region, there
-    /// is no extra delay between any nodes.
+    /// The regions into which the nodes are divided. Messages between regions take extra time. With `None`, all nodes
+    /// are in one region, unless `legs` is a preset that defines regions.
     pub regions: Option<Regions>,
     /// The time that messages between a client and a node take.
     pub client_latency: LatencyModel,
@@ -183,13 +186,13 @@ pub struct Network {
     pub loss: f64,
     /// The share of messages between nodes that arrive twice, from 0 to 1.
     pub duplication: f64,
-    /// The share of messages between nodes that take a second delay in addition to the first, from 0 to 1.
+    /// The share of messages between nodes that are delayed twice, so that later messages overtake them, from 0 to 1.
     pub reordering: f64,
-    /// The links with their own latency model or loss.
+    /// The connections between two nodes that have their own latency model or loss rate.
     pub links: Vec<Link>,
 }
 
-/// One direction of a link that has its own latency or loss.
+/// The network connection from one node to another, in one direction, with its own latency or loss rate.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Link {

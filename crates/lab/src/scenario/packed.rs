@@ -1,7 +1,11 @@
-//! The binary forms of a scenario and of its cluster, which links contain.
+//! Serialises a scenario and its cluster: as JSON for files, and in a binary form for links.
 //!
-//! The binary form has no field names. Newer fields therefore follow a marker: a number that no older link can have at
-//! that position. A scenario that does not use the newer fields is encoded exactly as before.
+//! The binary form has no field names, only values in a fixed order, and old links must stay readable. Fields that were
+//! added later are therefore announced by a marker: a leading number with which no old value can begin. If the newer
+//! fields are unused, both the marker and these fields are left out, which gives the original encoding.
+//!
+//! For JSON, the code below calls `Self::serialize`, `Scenario::deserialize` and `Cluster::deserialize`. These calls
+//! are not recursive: they go to the inherent functions that `#[serde(remote = "Self")]` derives on the two types.
 
 use std::fmt;
 
@@ -18,13 +22,14 @@ fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
     sequence.next_element()?.ok_or_else(|| de::Error::invalid_length(0, &"a further field"))
 }
 
-/// This marker takes the position of the format number if the names, the declared keys and the example come first. The
-/// original fields follow them.
+/// Announces a scenario's newer fields. The layout is then: marker, `names`, `keys`, `example`, original fields. The
+/// original fields begin with the format number, which is never zero, so the two layouts cannot be confused.
 const HAS_NAMES_MARKER: u32 = 0;
 
 impl Serialize for Scenario {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
+            // Calls the derived inherent function, not this trait method.
             return Self::serialize(self, serializer);
         }
         let Self { format, title, description, seed, duration, cluster, .. } = self;
@@ -54,6 +59,7 @@ impl<'de> Deserialize<'de> for Scenario {
         if deserializer.is_human_readable() {
             deserializer.deserialize_map(ScenarioVisitor)
         } else {
+            // 15 is the length of the longer layout: the marker, 3 newer fields and 11 original fields.
             deserializer.deserialize_tuple(15, ScenarioVisitor)
         }
     }
@@ -85,7 +91,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
             example = next_field(sequence)?;
             format = next_field(sequence)?;
         }
-        // The fields are read in this order.
+        // Rust evaluates these fields from top to bottom, so their order must match `original_fields` above.
         Ok(Scenario {
             format,
             title: next_field(sequence)?,
@@ -106,13 +112,15 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
     }
 }
 
-/// This marker takes the position of the number of nodes if the placement and the levels come first. The original
-/// fields follow them. No cluster has zero nodes, so links from before data centres existed keep their meaning.
+/// Announces a cluster's newer fields. The layout is then: marker, `placement`, `read_level`, `write_level`, original
+/// fields. The original fields begin with the number of nodes, which is never zero, so the two layouts cannot be
+/// confused.
 const HAS_PLACEMENT_MARKER: u16 = 0;
 
 impl Serialize for Cluster {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
+            // Calls the derived inherent function, not this trait method.
             return Self::serialize(self, serializer);
         }
         let Self { nodes, tokens, partitions, n, r, w, .. } = self;
@@ -133,6 +141,7 @@ impl<'de> Deserialize<'de> for Cluster {
         if deserializer.is_human_readable() {
             deserializer.deserialize_map(ClusterVisitor)
         } else {
+            // 14 is the length of the longer layout: the marker, 3 newer fields and 10 original fields.
             deserializer.deserialize_tuple(14, ClusterVisitor)
         }
     }
@@ -164,7 +173,7 @@ impl<'de> Visitor<'de> for ClusterVisitor {
             write_level = next_field(sequence)?;
             nodes = next_field(sequence)?;
         }
-        // The fields are read in this order.
+        // Rust evaluates these fields from top to bottom, so their order must match `original_fields` above.
         Ok(Cluster {
             nodes,
             tokens: next_field(sequence)?,

@@ -19,13 +19,13 @@ pub const MAX_RATE: f64 = 100_000.0;
 pub const MAX_CLIENTS: u16 = 1_000;
 
 /// An open-loop workload: operations arrive at a given rate, whether or not earlier operations have ended.
-// `remote = "Self"` turns the derived code into inherent functions, which the trait implementations below call for
-// files.
+// `remote = "Self"` turns the derived serde code into inherent functions. The trait implementations below call them for
+// JSON files, and use a binary form for links.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Workload {
-    /// Whether the workload is on. It is off if a scenario file omits the workload, and on if the file omits only this
-    /// field.
+    /// Whether the workload is on. A scenario file without a workload has it off. If a file has a workload but omits
+    /// this field, the workload is on.
     #[serde(default = "is_on_by_default")]
     pub on: bool,
     /// The operations per second, over all clients.
@@ -40,7 +40,8 @@ pub struct Workload {
     pub clients: u16,
     /// The share of the writes that are deletes, from 0 to 1. The other writes are puts.
     pub delete_share: f64,
-    /// The share of the puts with an empty context, as if the client had seen no version, from 0 to 1.
+    /// The share of the puts that are blind writes, from 0 to 1. A blind write replaces no version, as if its client
+    /// had never read the key.
     pub blind: f64,
     /// Whether every client may write every key. Otherwise each key is written by one client only.
     pub shared_keys: bool,
@@ -66,12 +67,14 @@ pub enum Distribution {
         /// The exponent of the distribution; 0.99 is usual.
         exponent: f64,
     },
-    /// Zipf's law with the newest key first: new keys are the most popular (YCSB's latest).
+    /// Zipf's law with the newest key at rank 1, so that new keys are the most popular. The YCSB benchmark calls this
+    /// distribution "latest".
     Latest {
         /// The exponent of the distribution; 0.99 is usual.
         exponent: f64,
     },
-    /// A set of popular keys (YCSB's hotspot). Within it and outside of it, all keys are equally popular.
+    /// A hot set of keys gets a fixed share of the operations, as in YCSB's "hotspot". The keys in the set are equally
+    /// popular, and so are the keys outside it.
     Hotspot {
         /// The share of the keys that are in the set, from 0 to 1.
         keys: f64,
@@ -127,7 +130,8 @@ impl Workload {
             return Err(ScenarioError::new("insert_share", reason));
         }
         check_range("keys", self.keys, 1..=Popularity::MAX_KEYS)?;
-        // The number of keys is checked first, so that only the distribution can be at fault below.
+        // The constructors of `Popularity` are called only to validate the distribution's parameters. The number of
+        // keys was checked above, so they are given just one key.
         let (popularity, field) = match self.distribution {
             Distribution::Uniform => return Ok(()),
             Distribution::Zipf { exponent } => (Popularity::zipf(1, exponent), "zipf.exponent"),
@@ -183,20 +187,22 @@ fn is_zero(share: &f64) -> bool {
     *share == 0.0
 }
 
-/// The number of keys in a link, together with two shares that were added to the format later.
+/// The binary form of a workload's `keys`, together with two fields that were added to the link format later.
 struct PackedKeys {
     key_count: u32,
     modify_share: f64,
     insert_share: f64,
 }
 
-/// In a link, this marker precedes the number of keys if the workload has read-modify-writes or inserts. No workload
-/// has zero keys, so older links without the marker keep their meaning.
+/// Announces the two newer fields in a link. The layout is then: marker, `key_count`, `modify_share`, `insert_share`.
+/// If both shares are zero, only `key_count` is written, as in older links. No workload has zero keys, so the two
+/// layouts cannot be confused.
 const HAS_SHARES_MARKER: u32 = 0;
 
 impl Serialize for Workload {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
+            // This is not recursion: it calls the inherent function that `remote = "Self"` derives.
             return Self::serialize(self, serializer);
         }
         let Self { on, rate, read_share, distribution, clients, .. } = self;
@@ -211,6 +217,7 @@ impl Serialize for Workload {
 impl<'de> Deserialize<'de> for Workload {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
+            // This is not recursion: it calls the inherent function that `remote = "Self"` derives.
             return Self::deserialize(deserializer);
         }
         let (fields, shared_keys, ttl) = Deserialize::deserialize(deserializer)?;
@@ -246,6 +253,7 @@ impl Serialize for PackedKeys {
 
 impl<'de> Deserialize<'de> for PackedKeys {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        // 4 is the length of the longer layout: the marker and three fields.
         deserializer.deserialize_tuple(4, PackedKeysVisitor)
     }
 }

@@ -1,4 +1,5 @@
-//! The trigger of a story's step: a time, or a condition on the journal.
+//! The triggers of a story's steps. A story narrates a run in steps, and each step shows a caption when its trigger
+//! fires. A trigger is a time, or a condition on the journal.
 
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention, Loss, Outcome};
 use ringside_store::version::Siblings;
@@ -33,10 +34,11 @@ pub enum Moment {
     MissedWrite(OperationFilter),
     /// A read returns siblings.
     Conflict(OperationFilter),
-    /// An acknowledged write is dropped.
+    /// A lost write: a write is acknowledged and later dropped. Despite this variant's name, the lost update in the
+    /// usual sense is [`Moment::Overwritten`].
     #[serde(alias = "lost_write")]
     LostUpdate(OperationFilter),
-    /// A lost update: a read-modify-write is overwritten by another that replaces the same version.
+    /// A lost update: two clients read the same version and write it back modified, and one write overwrites the other.
     Overwritten(OperationFilter),
     /// A read finds no value.
     NotFound(OperationFilter),
@@ -46,7 +48,8 @@ pub enum Moment {
     Changed(ClusterChange),
     /// A node keeps a hint for its peer.
     HintKept(NodeFilter),
-    /// A node refuses to keep a hint for its peer, because it holds too many hints or the peer has been away too long.
+    /// A node refuses to keep a hint for its peer, because the node holds too many hints or the peer has been down too
+    /// long.
     HintRefused(NodeFilter),
     /// A node has delivered a hint to its peer.
     HintDelivered(NodeFilter),
@@ -54,7 +57,7 @@ pub enum Moment {
     HintsExpired(NodeFilter),
     /// Read repair gives a node versions that it lacked.
     ReadRepair(NodeFilter),
-    /// A coordinator finds that a digest does not match.
+    /// A coordinator finds that a replica's digest (the hash of its versions) differs from the other answers to a read.
     DigestMismatch(NodeFilter),
     /// A coordinator sends a speculative read to one more replica. That replica is the filter's peer.
     Speculation(NodeFilter),
@@ -76,9 +79,9 @@ pub enum Moment {
     Expired(NodeFilter),
     /// A node drops the tombstones of a key.
     TombstoneDropped(NodeFilter),
-    /// A coordinator drops the oldest entries of a clock.
+    /// A coordinator drops the oldest entries of a vector clock that has grown too long.
     Truncated(NodeFilter),
-    /// A node's mailbox refuses a message.
+    /// A node refuses a message because its mailbox is full.
     MailboxFull(NodeFilter),
 }
 
@@ -145,7 +148,7 @@ pub enum ClusterChange {
     /// The workload changed.
     #[serde(rename = "load")]
     Workload,
-    /// The latency or its legs changed.
+    /// The network's delays changed: the general latency, the delays of writes and reads, or the regions.
     Latency,
     /// A node's wall clock was set.
     Clock,
@@ -160,13 +163,14 @@ pub enum ClusterChange {
 }
 
 impl OperationFilter {
-    /// Whether an operation matches, apart from the value.
+    /// Whether an operation matches all fields of the filter except `value`.
     fn matches_ignoring_value(&self, request: RequestId, operation: &WatchedOperation) -> bool {
         self.operation.is_none_or(|expected| expected == operation.operation)
             && self.key.as_ref().is_none_or(|expected| *expected == operation.key)
             && self.through.is_none_or(|expected| ClientId::of(request).node() == Some(expected))
     }
 
+    /// Whether an operation matches the filter. The filter's value is compared with the value that the request writes.
     fn matches_request(&self, request: RequestId, operation: &WatchedOperation) -> bool {
         let value = operation.value.as_deref();
         self.matches_ignoring_value(request, operation)
@@ -208,7 +212,8 @@ impl Moment {
         self.into()
     }
 
-    /// Whether an anomaly or an alert meets the condition. `operation` is the operation that the mark belongs to.
+    /// Whether a mark meets the condition. A mark is a notable event that an observer has found, such as a stale read
+    /// or an alert. `operation` is the operation that the mark is about, if any.
     pub fn matches_mark(&self, mark: &Mark, operation: Option<&WatchedOperation>) -> bool {
         let filter = match (self, mark.kind) {
             (Self::StaleRead(filter), MarkKind::StaleRead)
@@ -224,7 +229,7 @@ impl Moment {
         filter.matches_ignoring_value(request, operation)
     }
 
-    /// Whether an entry meets the condition. `operation` is the operation that the entry belongs to.
+    /// Whether a journal entry meets the condition. `operation` is the operation that the entry belongs to, if any.
     pub fn matches_entry(&self, entry: &Entry, operation: Option<&WatchedOperation>) -> bool {
         let request_key = operation.map(|operation| operation.key.as_str());
         match (&entry.kind, operation) {
@@ -311,7 +316,8 @@ impl Moment {
     }
 }
 
-/// Returns the kind of change that an intervention makes, or `None` if stories can't refer to it.
+/// Returns the kind of change that an intervention (the journal's record of a command or a random fault) makes. Returns
+/// `None` if stories can't refer to that kind.
 const fn change_of(intervention: &Intervention) -> Option<ClusterChange> {
     let change = match intervention {
         Intervention::Crash(_) => ClusterChange::Crash,

@@ -1,4 +1,7 @@
-//! The narrator: plays a story at the automatic pace.
+//! Plays a story: a series of steps, each of which shows a caption at some point of a run.
+//!
+//! The narrator decides when each step is shown and how fast virtual time runs in between. All real times in this file
+//! assume the default pace, at which the user has neither sped the story up nor slowed it down.
 
 use ringside_store::Instant;
 
@@ -11,15 +14,16 @@ use crate::story::pace::{Attention, Stretch, TimeConverter};
 const READING_BASE_MS: f64 = 1_200.0;
 /// The additional reading time for each word of a caption, in milliseconds.
 const READING_MS_PER_WORD: f64 = 240.0;
-/// The real time that it takes to skip from one operation of a story to the next, in milliseconds.
+/// The real time in which the run fast-forwards over the gap between two steps' operations, in milliseconds.
 const GAP_MS: f64 = 1_200.0;
-/// The maximum real time between two calls of [`Narrator::cue`] in a rehearsal, in milliseconds.
+/// The maximum real time between two calls of [`Narrator::cue`] in [`TimedStory::rehearse`], in milliseconds.
 const TICK_MS: f64 = 50.0;
 
-/// The narrator's instruction for what the player of a story does next.
+/// The narrator's instruction to the code that plays a story.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Cue {
-    /// Advance the run at this speed. A speed of zero pauses the run while a caption is read.
+    /// Advance the run. The [`Stretch`] gives the speed, and the virtual time up to which that speed applies. The speed
+    /// is zero while the run waits for the user to read a caption.
     Run(Stretch),
     /// Show the step with this index, and then ask for the next cue.
     Show(usize),
@@ -36,7 +40,7 @@ pub struct Narrator {
     steps_shown: usize,
     /// The real time since the last step was shown, at the default pace, in milliseconds.
     since_last_step_ms: f64,
-    /// The virtual time at which the current skip to the next step began, or `None` if there is no such skip.
+    /// The virtual time at which the run began to fast-forward to the next step, or `None` if it has not begun.
     gap_start: Option<Instant>,
     /// Whether the story is waiting for the user at the step that was shown last.
     is_stopped: bool,
@@ -72,8 +76,8 @@ impl Narrator {
         self.since_last_step_ms += real_ms;
     }
 
-    /// Returns the instruction for the current state of the run. After [`Cue::Run`], call [`Narrator::add_elapsed`] with the
-    /// real time that has passed, and then call this again.
+    /// Returns the instruction for the current state of the run. After [`Cue::Run`], call [`Narrator::add_elapsed`]
+    /// with the real time that has passed, and then call this again.
     pub fn cue(&mut self, timed_story: &TimedStory, lab: &Lab) -> Cue {
         if self.is_stopped {
             return Cue::Stop;
@@ -96,6 +100,7 @@ impl Narrator {
             self.steps_shown += 1;
             return Cue::Show(self.steps_shown - 1);
         }
+        // From `follow_from` on, the next step's operation is in progress, so play it slowly enough to watch.
         if now >= next_step.follow_from {
             // Let the user finish reading the caption before the run continues.
             if !is_caption_read {
@@ -104,12 +109,14 @@ impl Narrator {
             let attention = next_step.request.map_or(Attention::Messages, Attention::Operation);
             return Cue::Run(lab.pace(attention).ending_by(next_step.caption_at));
         }
+        // Before the gap begins, let the last step's operation end and its caption be read.
         if self.gap_start.is_none()
             && let Some(stretch) =
                 last_step.and_then(|last_step| pace_after_step(last_step, is_caption_read, lab))
         {
             return Cue::Run(stretch.ending_by(next_step.follow_from));
         }
+        // Fast-forward to the next step's operation. If the step sets `over`, that is the real time for the gap.
         let gap_start = *self.gap_start.get_or_insert(now);
         let gap_ms = next_step.step.over.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
         let us_per_ms = next_step.follow_from.since(gap_start).as_us().max(1) as f64 / gap_ms;
@@ -126,18 +133,21 @@ fn reading_ms(caption: &str) -> f64 {
     READING_BASE_MS + READING_MS_PER_WORD * caption.split_whitespace().count() as f64
 }
 
-/// Returns the pace just after a step. The run follows the step's operation to its end, and then lingers until the
-/// caption has been read. Returns `None` once both are done.
+/// Returns the speed just after a step was shown. The run first plays the step's operation to its end, and then
+/// continues slowly or pauses until the caption has been read. Returns `None` once both are done.
 fn pace_after_step(last_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
     let running_request = last_step.request.filter(|request| lab.is_under_way(*request));
     match running_request {
         Some(request) => Some(lab.pace(Attention::Operation(request))),
         None if is_caption_read => None,
+        // These views show charts, which need virtual time to keep passing.
         None if matches!(last_step.view, Some(View::Staleness | View::OverTime | View::Slos)) => {
             Some(lab.pace(Attention::Measurements))
         }
         None => {
             let stretch = lab.pace(Attention::Messages);
+            // `skips` means that no message is moving. Pause in that case, instead of skipping ahead during the
+            // caption.
             Some(if stretch.skips { Stretch::paused(lab.now()) } else { stretch })
         }
     }
@@ -153,7 +163,8 @@ pub struct Rehearsal {
 }
 
 impl TimedStory {
-    /// Plays the story on a run that is at time zero, and measures its real times at the default pace.
+    /// Plays the story without displaying it, to measure its real times at the default pace. `lab` must be at time
+    /// zero.
     pub fn rehearse(&self, mut lab: Lab) -> Rehearsal {
         self.rehearse_with(&mut lab, &mut |_, _| {})
     }

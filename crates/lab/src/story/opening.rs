@@ -1,7 +1,8 @@
-//! The run that a first visit opens with: a write, and an immediate read that returns the old value.
+//! The opening: the run that the app plays when someone visits it for the first time.
 //!
-//! Two clients take turns by ordinary commands, so that a link repeats the run. Only the seed is chosen; what each read
-//! returns is up to the store.
+//! The opening consists of rounds. In each round, one client writes a value and another client reads it at once. The
+//! first read returns the old value. The clients use ordinary commands, so a link reproduces the run. The stale read is
+//! not scripted: the seed was picked so that the real store produces it.
 
 use ringside_language::label;
 use ringside_sim::ClientId;
@@ -13,26 +14,30 @@ use crate::scenario::{
     Cluster, Command, Event, LatencyModel, Network, Planned, Scenario, Workload,
 };
 
-/// The key of the run.
+/// The key that the clients write and read.
 pub const KEY: &str = "colour";
 /// The values, in the order in which they are written.
 pub const VALUES: [&str; 3] = ["blue", "yellow", "green"];
-/// The time at which all replicas have the first value, and the run is first shown.
+/// The virtual time from which the run is shown. By then, all replicas have the first value.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 
-/// A seed with which the reader's copy is late in the first two rounds.
+/// A seed with which, in the first two rounds, the write reaches the replica that answers the read too late.
 const SEED: u64 = 737;
+/// The node that coordinates the writes: A.
 const WRITER: NodeId = NodeId(0);
+/// The node that coordinates the reads: E.
 const READER: NodeId = NodeId(4);
-/// The rounds after which the clients rest, so that a page that is left open stays idle and its link short.
+/// The number of rounds. The limit ensures that a forgotten browser tab becomes idle, and that its link stays short.
 const ROUNDS: usize = 30;
-/// The real time for which the picture stands before a write, and before the read that follows it, in milliseconds.
+/// The real time for which the run pauses before a write, in milliseconds.
 const BEFORE_WRITE_MS: f64 = 2_400.0;
+/// The real time for which the run pauses between a write and its read, in milliseconds.
 const BEFORE_READ_MS: f64 = 1_000.0;
-/// The virtual time from one operation's end to the next one's beginning, at least.
+/// The virtual time between planning an operation and its start. A command can only be planned for the future.
 const AT_ONCE: Duration = Duration::from_ms(1);
 
-/// Returns the scenario. It is no file, because a first visit would otherwise load all that reads scenarios.
+/// Returns the scenario of the opening. It is built in code, so that a first visit does not have to download the parser
+/// for scenario files.
 pub fn scenario() -> Scenario {
     let between = |min, max| LatencyModel::Uniform {
         min: Duration::from_ms(min),
@@ -55,57 +60,59 @@ pub fn scenario() -> Scenario {
     }
 }
 
-/// Whether a scenario is that of a first visit, with any seed.
+/// Whether `other` is the scenario of the opening, apart from its seed.
 pub fn is_scenario(other: &Scenario) -> bool {
     *other == Scenario { seed: other.seed, ..scenario() }
 }
 
+/// Returns the write of a round. Round 0 is the initial write, which happens before the run is shown.
 fn put(round: usize) -> Command {
     let value = VALUES[round % VALUES.len()].to_owned();
     Command::Put { key: KEY.to_owned(), value, through: Some(WRITER), ttl: None }
 }
 
-/// The instruction for the next moments of the opening.
+/// The instruction to the code that plays the opening.
 #[derive(Clone, Debug, PartialEq)]
 pub enum OpeningCue {
-    /// Run on at this speed, report the real time to [`Opening::pass`], and ask again.
+    /// Advance the run. The [`Stretch`] gives the speed, and the virtual time up to which that speed applies.
+    /// Afterwards, pass the elapsed real time to [`Opening::add_elapsed`], and call [`Opening::cue`] again.
     Run(Stretch),
     /// Execute this command, and ask again.
     Act(Command),
-    /// Let time stand still until somebody acts.
+    /// Pause the run until the user continues it.
     Stop,
-    /// The clients rest.
+    /// All rounds are over.
     End,
 }
 
-/// The part of the opening that is shown.
+/// How far the opening has progressed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum OpeningStage {
-    /// The replicas are idle, before any request.
+    /// The first round has not begun, and the replicas are idle.
     #[default]
     AtRest,
-    /// The first write and its read.
+    /// The first write or the first read is being shown.
     FirstRound,
-    /// The first read's answer, at which time stands still.
+    /// The first read has its answer, and the run is paused so that the user can look at it.
     Answered,
-    /// The rounds after that.
+    /// The second round or a later round is being shown.
     GoingOn,
 }
 
-/// The position in the opening.
+/// Tracks the progress of the opening, and decides what happens next.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Opening {
     stage: OpeningStage,
-    /// The operations that were planned: writes and reads in turn.
+    /// The number of operations that have been planned. Writes and reads alternate, beginning with a write.
     planned: usize,
-    /// The moment at which the last of them begins.
+    /// The virtual time at which the last planned operation begins.
     begins: Instant,
-    /// The real time since it ended, in milliseconds.
+    /// The real time since the last operation ended, in milliseconds.
     since_ms: f64,
 }
 
 impl Opening {
-    /// The part that is shown.
+    /// Returns how far the opening has progressed.
     pub const fn stage(&self) -> OpeningStage {
         self.stage
     }
@@ -119,19 +126,23 @@ impl Opening {
     pub fn cue(&mut self, lab: &Lab) -> OpeningCue {
         let now = lab.now();
         if now < self.begins {
+            // Run at real-time speed until the planned operation begins.
             return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.begins));
         }
         let last = lab.observers.user_operations.last();
+        // An operation has a deadline only while it is in progress. Play it slowly enough to watch its messages.
         if let Some(open) = last.filter(|request| lab.cluster().deadline(*request).is_some()) {
             self.since_ms = 0.0;
             return OpeningCue::Run(lab.pace(Attention::Secondary(open)));
         }
         match (self.stage, self.planned) {
+            // The first write and the first read have both ended.
             (OpeningStage::FirstRound, 2) => {
                 self.stage = OpeningStage::Answered;
                 return OpeningCue::Stop;
             }
             (OpeningStage::Answered, _) => {
+                // The user has continued after the stop, so count the pause before the next write as already over.
                 (self.stage, self.since_ms) = (OpeningStage::GoingOn, BEFORE_WRITE_MS);
             }
             _ => {}
@@ -140,6 +151,7 @@ impl Opening {
         if self.since_ms < if writes { BEFORE_WRITE_MS } else { BEFORE_READ_MS } {
             return OpeningCue::Run(Stretch::paused(now));
         }
+        // Before the next write, let the remaining messages of the previous round arrive.
         if let Some(stretch) = stragglers(lab).filter(|_| writes) {
             return OpeningCue::Run(stretch);
         }
@@ -152,14 +164,15 @@ impl Opening {
         let get = Command::Get { key: KEY.to_owned(), through: Some(READER) };
         let command = Box::new(if writes { put(self.planned / 2 + 1) } else { get });
         (self.planned, self.begins, self.since_ms) = (self.planned + 1, now + AT_ONCE, 0.0);
-        // A planned command is not the user's own work.
+        // Plan the request instead of sending it directly, so that the app does not treat it as an action of the user.
         OpeningCue::Act(Command::Plan(Planned { at: self.begins.since_start(), command }))
     }
 }
 
-/// Returns the stretch in which the next message of the last round arrives, or `None` if all have.
+/// Returns a stretch of slow playback up to the next arrival of a message from the earlier operations. Returns `None`
+/// if all these messages have arrived.
 fn stragglers(lab: &Lab) -> Option<Stretch> {
-    /// A tenth of real time.
+    /// Virtual microseconds per real millisecond: a tenth of real-time speed.
     const US_PER_MS: f64 = 100.0;
     let own = lab
         .in_flight()

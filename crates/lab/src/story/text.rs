@@ -1,4 +1,6 @@
-//! Describes triggers in sentences, and restricts them to one key.
+//! Describes the triggers of story steps in words, and derives triggers for a key or an invariant.
+//!
+//! A trigger is a [`Moment`]: a time, or a condition on the events of a run, such as "a read is stale".
 
 use ringside_language::text;
 use ringside_store::Operation;
@@ -83,6 +85,8 @@ impl Moment {
 
     /// Describes a condition about an event at a node.
     fn describe_node_condition(&self) -> String {
+        // The preposition introduces the peer, as in "A keeps a hint for B". A colon is used where no preposition fits.
+        // In `text!("for" in "node")`, the part after `in` is only a context that selects the right translation.
         let (filter, action, preposition) = match self {
             Self::HintKept(filter) => (filter, text!("keeps a hint"), text!("for" in "node")),
             Self::HintRefused(filter) => {
@@ -132,8 +136,8 @@ impl Moment {
     }
 }
 
-/// Describes the operations that a filter matches: `a read of cart through A`. `default_noun` is used if the filter names no
-/// kind of operation.
+/// Describes the operations that a filter matches: `a read of cart through A`. `default_noun` is used if the filter
+/// names no kind of operation.
 fn describe_operation_filter(filter: &OperationFilter, default_noun: &str) -> String {
     let mut phrase = match filter.operation {
         Some(Operation::Get) => text!("a read"),
@@ -191,12 +195,14 @@ fn describe_change(change: ClusterChange) -> &'static str {
 }
 
 impl Invariant {
-    /// Returns the condition that detects a violation of this invariant, or `None` if no single event shows a
-    /// violation.
+    /// Returns the trigger that fires when this invariant (a guarantee of the store) is violated. Returns `None` if no
+    /// single event shows a violation.
     pub fn violation_trigger(self) -> Option<Moment> {
         let any = OperationFilter::default();
         match self {
+            // Despite its name, `LostUpdate` fires when an acknowledged write is lost.
             Self::Durable => Some(Moment::LostUpdate(any)),
+            // `Overlap` says that read and write quorums overlap, so that no read is stale.
             Self::Overlap => Some(Moment::StaleRead(any)),
             Self::ReadYourWrites => Some(Moment::MissedWrite(any)),
             Self::MonotonicReads => Some(Moment::BackwardRead(any)),

@@ -1,4 +1,8 @@
 //! Finds the times at which the steps of a story happen in a run.
+//!
+//! A story narrates a scenario in steps. Each step has a caption and a trigger, which is a fixed time or a condition
+//! such as "a read is stale". Conditions are tested against journal entries and against marks. A mark is a notable
+//! event that an observer has found, such as a stale read or an alert.
 
 use std::fmt;
 use std::sync::Arc;
@@ -34,8 +38,8 @@ pub struct TimedStep {
     pub step: Step,
     /// The virtual time at which the step's condition is met.
     pub at: Instant,
-    /// The virtual time from which the step's operation is followed. This is the start of the operation, but not before
-    /// the previous step.
+    /// The virtual time from which the run is played slowly to show the step's operation. This is the start of the
+    /// operation, but not before the previous step.
     pub follow_from: Instant,
     /// The virtual time at which the caption appears while the story plays. This is usually `at`, but a caption that
     /// introduces a write appears when the write begins.
@@ -78,13 +82,17 @@ impl Scenario {
     }
 }
 
-/// Searches a separate run for the times of a story's steps. It works in slices, so that the app stays responsive.
+/// Finds the times of a story's steps by simulating the scenario in a separate run. The search can be done a little at
+/// a time, so that the app stays responsive.
 #[derive(Debug)]
 pub struct StepSearch {
     story: Arc<Story>,
     lab: Lab,
+    /// The time at which the scenario ends.
     end: Instant,
+    /// The steps that have been found so far. The next step to find is `story.steps[steps.len()]`.
     steps: Vec<TimedStep>,
+    /// The operations that the search has seen, which the steps' conditions are tested against.
     operations: WatchedOperations,
 }
 
@@ -147,7 +155,8 @@ impl StepSearch {
         TimedStory { steps: self.steps, unreached }
     }
 
-    /// Checks whether a journal entry, or a mark between it and the next entry, triggers the next steps.
+    /// Adds the steps that are triggered by a journal entry or by its marks. A mark has the number of the last entry
+    /// before it, and may have a later time than that entry. `marks` is sorted by that number.
     fn examine_entry(&mut self, entry: &Entry, marks: &[Mark]) {
         self.add_steps_due_by(entry.at);
         let request = self.operations.observe(entry);
@@ -171,7 +180,8 @@ impl StepSearch {
         }
     }
 
-    /// Compares a mark with the condition of the next step. Returns whether it is met.
+    /// Tests a mark against the next step's condition, and adds the step if the condition is met. Returns whether it
+    /// was met.
     fn examine_mark(&mut self, mark: &Mark) -> bool {
         let Some(next) = self.story.steps.get(self.steps.len()) else { return false };
         let operation = self.operations.get(mark.request);
@@ -183,7 +193,7 @@ impl StepSearch {
         is_met
     }
 
-    /// Adds the next steps whose trigger is a fixed time that is not after `now`.
+    /// Adds the upcoming steps that are triggered by a fixed time, as long as that time is not after `now`.
     fn add_steps_due_by(&mut self, now: Instant) {
         while let Some(Step { when: Moment::At(at), .. }) = self.story.steps.get(self.steps.len()) {
             let at = Instant::ZERO + *at;
@@ -199,19 +209,25 @@ impl StepSearch {
         self.steps.last().map_or(Instant::ZERO, |step| step.at)
     }
 
+    /// Records that the story's next step happens at `at`. `request` and `key` belong to the operation that triggered
+    /// it.
     fn add_step(&mut self, at: Instant, request: Option<RequestId>, key: Option<String>) {
         let step = self.story.steps[self.steps.len()].clone();
         let operation_start = request.and_then(|request| self.operations.start_time(request));
         let follow_from = operation_start.unwrap_or(at).max(self.last_step_time());
         let previous_key = self.steps.last().and_then(|step| step.key.clone());
+        // `step.look` holds the key and the view that the story's author has chosen for the step.
         let key = step.look.key.clone().or(key).or(previous_key);
         let view = step.look.view.or(self.steps.last().and_then(|step| step.view));
         let caption_at = if self.introduces_write(&step, request) { follow_from } else { at };
         self.steps.push(TimedStep { step, at, follow_from, caption_at, request, key, view });
     }
 
-    /// Whether a step is the first to mention a successful write. Its caption can then appear early without revealing
-    /// an outcome. This does not apply if the story stops for a question at this step or the previous step.
+    /// Whether a step is about a successful write that no earlier step mentions. The caption of such a step can appear
+    /// as soon as the write begins, because it gives away no surprising outcome.
+    ///
+    /// The result is `false` if the story stops at this step or at the previous step. A stop may ask the user to
+    /// predict the outcome, and an early caption would reveal the answer.
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
         let is_write = self
             .operations

@@ -1,4 +1,5 @@
-//! Describes what changed between two times in a run.
+//! Describes in words what changed between two times in a run, by comparing two frames. A [`Frame`] is a snapshot of
+//! the run's state at one time.
 
 use ringside_language::{count, number, text};
 use ringside_sorted::SortedSet;
@@ -8,14 +9,14 @@ use crate::format::{describe_levels, joined, list, percent};
 use crate::observers::metrics::OutcomeCounts;
 use crate::views::frame::{Frame, NodeFrame};
 
-/// The maximum number of links that are listed by name.
+/// The maximum number of network links that are listed by name.
 const MAX_NAMED_LINKS: usize = 3;
 
 /// The differences between two moments of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameDiff {
-    /// Whether the diff goes back in time. If so, the parts describe how things were at the earlier time. Otherwise
-    /// they describe what has changed.
+    /// Whether the diff goes back in time, as after a rewind. If so, the phrases describe how things were at the
+    /// earlier time, such as "chaos was off". Otherwise they describe what has changed, such as "chaos is now off".
     pub is_backward: bool,
     /// The time between the two frames.
     pub apart: Duration,
@@ -26,6 +27,7 @@ pub struct FrameDiff {
 impl Frame {
     /// Describes how this frame differs from `other`, which is a frame of the same run at an earlier or later time.
     pub fn diff_since(&self, other: &Self) -> FrameDiff {
+        // Two frames can have the same time. The number of journal entries (`events`) then tells which is earlier.
         let is_backward = (self.now, self.totals.events) < (other.now, other.totals.events);
         let apart = if is_backward { other.now.since(self.now) } else { self.now.since(other.now) };
         let mut diff = FrameDiff { is_backward, apart, parts: Vec::new() };
@@ -41,7 +43,8 @@ impl Frame {
 }
 
 impl FrameDiff {
-    /// Adds a phrase if `differs` is true. Uses `forward_text` if the diff goes forward in time, and `backward_text` if it goes back.
+    /// Adds a phrase if `differs` is true. Uses `forward_text` if the diff goes forward in time, and `backward_text` if
+    /// it goes back.
     fn add<T: Into<String>, U: Into<String>>(
         &mut self,
         differs: bool,
@@ -57,6 +60,10 @@ impl FrameDiff {
         }
     }
 
+    /// Adds the differences between the nodes. Nodes with the same difference share a phrase: "A and B went down".
+    ///
+    /// In this and the following methods, `from` is the state that the user saw before, and `to` is the state that is
+    /// shown now. If the diff goes back in time, `to` is the earlier of the two.
     fn compare_nodes(&mut self, from: &[NodeFrame], to: &[NodeFrame]) {
         let mut nodes_by_phrase: Vec<(&'static str, Vec<NodeId>)> = Vec::new();
         let mut add_phrase = |node: NodeId, phrase: &'static str| match nodes_by_phrase
@@ -71,6 +78,7 @@ impl FrameDiff {
                 add_phrase(to.id, phrase);
             }
         }
+        // Nodes are only ever appended, so extra nodes in either list have joined between the two times.
         for newcomer in to.iter().skip(from.len()) {
             add_phrase(newcomer.id, text!("began to join"));
         }
@@ -97,6 +105,7 @@ impl FrameDiff {
             || text!("{links} healed", links = describe_links(&healed)),
             || text!("{links} not cut", links = describe_links(&healed)),
         );
+        // A clogged link holds its messages until it is unclogged.
         let [clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
         self.add(
             clogged != now_clogged,
@@ -144,6 +153,7 @@ impl FrameDiff {
     }
 
     fn compare_network(&mut self, from: &Frame, to: &Frame) {
+        // `legs` holds the separate delays for the messages of writes and reads.
         let delays = |frame: &Frame| (frame.latency.clone(), frame.legs.clone(), frame.regions);
         self.add(
             delays(from) != delays(to),
@@ -187,6 +197,7 @@ impl FrameDiff {
             || text!("the nodes\u{2019} service time changed"),
             || text!("the nodes\u{2019} service time differed"),
         );
+        // Chaos is the rate of random faults.
         let differs = from.chaos.to_bits() != to.chaos.to_bits();
         if to.chaos > 0.0 {
             let chaos = number(&to.chaos.to_string());
@@ -200,6 +211,7 @@ impl FrameDiff {
         }
     }
 
+    /// Adds a phrase if the replicas of the selected key agree in one frame but not in the other.
     fn compare_key(&mut self, from: &Frame, to: &Frame) {
         let Some((from_key, to_key)) = from.key.as_ref().zip(to.key.as_ref()) else { return };
         let key = &to_key.key;
@@ -248,6 +260,8 @@ impl FrameDiff {
     }
 }
 
+/// Returns a phrase for each way in which a node's state differs, such as "went down". In `text!("up" in "node")`, the
+/// part after `in` is only a context that selects the right translation.
 fn node_differences(from: &NodeFrame, to: &NodeFrame, is_backward: bool) -> Vec<&'static str> {
     let mut phrases = Vec::new();
     let mut add = |differs: bool, forward_text: &'static str, backward_text: &'static str| {
@@ -285,7 +299,8 @@ fn node_differences(from: &NodeFrame, to: &NodeFrame, is_backward: bool) -> Vec<
     phrases
 }
 
-/// Returns the pairs of nodes that do not reach each other in at least one direction.
+/// Converts cut links, which have a direction, into pairs of nodes without a direction. A to B and B to A give one
+/// pair.
 fn undirected_pairs(cuts: &[(NodeId, NodeId)]) -> SortedSet<(NodeId, NodeId)> {
     SortedSet::from_unsorted(cuts.iter().map(|&(a, b)| (a.min(b), a.max(b))))
 }

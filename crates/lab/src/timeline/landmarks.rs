@@ -1,4 +1,9 @@
-//! Landmarks: kinds of journal entries that the user can step to, and the search for them in both directions.
+//! Landmarks: kinds of journal entries that the user can jump to, and the search for them in both directions.
+//!
+//! A run keeps only its latest journal entries. Older entries are recovered by replaying the run from a checkpoint,
+//! which is a saved earlier state. The same technique serves [`Timeline::explain`] and [`Timeline::watch_phi`].
+//!
+//! A search is split into short calls, called slices, so that the app stays responsive.
 
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::{Event, Instant, NodeId, RequestId};
@@ -7,7 +12,7 @@ use super::{EntrySeek, Timeline};
 use crate::lab::{JOURNAL_CAPACITY, Lab};
 use crate::views::explain::Explanation;
 
-/// A kind of journal entry that the user can step to.
+/// A kind of journal entry that the user can jump to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Landmark {
     /// A message of an operation is sent, delivered, queued or lost, or the operation ends.
@@ -53,7 +58,8 @@ impl Landmark {
         }
     }
 
-    /// Whether this entry starts the operation, exchange or run, so that no matching entry can come before it.
+    /// Whether a backward search can stop at this entry. That is the case if the entry starts the landmark's operation
+    /// or exchange, or the whole run, because no earlier entry can then match.
     fn is_search_boundary(self, entry: &Entry) -> bool {
         match self {
             Self::Message(target) | Self::End(target) => {
@@ -110,13 +116,16 @@ pub enum SearchForward {
     },
     /// The landmark is not in this slice. Search again to continue.
     NotYet,
-    /// Nothing is left to be executed.
+    /// The run has no further events, so the landmark will never come.
     Nothing,
 }
 
 impl Timeline {
-    /// Returns the number of the journal entry at which the current moment begins. Directly after a seek to an entry,
-    /// this is the first entry of the same step. Otherwise it is the first entry of the current instant.
+    /// Returns the number of the first journal entry that belongs to the present, which is where a backward search
+    /// starts.
+    ///
+    /// Directly after a seek to an entry, this is the first entry that the same simulator event wrote. Otherwise it is
+    /// the first entry with the current time. If there is no such entry, it is the number that the next entry will get.
     pub fn current_entry(&self) -> u64 {
         let written = self.lab.entries_written();
         if let Some(last_seek) = self.current_seek() {
@@ -128,8 +137,8 @@ impl Timeline {
         current_entries.last().map_or(written, |entry| entry.number)
     }
 
-    /// Searches for the last landmark before entry `before`. One call searches the kept journal and then replays from
-    /// one earlier checkpoint. The run itself does not move.
+    /// Searches for the last landmark before the entry with the number `before`. One call searches the entries that the
+    /// journal still has, and then replays the entries since one earlier checkpoint. The run itself does not move.
     pub fn search_back(&self, landmark: Landmark, before: u64) -> SearchBack {
         let mut searched_to = before;
         for entry in self.lab.journal(0..before).rev() {
@@ -148,6 +157,7 @@ impl Timeline {
         let checkpoint_entry = checkpoint.entries_written();
         let mut last_match = None;
         let mut reached_boundary = checkpoint_entry == 0;
+        // The replay must also execute the commands that the user gave after the checkpoint.
         let mut lab = checkpoint.clone().with_commands_of(&self.lab);
         lab.advance_with(self.furthest, searched_to - checkpoint_entry, &mut |entry| {
             if entry.number < searched_to && landmark.matches(entry) {
@@ -163,7 +173,7 @@ impl Timeline {
         last_match.unwrap_or(not_found)
     }
 
-    /// Runs until just after the next landmark, for at most `max_steps` steps.
+    /// Runs until just after the next landmark, but executes at most `max_steps` simulator events.
     pub fn search_forward(&mut self, landmark: Landmark, max_steps: u32) -> SearchForward {
         for _ in 0..max_steps {
             let written_before = self.lab.entries_written();
@@ -191,9 +201,9 @@ impl Timeline {
         SearchForward::NotYet
     }
 
-    /// Explains the outcome of an operation, as [`Lab::explain`] does. If the journal is short because the run
-    /// continued from a checkpoint, the earlier part is replayed to get the evidence. A linearizability violation that
-    /// a verdict has found for the operation is explained last.
+    /// Explains the outcome of an operation, as [`Lab::explain`] does. After a seek, the journal may be shorter than
+    /// usual, so the earlier entries are first recovered by a replay. If the operation's answer made its key
+    /// non-linearizable, the explanation ends by saying so.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
         let entries_written = self.lab.entries_written();
         let oldest_entry =
@@ -206,8 +216,9 @@ impl Timeline {
         Some(explanation)
     }
 
-    /// Starts recording a node's suspicion of another node, as [`Lab::watch_phi`] does. The recent past is replayed, so
-    /// that the record reaches back as far as a full journal.
+    /// Starts recording phi, the measure of how strongly the first node of `pair` suspects the second, as
+    /// [`Lab::watch_phi`] does. The recent past is replayed, so that the recording covers the last `JOURNAL_CAPACITY`
+    /// journal entries too.
     pub fn watch_phi(&mut self, pair: Option<(NodeId, NodeId)>) {
         self.lab.watch_phi(pair);
         if pair.is_some() {
@@ -217,13 +228,15 @@ impl Timeline {
                 .last(|lab| lab.entries_written() + JOURNAL_CAPACITY <= entries_written);
             let mut lab = checkpoint.clone().with_commands_of(&self.lab);
             lab.advance(self.now(), entries_written.saturating_sub(lab.entries_written()));
+            // Equal digests show that the replay has reached exactly the present state, so its recording can be used.
             if lab.digest() == self.lab.digest() {
                 self.lab.adopt_phi_trace(lab);
             }
         }
     }
 
-    /// Replays the run up to the current moment from an earlier checkpoint, so that its journal has the full length.
+    /// Returns a clone of the run at the present time whose journal has all of the last `JOURNAL_CAPACITY` entries. The
+    /// clone is replayed from an earlier checkpoint.
     fn with_full_journal(&self) -> Lab {
         let entries_written = self.lab.entries_written();
         let checkpoint = self

@@ -1,7 +1,11 @@
 //! Time travel: a run that can be shown at any time.
 //!
 //! A run depends only on its scenario, its seed and its commands, so its past does not have to be recorded. A seek
-//! replays the run from the nearest checkpoint, with the same commands at the same instants.
+//! replays the run from the nearest checkpoint (a saved earlier state), with the same commands at the same instants.
+//!
+//! A step executes one event of the simulator, and may write several journal entries. A long seek is split into short
+//! calls, called slices, so that the app stays responsive. A mark is a notable event, such as a fault or a stale read,
+//! that the app shows on its timeline.
 
 mod checkpoints;
 mod diff;
@@ -25,16 +29,16 @@ use crate::scenario::Command;
 use crate::views::verdict::Breach;
 use checkpoints::Checkpoints;
 
-/// The number of entries that one slice of a seek writes before it returns to its caller: a few milliseconds of
-/// work.
+/// The number of journal entries that one slice of a seek replays. This is a few milliseconds of work.
 const ENTRIES_PER_SEEK_SLICE: u64 = 4_000;
-/// How many entries before its target a step back leaves a checkpoint, so that the next step back is fast.
+/// [`Timeline::step_back`] saves a checkpoint this many journal entries before its target, so that the next step back
+/// has little to replay.
 const NEAR_CHECKPOINT_DISTANCE: u64 = 400;
 /// The number of marks that are kept.
 const MAX_MARKS: usize = 50_000;
 
-/// A run that can be shown at any moment: a [`Lab`] with checkpoints in its past and, after a seek to the past,
-/// a known future.
+/// A run that can be shown at any moment: a [`Lab`] with checkpoints of its past. After a rewind, the timeline also
+/// remembers the future that the run had already reached.
 ///
 /// ```
 /// use ringside_lab::timeline::Timeline;
@@ -44,24 +48,25 @@ const MAX_MARKS: usize = 50_000;
 /// let mut timeline = Timeline::new(lab);
 /// let second = |second: u64| Instant::from_us(second * 1_000_000);
 /// timeline.advance_to(second(3));
-/// let then = timeline.lab().digest();
+/// let digest_at_3s = timeline.lab().digest();
 /// timeline.advance_to(second(20));
 /// timeline.seek(second(3));
-/// assert_eq!(timeline.lab().digest(), then);
+/// assert_eq!(timeline.lab().digest(), digest_at_3s);
 /// assert_eq!(timeline.furthest(), second(20));
 /// ```
 #[derive(Clone, Debug)]
 pub struct Timeline {
     lab: Lab,
     checkpoints: Checkpoints,
+    /// The latest time that the run has reached. After a rewind, it is later than the present time.
     furthest: Instant,
     /// The marks of the run up to its furthest moment, oldest first.
     marks: VecDeque<Mark>,
-    /// The answers that made a key's history non-linearizable, by operation, each with an explanation.
+    /// The operations whose answers made a key's history non-linearizable, each with the violation and its explanation.
     breaches: SortedMap<RequestId, (Breach, String)>,
     /// The result of the last seek to an entry.
     last_seek: Option<EntrySeek>,
-    /// The timeline's columns from before the last rewind, so that the known future stays visible.
+    /// The result of [`Timeline::columns`] before the last rewind, so that the app can still draw the known future.
     columns_before_rewind: Vec<Column>,
 }
 
@@ -161,8 +166,8 @@ impl Timeline {
         Ok(request)
     }
 
-    /// Undoes all but the first `keep_count` commands, and seeks to a position before the undone commands, as
-    /// [`Timeline::restore`] does. That position becomes the end of the run.
+    /// Undoes all but the first `keep_count` commands, and makes an earlier position the end of the run. `at` and
+    /// `entries_written` identify that position, as for [`Timeline::restore`]. It must be before the undone commands.
     pub fn undo_commands(&mut self, keep_count: usize, at: Instant, entries_written: u64) {
         let commands = self.lab.run.all_commands().iter().take(keep_count).cloned().collect();
         self.replace_commands(commands);
@@ -170,6 +175,7 @@ impl Timeline {
         self.discard_future();
     }
 
+    /// Makes the present moment the end of the run, and drops the checkpoints and marks after it.
     fn discard_future(&mut self) {
         let written = self.lab.entries_written();
         self.checkpoints.forget_after(written);
@@ -185,8 +191,11 @@ impl Timeline {
         self.marks.iter()
     }
 
-    /// Returns the operations and changes up to the run's furthest moment, grouped into a few dozen columns.
+    /// Returns the columns in which the app draws the timeline. There are a few dozen, and each summarises consecutive
+    /// operations and cluster changes. Together they cover the run up to its furthest moment.
     pub fn columns(&self) -> &[Column] {
+        // The current columns, in `observers.line`, end at the present moment, so use the saved columns while they
+        // reach further.
         let is_ahead = self
             .columns_before_rewind
             .last()
@@ -216,8 +225,8 @@ impl Timeline {
             .find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
 
-    /// Returns the operation to show if none is selected: the operation of the latest mark after `since`, or else the
-    /// latest client operation. Returns `None` if the kept journal has no operation.
+    /// Returns the operation to show if none is selected: the operation of the latest mark between `since` and now, or
+    /// else the latest client operation. Returns `None` if the journal's remaining entries contain no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
         let now = self.now();
         let written = self.lab.entries_written();
@@ -232,8 +241,8 @@ impl Timeline {
         })
     }
 
-    /// Returns the latest client operation that has ended, on `key` if one is given. Returns `None` if the kept journal
-    /// has no such operation.
+    /// Returns the most recently started client operation that has ended, on `key` if one is given. Returns `None` if
+    /// the journal's remaining entries contain no such operation.
     pub fn latest_answered(&self, key: Option<&str>) -> Option<RequestId> {
         let mut answered = SortedSet::new();
         let entries = self.lab.journal(0..self.lab.entries_written());
@@ -278,8 +287,9 @@ impl Timeline {
         self.lab.whole_link(self.furthest)
     }
 
-    /// Seeks to the exact position at which [`Timeline::now`] returned `at` and [`Lab::entries_written`] returned `entries_written`. A
-    /// seek by time alone is not exact, because it executes all steps that share the instant.
+    /// Seeks to an exact earlier position. `at` and `entries_written` are the values that [`Timeline::now`] and
+    /// [`Lab::entries_written`] returned there. A seek by time alone is not exact, because it executes all steps that
+    /// share the instant.
     pub fn restore(&mut self, at: Instant, entries_written: u64) {
         self.seek(at);
         if self.lab.entries_written() > entries_written {
@@ -287,7 +297,7 @@ impl Timeline {
                 Some(last) => _ = self.seek_entry(last),
                 None => self.restore_checkpoint(|lab| lab.entries_written() == 0),
             }
-            // Steps that write no entries may lie between that entry and `at`.
+            // Steps that write no entries may lie between the last entry and `at`, so execute those steps too.
             while self.now() < at && self.lab.entries_written() == entries_written && self.step() {}
         }
     }
@@ -300,6 +310,7 @@ impl Timeline {
 
     /// Does one slice of a seek, so that the app stays responsive. Returns `true` once the run has reached `to`.
     pub fn seek_slice(&mut self, to: Instant) -> bool {
+        // Use a checkpoint to go back, or to go forward if the checkpoint is closer to `to` than the run is.
         if to < self.now() || self.checkpoints.is_nearer(&self.lab, |lab| lab.now() <= to) {
             self.restore_checkpoint(|lab| lab.now() <= to);
         }
@@ -336,7 +347,7 @@ impl Timeline {
         if !is_close && !self.seek_slice(just_before) {
             return false;
         }
-        // Only the few entries of that instant are left.
+        // Only the few entries with the time `at` remain to be replayed, so one call can finish the seek.
         self.seek_entry(number);
         true
     }
@@ -404,7 +415,7 @@ impl Timeline {
         if self.lab.entries_written() < number {
             self.checkpoints.keep_near(&mut self.lab);
         } else {
-            // A single step wrote so many entries that it passed the target.
+            // A single step wrote so many entries that it passed the target, so go back and save no checkpoint.
             self.lab = start;
         }
     }
@@ -414,6 +425,7 @@ impl Timeline {
         self.furthest = self.furthest.max(self.lab.now());
         let last_mark = self.marks.back().map(|mark| (mark.at, mark.number));
         for mark in self.lab.take_marks() {
+            // A replay finds the same marks again, so add only the marks after the last known mark.
             if last_mark.is_none_or(|last_mark| (mark.at, mark.number) > last_mark) {
                 if self.marks.len() == MAX_MARKS {
                     self.marks.pop_front();

@@ -1,4 +1,4 @@
-//! The run that is compared with the shown run.
+//! A second run that the app compares with the shown run, which is the run that the user controls.
 
 use ringside_sim::Entry;
 use ringside_store::Instant;
@@ -14,22 +14,22 @@ use crate::timeline::Timeline;
 
 /// A run that follows the shown run through time, and is compared with it operation by operation.
 ///
-/// The companion is either a twin or an unrelated run. A twin is the shown run with one setting changed from the start.
-/// It repeats the shown run's commands at the same instants, but no command can change that setting. Commands that act
-/// on single messages are not repeated.
+/// The companion is either a twin or an independent run. A twin is the shown run with one setting changed from the
+/// start. It repeats the shown run's commands at the same instants, but keeps its own value of that setting. Commands
+/// that act on single messages are not repeated.
 ///
 /// ```
 /// use ringside_lab::timeline::Timeline;
-/// use ringside_lab::twins::{Companion, Knob};
+/// use ringside_lab::twins::{Companion, TwinSetting};
 /// use ringside_lab::{BuiltIn, Instant, Lab};
 ///
 /// let scenario = BuiltIn::find("healthy").unwrap().scenario().unwrap();
 /// let mut shown = Timeline::new(Lab::open(scenario).unwrap());
-/// let mut twin = Companion::twin(&shown, Knob::R(1)).unwrap();
+/// let mut twin = Companion::twin(&shown, TwinSetting::R(1)).unwrap();
 /// shown.advance_to(Instant::from_us(5_000_000));
 /// while !twin.follow(&shown) {}
 /// assert_eq!(twin.timeline().now(), shown.now());
-/// assert!(twin.first().is_some(), "one answer comes sooner than two");
+/// assert!(twin.first_difference().is_some(), "one answer comes sooner than two");
 /// ```
 #[derive(Clone, Debug)]
 pub struct Companion {
@@ -37,6 +37,7 @@ pub struct Companion {
     setting: Option<TwinSetting>,
     /// The commands of the shown run at the latest call of `sync_commands`.
     commands: Vec<(Instant, Command)>,
+    /// The readers of the two journals: index 0 for the shown run, and index 1 for the companion.
     readers: [JournalReader; 2],
     comparison: Comparison,
     /// The time of the latest entry that was compared.
@@ -58,7 +59,8 @@ impl Companion {
         Ok(companion)
     }
 
-    /// Creates a companion from another run, such as a fork of the shown run.
+    /// Creates a companion from an independent run, such as another branch of the shown run. It does not repeat the
+    /// shown run's commands.
     pub fn beside(other: Timeline, shown: &Timeline) -> Self {
         Self {
             comparison: new_comparison(shown, &other),
@@ -91,6 +93,7 @@ impl Companion {
     /// caught up and nothing is left to compare; call again otherwise.
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
+        // `seek_slice` does a bounded part of the seek, and returns whether the companion has reached that time.
         let arrived = self.timeline.seek_slice(shown.now());
         let Self { timeline, readers, comparison, compared_until, .. } = self;
         let mut has_read_all = true;
@@ -112,13 +115,13 @@ impl Companion {
         time_progress.min(read_progress)
     }
 
-    /// Returns the earliest requested operation whose answers or latencies differ, or `None` if none is
-    /// known.
+    /// Among the operations whose answers or latencies differ between the runs, returns the one that was requested
+    /// first. Returns `None` if no such operation has been found.
     pub const fn first_difference(&self) -> Option<&Difference> {
         self.comparison.first_difference()
     }
 
-    /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
+    /// Like [`Companion::first_difference`], but ignores operations that differ only in latency.
     pub const fn first_answer_difference(&self) -> Option<&Difference> {
         self.comparison.first_answer_difference()
     }
@@ -133,13 +136,13 @@ impl Companion {
         self.comparison.in_english()
     }
 
-    /// Returns the measurements of the shown run and of the companion, each over the operations that both have
-    /// answered.
+    /// Returns the latency and staleness figures of the shown run and of the companion, in that order. They cover only
+    /// the operations that have ended in both runs.
     pub fn answered(&self) -> [Answered; 2] {
         self.comparison.answered()
     }
 
-    /// Counts the operations that only the shown run has answered, and the operations that only the companion has.
+    /// Counts the operations that have ended in only one run: first for the shown run, then for the companion.
     pub fn unpaired(&self) -> [Unpaired; 2] {
         self.comparison.unpaired()
     }
@@ -149,8 +152,9 @@ impl Companion {
         self.compared_until
     }
 
-    /// Repeats the commands that the shown run has received since the previous call. If they change the part of the run
-    /// that was already compared, the comparison starts again.
+    /// Catches up with changes to the shown run's list of commands. A twin takes over the new list. The comparison
+    /// starts again if an earlier command was removed or replaced, or if a new command lies in the time that was
+    /// already compared.
     fn sync_commands(&mut self, shown: &Timeline) {
         let commands = shown.lab().run.all_commands();
         if self.commands == commands {

@@ -11,8 +11,8 @@ use serde::Serialize;
 use super::answered::{AnswerChecker, Answered, Meter};
 use crate::format::{capitalised, client_name, operation_name, read_result};
 
-/// The maximum number of ended operations of one run that wait for the other run. A limit is needed because an
-/// operation that only one run has, for example after a user's command, waits forever.
+/// The maximum number of operations that are remembered as ended in one run but not yet in the other. A limit is needed
+/// because an operation that exists in only one run never finds its counterpart.
 const MAX_UNPAIRED: usize = 10_000;
 
 /// Pairs up the operations of two runs, and compares them. Each array has one element per run.
@@ -20,16 +20,21 @@ const MAX_UNPAIRED: usize = 10_000;
 /// Each journal must be read in order from its beginning. Entries of the two journals may be interleaved in any way.
 #[derive(Clone, Debug)]
 pub(super) struct Comparison {
-    /// The requests of the open operations.
+    /// The requests of the operations in progress.
     open_requests: [SortedMap<RequestId, ClientRequest>; 2],
-    /// The operations that have ended in this run, but not yet in the other run.
+    /// For each run, the operations that have ended in that run but not yet in the other run.
     unpaired_ends: [SortedMap<RequestId, EndedOperation>; 2],
+    /// The checkers that measure each ended operation, for example whether a read was stale.
     checkers: [AnswerChecker; 2],
     /// The measurements of the operations that have ended in both runs.
     meters: [Meter; 2],
+    /// The earliest requested operation whose answers or latencies differ.
     first_difference: Option<FirstDifference>,
+    /// The earliest requested operation whose answers differ.
     first_answer_difference: Option<FirstDifference>,
+    /// The number of operations that have ended in both runs.
     compared: u64,
+    /// The number of those operations that got different answers.
     different: u64,
 }
 
@@ -40,7 +45,8 @@ struct FirstDifference {
     difference: Difference,
 }
 
-/// The content of a request. It is compared too, because two forks may use one request ID for different user requests.
+/// The content of a request. Two branches of a run may use the same request ID for different requests, so two
+/// operations are paired only if their contents are equal too.
 #[derive(Clone, Debug, PartialEq)]
 struct ClientRequest {
     at: Instant,
@@ -56,6 +62,7 @@ struct EndedOperation {
     answer: ClientAnswer,
     outcome: Outcome,
     took_us: u64,
+    /// What the checker measured for the operation, such as its staleness.
     finding: Option<Finding>,
 }
 
@@ -81,13 +88,16 @@ pub struct Unpaired {
     pub alone: u64,
 }
 
-/// An answer to a client, without its time.
+/// The outcome of an operation, reduced to the parts that are compared between the runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum ClientAnswer {
     Found(Vec<Value>),
     Stored,
+    /// The coordinator answered that the operation failed, for example because it had no quorum.
     Unavailable,
+    /// No answer came before the client's timeout.
     Silence,
+    /// No node accepted the request.
     Refused,
 }
 
@@ -124,7 +134,7 @@ impl Comparison {
         }
     }
 
-    /// Processes a journal entry of one run. `side` is the index of the run, 0 or 1.
+    /// Processes a journal entry of one run. `run_index` is 0 or 1.
     pub(super) fn observe(&mut self, side: usize, entry: &Entry) {
         let finding = self.checkers[side].check_entry(entry);
         match &entry.kind {
@@ -150,13 +160,13 @@ impl Comparison {
         }
     }
 
-    /// Returns the earliest requested operation whose answers or latencies differ, or `None` if none is
-    /// known.
+    /// Among the operations whose answers or latencies differ, returns the one that was requested first. Returns `None`
+    /// if no such operation has been found.
     pub(super) const fn first_difference(&self) -> Option<&Difference> {
         difference_of(self.first_difference.as_ref())
     }
 
-    /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
+    /// Like [`Comparison::first_difference`], but ignores operations that differ only in latency.
     pub(super) const fn first_answer_difference(&self) -> Option<&Difference> {
         difference_of(self.first_answer_difference.as_ref())
     }
@@ -196,6 +206,8 @@ impl Comparison {
         })
     }
 
+    /// Compares an operation that has just ended in one run with its counterpart in the other run. If the counterpart
+    /// has not ended yet, remembers the operation for later.
     fn pair_with_other_run(&mut self, side: usize, request: RequestId, end: EndedOperation) {
         let Some(other) = self.unpaired_ends[1 - side].remove(&request) else {
             if self.unpaired_ends[side].len() < MAX_UNPAIRED {
@@ -265,7 +277,8 @@ fn build_difference(request: RequestId, ends: &[EndedOperation; 2]) -> Differenc
     }
 }
 
-/// Stores a differing operation in `first_difference`, unless `first_difference` already has an operation that was requested earlier.
+/// Stores a differing operation in `first_difference`, unless the operation that is already there was requested
+/// earlier.
 fn keep_if_earlier(
     first_difference: &mut Option<FirstDifference>,
     request: RequestId,

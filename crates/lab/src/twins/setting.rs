@@ -1,4 +1,5 @@
-//! The settings in which a twin may differ from its run.
+//! The settings in which a twin may differ. A twin is a second run that repeats the run on the screen (the shown run)
+//! with one setting changed, so that the user can compare the two.
 
 use std::ops::RangeInclusive;
 
@@ -25,9 +26,9 @@ pub enum TwinSetting {
     W(u16),
     /// Whether fallback nodes count towards a quorum.
     Sloppy(bool),
-    /// The replicas that a read asks.
+    /// Whether a read asks all N replicas or only R of them.
     Ask(Ask),
-    /// The repair of stale replicas by reads.
+    /// Whether reads repair stale replicas, and if so, before or after they reply.
     ReadRepair(ReadRepair),
     /// Whether hinted handoff is on: writes are kept for unavailable replicas.
     Hints(bool),
@@ -35,7 +36,7 @@ pub enum TwinSetting {
     AntiEntropy(bool),
     /// Whether nodes gossip, and so can suspect one another.
     Gossip(bool),
-    /// Whether nodes that join and leave move their ranges first.
+    /// Whether a joining node first fetches the data of its ranges, and a leaving node first hands its data over.
     Streaming(bool),
     /// The rule by which one version replaces another.
     Versions(Order),
@@ -61,7 +62,7 @@ impl TwinSetting {
         let quorum = lab.cluster().quorum();
         let max_n = lab.cluster().nodes().count().min(usize::from(MAX_REPLICAS)) as u16;
         let min_n = quorum.r().max(quorum.w());
-        // With data centres, N is the sum of their replicas.
+        // With data centres, N is the sum of their replica counts, so the twin cannot change N.
         let is_fixed =
             |setting: &Self| matches!(setting, Self::N(_)) && lab.cluster().placement().is_some();
         let alternatives = all_values(min_n..=max_n, 1..=quorum.n()).into_iter().map(|values| {
@@ -72,21 +73,24 @@ impl TwinSetting {
         alternatives.filter(|values: &Vec<Self>| !values.is_empty()).collect()
     }
 
-    /// Lists every setting with its current value in a run. The latency is left out if the run has custom legs.
+    /// Lists every setting with its current value in a run. `Latency` is left out if the run has custom delays for
+    /// reads and writes instead of a preset.
     pub fn all_current(lab: &Lab) -> Vec<Self> {
+        // Only one value of each variant is needed, because `current` replaces the value.
         let one_of_each =
             all_values(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
         one_of_each.filter_map(|setting| setting.current(lab)).collect()
     }
 
-    /// Finds a setting by its [name](Self::name) and its [value](Self::value), or returns `None` if there is no such
-    /// setting or selectable value. A particular run may still not allow the value.
+    /// Finds a setting by the [name](Self::url_name) and the [value](Self::url_value) that it has in URLs. Returns
+    /// `None` if there is no such setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
         let all = all_values(1..=MAX_REPLICAS, 1..=MAX_NODES);
         all.into_iter().flatten().find(|setting| setting.name() == name && setting.value() == value)
     }
 
-    /// Returns the same setting with its current value in a run, or `None` if that value can't be selected.
+    /// Returns the same variant as `self`, but with the value that the run has now. Returns `None` for `Latency` if the
+    /// run has custom delays instead of a preset.
     pub fn current(self, lab: &Lab) -> Option<Self> {
         let cluster = lab.cluster();
         let quorum = cluster.quorum();
@@ -104,6 +108,7 @@ impl TwinSetting {
             Self::Streaming(_) => Self::Streaming(settings.streaming.on),
             Self::Versions(_) => Self::Versions(settings.versions.order),
             Self::Register(_) => Self::Register(settings.quorum.register),
+            // The legs are the messages of reads and writes. `Legs::Own` gives them custom delays.
             Self::Latency(_) => match &lab.run.legs {
                 None => Self::Latency(None),
                 Some(Legs::Preset(preset)) => Self::Latency(Some(*preset)),
@@ -150,7 +155,7 @@ impl TwinSetting {
             Self::N(count) | Self::R(count) | Self::W(count) => count.to_string(),
             Self::Loss(share) => format!("{}%", (share * 1e4).round() / 1e2),
             Self::Latency(Some(preset)) => preset.name().to_owned(),
-            // URLs of released versions spell this value differently from its label.
+            // The label is "not a replica", but existing URLs have this older spelling and must stay valid.
             Self::Coordinator(CoordinatorChoice::Apart) => "no replica".to_owned(),
             _ => self.value_label().map(Label::english).unwrap_or_default().to_owned(),
         }
@@ -239,8 +244,8 @@ impl TwinSetting {
                 _,
             ) => return None,
             (Command::Plan(planned), _) => {
-                // Planned commands are numbered too, so a plan that does not apply to the twin must still use up its
-                // number.
+                // `Cancel` refers to planned commands by number, so dropping a plan would shift the later numbers.
+                // Instead, plan a command without effect: the release of a message that does not exist.
                 let no_op = Command::Release(MessageId(u64::MAX));
                 let command = self.adapt_command(&planned.command).unwrap_or(no_op);
                 Command::Plan(Planned { at: planned.at, command: Box::new(command) })

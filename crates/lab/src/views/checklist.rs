@@ -1,4 +1,5 @@
-//! The actions that complete a checklist task, as commands to the run.
+//! Suggests actions that complete a task of the checklist. The checklist gives a new user small goals, such as "get a
+//! stale read". Each action is a button that sends commands to the run.
 
 pub use crate::observers::checklist::Task;
 
@@ -29,16 +30,16 @@ pub enum TaskError {
     /// Fewer than two replicas of the key are running.
     #[error("{}", text!("This needs two running replicas: raise N, or restart a node."))]
     TooFewRunningReplicas,
-    /// A write cannot be made to fail, because fallbacks vote.
+    /// The task needs a failed write, but with a sloppy quorum, fallback nodes would acknowledge the write.
     #[error("{}", text!("With a sloppy quorum, fallback nodes vote instead. Switch to a strict quorum first."))]
     SloppyQuorum,
     /// N is 1.
     #[error("{}", text!("This needs two replicas: raise N."))]
     SingleReplica,
-    /// Last write wins keeps no siblings.
+    /// The task needs siblings, but last write wins keeps only one version.
     #[error("{}", text!("Last write wins would drop one of the two writes. Choose dotted version vectors first."))]
     LastWriteWins,
-    /// Registers have no siblings.
+    /// The task needs siblings, but the keys are linearizable registers, which keep only one version.
     #[error("{}", text!("Keys are registers here, so they have only one value. Switch registers off first."))]
     Registers,
     /// Both read repair and anti-entropy are off.
@@ -49,9 +50,11 @@ pub enum TaskError {
 /// The values that the actions can write. Values that a replica already holds are skipped.
 const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet", "pink", "teal"];
 
-/// Returns up to four actions that complete a task, starting from the state in `frame` and using the frame's key. The
-/// actions assume that the user's writes include what the user has read through other clients, where
-/// [`Lab::can_be_informed`](crate::Lab::can_be_informed) allows that.
+/// Returns up to four actions that complete a task. `frame` is a snapshot of the run, and the actions use its selected
+/// key.
+///
+/// The actions assume that a write replaces the versions that the user has already read, even through another node. The
+/// caller arranges this with [`Command::Inform`], if [`Lab::can_be_informed`](crate::Lab::can_be_informed) is true.
 ///
 /// # Errors
 ///
@@ -77,12 +80,14 @@ struct ActionPlanner<'a> {
 }
 
 impl ActionPlanner<'_> {
+    /// Plans a write, and a read that returns the written value.
     fn read_back(&self) -> Vec<TaskAction> {
         let mut actions: Vec<TaskAction> = self.heal_if_cut().into_iter().collect();
         actions.extend([self.write(self.unused_value(0), None), self.read(None)]);
         actions
     }
 
+    /// Plans a write through one replica, and a read through another replica that is cut off from it.
     fn stale_read(&self) -> Result<Vec<TaskAction>, TaskError> {
         let Some([first, second]) = self.two_replicas() else {
             return Err(TaskError::TooFewRunningReplicas);
@@ -98,6 +103,7 @@ impl ActionPlanner<'_> {
         Ok(actions)
     }
 
+    /// Plans a write that fails because it needs all N replicas while one of them is cut off.
     fn failed_put(&self) -> Result<Vec<TaskAction>, TaskError> {
         if self.frame.settings.quorum.sloppy {
             return Err(TaskError::SloppyQuorum);
@@ -122,6 +128,7 @@ impl ActionPlanner<'_> {
         Ok(actions)
     }
 
+    /// Plans two concurrent writes by different people, and a read that returns both values as siblings.
     fn siblings(&self) -> Result<Vec<TaskAction>, TaskError> {
         if self.frame.settings.versions.order == Order::LastWriteWins {
             return Err(TaskError::LastWriteWins);
@@ -144,6 +151,7 @@ impl ActionPlanner<'_> {
         Ok(actions)
     }
 
+    /// Plans a write that one replica misses. After the network is healed, a read or anti-entropy repairs that replica.
     fn repair(&self) -> Result<Vec<TaskAction>, TaskError> {
         let settings = &self.frame.settings;
         if settings.read_repair == ReadRepair::Off && !settings.anti_entropy.on {
@@ -184,7 +192,8 @@ impl ActionPlanner<'_> {
         })
     }
 
-    /// Returns the running node at an index among the running nodes, or the first running node if there are too few.
+    /// Picks a coordinator: the running node with this index, counting only running nodes. Falls back to the first
+    /// running node if there are too few.
     fn coordinator(&self, index: usize) -> NodeId {
         let running =
             || self.frame.nodes.iter().map(|node| node.id).filter(|node| self.is_up(*node));
@@ -195,12 +204,14 @@ impl ActionPlanner<'_> {
         self.frame.nodes.get(node.index()).is_some_and(|node| node.up && !node.paused)
     }
 
+    /// Whether the network is cut between two nodes in both directions.
     fn is_cut(&self, first: NodeId, second: NodeId) -> bool {
         let cuts = &self.frame.cuts;
         cuts.contains(&(first, second)) && cuts.contains(&(second, first))
     }
 
-    /// Returns a value that no replica holds. Different indices give different values.
+    /// Returns a value that no replica holds: the first such value for index 0, the second for index 1, and so on. If
+    /// too few values are unused, returns `VALUES[index]`.
     fn unused_value(&self, index: usize) -> &'static str {
         let versions = || self.key.replicas.iter().flat_map(|replica| &replica.versions);
         let is_held =

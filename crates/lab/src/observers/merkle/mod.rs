@@ -1,7 +1,10 @@
-//! The latest anti-entropy exchanges, from the journal and from observations.
+//! Records the latest anti-entropy exchanges, in which two nodes compare their Merkle trees and repair the differences.
 //!
-//! The journal drops its older entries within seconds, so the latest exchanges are kept here: all running exchanges,
-//! the latest that found a difference, and the latest that found none.
+//! The records are built from journal entries and from observations. An observation is a report in which the simulator
+//! reveals state that the journal does not contain, such as both nodes' versions of a key.
+//!
+//! The journal drops its older entries within seconds, so this module keeps its own records: all running exchanges, the
+//! latest exchanges that found a difference, and the latest exchanges that found none.
 
 mod record;
 
@@ -22,7 +25,7 @@ use ringside_store::{Event, Instant, NodeId, RequestId};
 use super::{Anomalies, Observer};
 use record::Bucket;
 
-/// The maximum number of ended exchanges that are kept. It applies separately to those with and without differences.
+/// The maximum length of each of the two lists of ended exchanges in [`Exchanges`].
 const MAX_ENDED_EXCHANGES: usize = 24;
 /// The maximum number of running exchanges that are tracked. A cluster of a hundred nodes runs fewer than this.
 const MAX_RUNNING_EXCHANGES: usize = 512;
@@ -30,7 +33,7 @@ const MAX_RUNNING_EXCHANGES: usize = 512;
 /// The latest exchanges of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Exchanges {
-    /// The running exchanges, by request.
+    /// The running exchanges. Each exchange is identified by a request ID.
     running: SortedMap<RequestId, Arc<ExchangeRecord>>,
     /// The last ended exchanges that found a difference, oldest first.
     ended_with_differences: VecDeque<Arc<ExchangeRecord>>,
@@ -90,6 +93,7 @@ impl Observer for Exchanges {
             EntryKind::Lost { message, why } => self.set_fate(message, Fate::Lost(at, *why)),
             EntryKind::Node { node, event } => self.observe_event(at, *node, event),
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
+                // `ends[0]` is the node that began the exchange. The exchange cannot continue without that node.
                 self.break_off(at, |record| record.begun.ends[0] == *node);
             }
             EntryKind::Intervention(Intervention::Settings(settings))
@@ -103,6 +107,7 @@ impl Observer for Exchanges {
 }
 
 impl Exchanges {
+    /// Records that a message of an exchange has arrived or was lost. Ignores messages of other kinds.
     fn set_fate(&mut self, message: &Envelope, fate: Fate) {
         if matches!(
             message.kind,
@@ -112,6 +117,7 @@ impl Exchanges {
         }
     }
 
+    /// Adds a node's event to the record of the exchange that the event belongs to.
     fn observe_event(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::HashesCompared { exchange, hashes, .. } => {
@@ -142,7 +148,7 @@ impl Exchanges {
         }
     }
 
-    /// Ends the running exchanges that match a predicate, because of a crash or a change of settings.
+    /// Ends the running exchanges for which `should_end` is true. This is needed after a crash or a change of settings.
     fn break_off(&mut self, at: Instant, should_end: impl Fn(&ExchangeRecord) -> bool) {
         let records = self.running.values().filter(|record| should_end(record));
         let exchanges: Vec<RequestId> = records.map(|record| record.id()).collect();
@@ -151,6 +157,7 @@ impl Exchanges {
             .for_each(|exchange| self.end(at, exchange, ExchangeEnding::BrokenOff));
     }
 
+    /// Moves a running exchange to one of the lists of ended exchanges. If that list is full, drops its oldest record.
     fn end(&mut self, at: Instant, exchange: RequestId, ending: ExchangeEnding) {
         let Some(mut record) = self.running.remove(&exchange) else { return };
         Arc::make_mut(&mut record).ended = Some((at, ending));
@@ -197,6 +204,7 @@ impl Exchanges {
         all
     }
 
+    /// Returns the record of a running or ended exchange, or `None` if the record is no longer kept.
     pub(crate) fn find(&self, exchange: RequestId) -> Option<&ExchangeRecord> {
         let ended = self.ended_with_differences.iter().chain(&self.ended_without_differences);
         let record = self.running.get(&exchange);

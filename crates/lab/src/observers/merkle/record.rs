@@ -1,44 +1,48 @@
-//! The record of one exchange.
+//! The record of one anti-entropy exchange, in which two nodes compare their Merkle trees and repair the differences.
 
 use ringside_sim::{DifferingKey, ExchangeBegun, ExchangeSent, Loss, MessageId, MessageKind};
 use ringside_store::version::Siblings;
 use ringside_store::{HashPair, Instant, Key, NodeId, PayloadSize, RequestId};
 
-/// The most compared hashes of one exchange that are kept.
+/// The maximum number of compared hash pairs that are kept for one exchange.
 const MAX_PAIRS: usize = 4_096;
-/// The most differing keys of one exchange that are kept, with the versions of both sides.
+/// The maximum number of differing keys that are kept for one exchange, each with the versions of both nodes.
 const MAX_KEYS: usize = 128;
-/// The most messages of one exchange that are kept. An exchange on trees of the greatest depth has about
-/// twenty.
+/// The maximum number of messages that are kept for one exchange. Even with the deepest trees, an exchange has only
+/// about twenty messages.
 const MAX_MESSAGES: usize = 64;
 
-/// The record of an exchange.
+/// What has happened so far in one exchange. The lists are limited in length, but the counters count everything.
 #[derive(Clone, Debug)]
 pub(crate) struct ExchangeRecord {
+    /// The exchange's ID, its two nodes, and the ranges that they compare.
     pub(crate) begun: ExchangeBegun,
+    /// The time at which the exchange began.
     pub(crate) at: Instant,
+    /// When and how the exchange ended, or `None` while it is running.
     pub(crate) ended: Option<(Instant, ExchangeEnding)>,
     pub(crate) messages: Vec<SentMessage>,
-    /// The bytes of all messages, kept or not.
+    /// The total payload size of all messages, including any that did not fit into `messages`.
     pub(crate) bytes: u64,
     pub(crate) comparisons: Vec<HashComparison>,
     pub(crate) buckets: Vec<Bucket>,
     pub(crate) keys: Vec<Differing>,
-    /// The number of keys that were found to differ, kept or not.
+    /// The number of keys that were found to differ, including any that did not fit into `keys`.
     pub(crate) differing: u32,
-    /// The number of keys that the throttle left for a later exchange.
+    /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
     pub(crate) left: u32,
+    /// The total number of hash pairs that are stored in `comparisons`.
     pairs: usize,
 }
 
-/// The ending of an exchange.
+/// The way in which an exchange ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExchangeEnding {
     /// The exchange completed.
     Complete,
-    /// The peer did not answer, and the initiator gave up.
+    /// The node that began the exchange gave up, because its peer did not answer.
     GivenUp,
-    /// The initiator stopped, or anti-entropy was switched off.
+    /// The node that began the exchange crashed, or anti-entropy was switched off.
     BrokenOff,
 }
 
@@ -54,7 +58,7 @@ pub(crate) struct SentMessage {
     pub(crate) payload: PayloadSize,
 }
 
-/// The fate of a message.
+/// What has happened to a message so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     /// The message is in transit, or waits at its receiver.
@@ -65,37 +69,42 @@ pub enum Fate {
     Lost(Instant, Loss),
 }
 
-/// One node's comparison of the hashes that it received with its own.
+/// One comparison in which a node compared the hashes that it received from its peer with its own hashes.
 #[derive(Clone, Debug)]
 pub(crate) struct HashComparison {
     pub(crate) at: Instant,
+    /// The node that compared the hashes.
     pub(crate) by: NodeId,
     pub(crate) pairs: Vec<HashPair>,
-    /// The number of compared hashes, kept or not.
+    /// The number of compared hash pairs, including any that did not fit into `pairs`.
     pub(crate) all: u32,
-    /// The number of compared hashes that differed, kept or not.
+    /// The number of compared pairs whose two hashes differed.
     pub(crate) different: u32,
 }
 
-/// A comparison of the keys of one bucket.
+/// A comparison of the keys in one bucket. A bucket is the part of the ring that one leaf of a Merkle tree covers.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Bucket {
     pub(crate) at: Instant,
+    /// The node that compared the keys.
     pub(crate) by: NodeId,
+    /// The number of keys whose versions were the same on both nodes.
     pub(crate) same: u32,
+    /// The number of keys whose versions differed.
     pub(crate) different: u32,
 }
 
-/// A key that differed.
+/// A key whose versions differed between the two nodes.
 #[derive(Clone, Debug)]
 pub(crate) struct Differing {
     pub(crate) at: Instant,
     /// The node that found the difference.
     pub(crate) by: NodeId,
     pub(crate) key: Key,
-    /// The versions that the finder held, and those that its peer held.
+    /// The versions that the node `by` held, followed by the versions that its peer held.
     pub(crate) held: [Siblings; 2],
-    /// The nodes to which the exchange brought versions, with the time and whether they changed anything.
+    /// The transfers of this key's versions. Each has the receiving node, the time, and whether that node's versions
+    /// changed.
     pub(crate) brought: Vec<(NodeId, Instant, bool)>,
 }
 
@@ -155,6 +164,7 @@ impl ExchangeRecord {
     pub(crate) fn add_differing_key(&mut self, at: Instant, found: DifferingKey) {
         self.differing += 1;
         if self.keys.len() < MAX_KEYS {
+            // The first of `ends` is the node that found the difference.
             let DifferingKey { ends: [by, _], key, held, .. } = found;
             self.keys.push(Differing { at, by, key, held, brought: Vec::new() });
         }

@@ -1,7 +1,9 @@
-//! Measurements of a run: the oracle, the SLO monitors, and the staleness curve.
+//! Measures a run: stale reads, lost writes, convergence and SLOs.
 //!
-//! The oracle and the meters depend neither on the store nor on the simulator. This module feeds them from the journal
-//! of a run, and from observations of every replica.
+//! The measuring is done by the `staleness` crate. Its oracle knows every write and every replica's state, so it can
+//! tell whether a read was stale. The oracle reports each result as a `Finding`, and a `Monitor` evaluates the SLOs
+//! over these findings. That crate depends neither on the store nor on the simulator, so this module passes it the
+//! events of the run and the changes at every replica.
 
 mod alert_metrics;
 mod feed;
@@ -36,7 +38,8 @@ use quorums::QuorumMeter;
 use truth::TrueValues;
 use updates::{LostUpdate, UpdateMeter};
 
-/// The factor by which the compressed timescale shortens the durations of an SLO, so that an hour becomes a minute.
+/// The factor by which `Timescale::Compressed` shortens the windows of an SLO, so that an hour becomes a minute. This
+/// lets alerts fire within a short run.
 pub const COMPRESSION: f64 = 60.0;
 
 /// One second of virtual time, in microseconds. The SLOs are evaluated at the end of each second.
@@ -45,21 +48,26 @@ pub const SECOND_US: u64 = 1_000_000;
 /// The observer that measures staleness, convergence and SLOs in a run.
 #[derive(Clone, Debug)]
 pub(crate) struct MetricsObserver {
+    /// The oracle, together with the SLO measurements.
     pub(crate) monitor: Monitor<RingsideStore>,
+    /// Separate counts for each combination of N, R and W that the run has used.
     pub(crate) quorums: QuorumMeter,
+    /// Counts read-modify-writes, and detects lost updates.
     pub(crate) updates: UpdateMeter,
+    /// The values that counters and sets should have, given the updates so far.
     pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
     /// The present N: the number of replicas of a key.
     n: u16,
+    /// The store's settings that affect the oracle's findings.
     rules: OracleRules,
     /// The anomalies that were found since the last call of `take_anomalies`.
     anomalies: Vec<FoundAnomaly>,
-    /// The number of times that alerts on the compressed timescale had begun or ended at the last call of
-    /// `take_alerts`.
+    /// The monitor's count of alert changes at the last call of `take_alert_times`. An alert change is the beginning or
+    /// the end of an alert on the compressed timescale.
     alert_changes_taken: u64,
-    /// The time of the latest alert change that was taken.
+    /// The latest time that `take_alert_times` has returned.
     last_alert_change: Instant,
     /// The end of the current second of virtual time, in microseconds.
     second_end_us: u64,
@@ -67,7 +75,7 @@ pub(crate) struct MetricsObserver {
     alert_metrics: Option<AlertMetrics>,
 }
 
-/// An anomaly that the oracle has found.
+/// An anomaly that this observer has found, such as a stale read or a lost write.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FoundAnomaly {
     /// The time at which it was found.
@@ -103,7 +111,8 @@ impl MetricsObserver {
         }
     }
 
-    /// Passes an event to the oracle, and counts its findings.
+    /// Advances the monitor to `at`, lets `call` report an event to the oracle, and records the resulting findings.
+    /// `call` receives the oracle and the time in microseconds.
     fn feed(&mut self, at: Instant, call: impl FnOnce(&mut Oracle<RingsideStore>, u64)) {
         let Self { monitor, quorums, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
@@ -149,8 +158,11 @@ impl MetricsObserver {
         self.feed(now, |_, _| {});
     }
 
-    /// Evaluates the seconds that have ended by the time of a journal entry, and returns whether there were any. Many
-    /// entries are not events for the oracle, and an alert must not be delayed until the oracle's next event.
+    /// Evaluates the SLOs for each whole second that has ended by `at`. Returns whether any second has ended since the
+    /// previous call.
+    ///
+    /// Many journal entries are never passed to the oracle. Without this call, an alert would be delayed until the next
+    /// entry that is passed to it.
     pub(crate) fn close_seconds(&mut self, at: Instant) -> bool {
         let is_due = at.as_us() >= self.second_end_us;
         if is_due {
@@ -160,7 +172,7 @@ impl MetricsObserver {
         is_due
     }
 
-    /// Whether there are alerts or anomalies that were not taken yet.
+    /// Whether `take_alert_times` or `take_anomalies` has something new to return.
     pub(crate) const fn has_findings(&self) -> bool {
         !self.anomalies.is_empty()
             || self.monitor.alert_changes(Timescale::Compressed) != self.alert_changes_taken

@@ -15,11 +15,14 @@ type CountsByKind = [u64; MessageKind::ALL.len()];
 /// The counters of a run, kept up to date from its journal.
 #[derive(Clone, Debug, Default)]
 pub struct Summary {
+    /// The number of journal entries.
     events: u64,
     messages: MessageCounts,
     reads: Tally,
     writes: Tally,
+    /// The counters of the store's mechanisms, such as hinted handoff, read repair and anti-entropy.
     mechanisms: Mechanisms,
+    /// The start time and the kind of each operation that has not ended.
     in_progress: HashTable<RequestId, (Instant, Operation)>,
 }
 
@@ -41,17 +44,18 @@ impl Default for Tally {
 }
 
 impl Summary {
-    /// Processes an observation.
+    /// Updates the mechanisms' counters from an observation: a report of node state that the journal does not contain.
     pub(crate) fn record(&mut self, observation: &Observation) {
         self.mechanisms.record(observation);
     }
 
-    /// Updates the counts of entries and messages from the journal, which keeps these totals itself.
+    /// Takes over the numbers of entries and messages from the journal, which counts them itself.
     pub(crate) const fn copy_counts(&mut self, journal: &Journal) {
         (self.events, self.messages) = (journal.written(), *journal.messages());
     }
 
-    /// Processes an entry of the journal. Entries about messages that were sent or delivered may be left out.
+    /// Updates the counters from a journal entry. The caller may skip entries about sent and delivered messages,
+    /// because `copy_counts` provides those numbers.
     pub(crate) fn observe(&mut self, entry: &Entry) {
         self.mechanisms.observe(entry);
         match &entry.kind {
@@ -72,13 +76,13 @@ impl Summary {
         }
     }
 
-    /// Returns the counters by mechanism.
+    /// Returns the counters of the store's mechanisms, such as hinted handoff and read repair.
     pub const fn mechanisms(&self) -> &Mechanisms {
         &self.mechanisms
     }
 
-    /// Returns the counters for a frame. The caller passes the number of stale reads, which the metrics observer
-    /// counts.
+    /// Returns the totals that the app displays. The summary does not count stale reads, so the caller passes their
+    /// number.
     pub(crate) fn totals(&self, stale: u64) -> Totals {
         Totals {
             events: self.events,
@@ -112,7 +116,7 @@ impl Tally {
     fn record(&mut self, ok: bool, latency: Duration) {
         if ok {
             self.ok += 1;
-            // The histogram resizes itself; it can't refuse a latency that virtual time can hold.
+            // The histogram resizes itself to fit any latency, so recording does not fail.
             self.latency_us.record(latency.as_us()).expect("a latency fits");
         } else {
             self.failed += 1;
@@ -190,12 +194,12 @@ pub struct RingReport {
     pub nodes: u64,
     /// The total number of the nodes' tokens.
     pub tokens: u64,
-    /// The balance of the nodes' shares of the ring: the mean share divided by the greatest. 1 is perfect.
+    /// How evenly the ring is divided: the nodes' mean share divided by the largest share. 1 means equal shares.
     pub balance: f64,
 }
 
-/// The numbers of messages by the name of their kind. Messages that were neither delivered nor dropped are
-/// still in flight.
+/// The numbers of messages. Each map has the name of a message kind as its key. Messages that were sent, but neither
+/// delivered nor dropped, are still in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MessageReport {
     /// The number of messages that were sent.
@@ -217,7 +221,7 @@ pub struct OperationReport {
     pub latency_ms: Quantiles,
 }
 
-/// Latency quantiles in milliseconds, to three digits. Each is `None` if there were no latencies.
+/// Latency quantiles in milliseconds, to three significant digits. Each is `None` if no operation succeeded.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Quantiles {
     /// The median.

@@ -1,4 +1,4 @@
-//! The history of one key, built from the log.
+//! The history of one key: the clients' operations on it. It is rebuilt from the records that [`Histories`] has logged.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,14 +15,15 @@ use super::{Histories, SessionViolations};
 pub(crate) struct KeyHistory<'log> {
     /// The operations, in the order of their requests.
     pub(crate) operations: Vec<KeyOperation<'log>>,
-    /// The events of the history, in order.
+    /// The starts and ends of the operations, in the order in which they happened.
     pub(crate) events: Vec<HistoryEvent>,
-    /// The number of later operations that were left out.
+    /// The number of later operations on the key that were not recorded, because a size limit was reached.
     pub(crate) left_out: u64,
+    /// The first read that violated monotonic reads, and the first read that violated read-your-writes.
     pub(crate) violations: SessionViolations,
 }
 
-/// An event of the operation of this number.
+/// The start or the end of an operation. Each variant holds the operation's index in [`KeyHistory::operations`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HistoryEvent {
     /// The client requested the operation.
@@ -42,11 +43,12 @@ pub(crate) struct KeyOperation<'log> {
     pub(crate) dot: Option<Dot>,
     /// Whether the written value has a time to live.
     pub(crate) has_ttl: bool,
-    /// Whether the latest timestamp won at the time of the request.
+    /// Whether, at the time of the request, the store kept only the latest version of a key instead of siblings.
     pub(crate) latest_wins: bool,
     pub(crate) invoked: Instant,
     pub(crate) returned: Option<Instant>,
-    /// The number of the latest journal entry of the operation that is recorded.
+    /// The number of the journal entry in which the operation ended. Until then, the number of the entry in which it
+    /// began.
     pub(crate) entry: u64,
     pub(crate) answer: OperationResult<'log>,
 }
@@ -60,9 +62,9 @@ pub(crate) enum OperationResult<'log> {
     Found(Versions<'log>),
     /// A write was acknowledged with this version.
     Stored(&'log Version),
-    /// A write was not done and never will be, or a read got no result.
+    /// The operation is a write that certainly had no effect, or a read that got no result.
     Failed,
-    /// A write may be done at any time, or never.
+    /// The operation is a write whose outcome the client does not know. It may take effect at any time, or never.
     Unsure,
 }
 
@@ -99,7 +101,8 @@ impl KeyOperation<'_> {
 }
 
 impl Histories {
-    /// Decodes the history of a key and returns what `make` builds from it, or `None` if the key is unknown.
+    /// Decodes the history of `key` and passes it to `callback`. Returns the callback's result, or `None` if the key
+    /// has no history.
     pub(crate) fn show<T>(&self, key: &Key, make: impl FnOnce(&KeyHistory) -> T) -> Option<T> {
         let slot = *self.key_indices.get(key)?;
         let records = self.log.of(slot);
@@ -112,9 +115,12 @@ impl Histories {
         let mut numbers = BTreeMap::new();
         let mut entry = 0_u64;
         for record in &records {
+            // A record stores only the low 32 bits of its journal entry's number. The numbers ascend, so adding the
+            // wrapped difference restores the full number.
             entry += u64::from(record.entry.wrapping_sub(entry as u32));
             history.take(record, entry, &mut numbers);
         }
+        // The dot of a write in progress is not in the log yet, so take it from `open_operations`.
         for key_operation in &mut history.operations {
             if matches!(key_operation.answer, OperationResult::Open) {
                 key_operation.dot =
@@ -126,6 +132,8 @@ impl Histories {
 }
 
 impl<'log> KeyHistory<'log> {
+    /// Adds a record to the history. A request starts a new operation, and any other record updates an existing
+    /// operation. `operation_indices` maps each request ID to its index in `self.operations`.
     fn take(
         &mut self,
         record: &'log HistoryRecord,

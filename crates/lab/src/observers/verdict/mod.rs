@@ -1,4 +1,5 @@
-//! Records the history of each key as clients saw it. The consistency checkers compute their verdicts from it.
+//! Records the history of each key: its operations as the clients saw them. From a history, the consistency checkers
+//! compute a verdict, such as whether the key is linearizable.
 
 mod key_history;
 mod log;
@@ -23,13 +24,16 @@ use record::{HistoryRecord, RecordKind};
 
 /// The maximum number of operations that are kept for one key.
 const MAX_OPERATIONS_PER_KEY: u32 = 10_000;
-/// The maximum number of operations that are kept for all keys together. An answer with many siblings or long clocks
-/// counts as several operations. A packed operation of the default workload takes 30 bytes, or up to three times as
-/// many if it shares nothing with earlier operations.
+/// The maximum number of operations that are kept for all keys together. This limits memory, so an answer with many
+/// siblings or long clocks counts as several operations.
+///
+/// Once it is packed, an operation of the default workload takes about 30 bytes. It takes up to 90 bytes if it cannot
+/// refer back to the data of earlier operations.
 const MAX_OPERATIONS: u32 = 100_000;
-/// The extra allowance for the user's own operations, so that the user still gets verdicts after a long workload.
+/// The number of operations by which the user's own requests may exceed `MAX_OPERATIONS`. The user then still gets
+/// verdicts after a long workload.
 const MAX_EXTRA_USER_OPERATIONS: u32 = 10_000;
-/// The number of recorded keys at which new keys of the workload are no longer recorded.
+/// Once this many keys have a history, further keys of the workload are not recorded.
 const MAX_KEYS: usize = 20_000;
 
 /// The histories of all keys from the beginning of the run on.
@@ -38,20 +42,22 @@ const MAX_KEYS: usize = 20_000;
 /// operations on its key. A prefix can be checked on its own, because no later operation can undo a violation. A
 /// history with gaps can't be checked, because a read may have returned a write from a gap.
 ///
-/// Clones share the packed records.
+/// Each operation is stored as several records, such as its request and its outcome. Older records are packed into a
+/// compact binary form, which is shared between clones.
 #[derive(Clone, Debug)]
 pub(crate) struct Histories {
+    /// The index of each key in `key_states`. Records refer to their key by this index.
     key_indices: HashTable<Key, u32>,
     /// The counters of each key's history, by the key's index.
     key_states: Vec<KeyState>,
     /// Whether some keys have no history, because there were too many keys.
     has_skipped_keys: bool,
-    /// The kept operations that may get further records.
+    /// The recorded operations whose outcome or dot is still to come.
     open_operations: HashTable<RequestId, OpenOperation>,
     log: RecordLog,
     /// The number of the journal entry that is being processed.
     current_entry: u64,
-    /// The size of all histories, in operations.
+    /// The size of all histories, counted in operations as described at `MAX_OPERATIONS`.
     total_size: u32,
     rules: VerdictRules,
 }
@@ -59,14 +65,16 @@ pub(crate) struct Histories {
 /// The size of the recorded prefix of a key's history, and the key's first violations.
 #[derive(Clone, Copy, Debug, Default)]
 struct KeyState {
+    /// The number of operations in the prefix.
     operations: u32,
+    /// The number of later operations that were not recorded.
     left_out: u64,
     /// The number of records in the prefix. An operation has several records.
     records: u32,
     violations: SessionViolations,
 }
 
-/// The first read of a key that violated each session guarantee.
+/// The first read of a key that violated monotonic reads, and the first read that violated read-your-writes.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SessionViolations {
     /// The first read that missed a version that its client had read before.
@@ -75,7 +83,7 @@ pub(crate) struct SessionViolations {
     pub(crate) missed_own: Option<RequestId>,
 }
 
-/// A kept operation that may get further records.
+/// A recorded operation whose outcome or dot is still to come.
 #[derive(Clone, Copy, Debug)]
 struct OpenOperation {
     key_index: u32,
@@ -91,11 +99,12 @@ struct OpenOperation {
 struct VerdictRules {
     /// Whether all values have a time to live.
     has_default_ttl: bool,
-    /// Whether the latest timestamp or the highest rank wins, regardless of which versions its writer had seen.
+    /// Whether a key keeps only its latest version. See [`latest_wins`].
     latest_wins: bool,
 }
 
-/// Whether a key keeps only one version, regardless of which versions its writer had seen.
+/// Whether a key keeps only its latest version, regardless of which versions the writer had seen. This is the case with
+/// last write wins, and when keys are linearizable registers.
 pub(crate) fn latest_wins(settings: &Settings) -> bool {
     settings.quorum.register || settings.versions.order == Order::LastWriteWins
 }
@@ -117,6 +126,7 @@ impl Observer for Histories {
     fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
         self.current_entry = entry.number;
         match &entry.kind {
+            // Counters and sets have a data type. They get no history.
             EntryKind::Invoked { request, operation, key, value, ttl }
                 if key.data_type().is_none() =>
             {
@@ -154,7 +164,8 @@ impl Observer for Histories {
         }
     }
 
-    /// Packs all records, because a checkpoint may never grow again.
+    /// Packs all records of the clone to save memory, because a checkpoint is kept for long and may never get more
+    /// records.
     fn clone_for_checkpoint(&self) -> Self {
         let mut copy = self.clone();
         copy.log.pack();
@@ -177,8 +188,8 @@ impl Histories {
         }
     }
 
-    /// Returns the number of records and left-out operations of a key. The verdict on the key can change only when this
-    /// number changes.
+    /// Returns a number that grows whenever the key's history changes: its records plus its left-out operations. As
+    /// long as this number stays the same, an earlier verdict on the key is still valid.
     pub(crate) fn length(&self, key: &Key) -> u64 {
         let key_state =
             self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);
@@ -190,7 +201,8 @@ impl Histories {
         self.has_skipped_keys
     }
 
-    /// Counts one more operation on a key. Returns the key's index, or `None` if a limit excludes the operation.
+    /// Decides whether a new operation on `key` is recorded, and counts the operation as kept or left out. Returns the
+    /// key's index, or `None` if a limit excludes the operation.
     fn admit(&mut self, key: &Key, client: ClientId) -> Option<u32> {
         let is_user = client.is_user();
         let is_full = self.total_size
@@ -229,7 +241,8 @@ impl Histories {
         });
     }
 
-    /// Remembers the dot of a write. If the client has already given up, adds a record for the dot.
+    /// Remembers the dot of a write until the write's outcome is recorded. If the client has already given up, the
+    /// outcome is already in the log, so the dot is logged at once.
     fn record_dot(&mut self, at: Instant, request: RequestId, dot: Dot) {
         let Some(open) = self.open_operations.get_mut(&request) else { return };
         if open.has_client_given_up {
@@ -263,6 +276,7 @@ impl Histories {
             Outcome::Answered(Response::Found { siblings, .. }) => {
                 let siblings_cost =
                     siblings.iter().map(|version| 1 + clock_cost(version)).sum::<u32>();
+                // `admit_operation` has already counted one operation, which covers the first sibling.
                 self.total_size = self.total_size.saturating_add(siblings_cost.saturating_sub(1));
                 RecordKind::found(siblings)
             }
@@ -272,6 +286,8 @@ impl Histories {
             }
             _ if operation == Operation::Get || had_no_effect(outcome) => RecordKind::Failed,
             _ => {
+                // The write may still take effect, and a later read may return it. The checkers then identify the write
+                // by its dot. If it has no dot yet, keep the operation open so that `record_dot` can log the dot.
                 match dot {
                     Some(dot) => {
                         self.push_record(at, request, key_index, RecordKind::DotAssigned(dot));
@@ -288,7 +304,8 @@ impl Histories {
         self.push_record(at, request, key_index, kind);
     }
 
-    /// Switches to new settings. A new default time to live may also apply to the puts in progress.
+    /// Switches to new settings. If they introduce a default time to live, the puts in progress may get it too, so each
+    /// of these puts gets a `TtlAdded` record.
     fn change_rules(&mut self, at: Instant, settings: &Settings) {
         let new_rules = VerdictRules::new(settings);
         let old_rules = std::mem::replace(&mut self.rules, new_rules);
@@ -316,8 +333,9 @@ pub(crate) const fn had_no_effect(outcome: &Outcome) -> bool {
     }
 }
 
-/// Returns the extra size of a version's clock, in operations: one for every eight clock entries.
+/// Returns how much a version's clock adds to `total_size`: one operation for every eight clock entries.
 fn clock_cost(version: &Version) -> u32 {
+    // `beyond` lists the single dots that the clock has in addition to its vector.
     let entries = version.past.vector().iter().count() + version.past.beyond().len();
     entries as u32 / 8
 }

@@ -1,4 +1,5 @@
-//! A compact binary encoding of history records.
+//! A compact binary encoding of history records. A history record is one event of a client's operation on a key, such
+//! as the request or its outcome.
 
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ const MAX_RECENT_VERSIONS: usize = 32;
 /// again is stored as a back reference. A version vector is stored as its difference from the previous vector.
 #[derive(Debug)]
 pub(crate) struct PackedRecords {
-    /// The index of each key, in ascending order, with the offset in `bytes` at which the key's records end.
+    /// Pairs of a key index and the offset in `bytes` at which that key's records end, sorted by key index.
     key_ends: Box<[(u32, u32)]>,
     bytes: Box<[u8]>,
 }
@@ -97,10 +98,12 @@ struct PackedRecord<'text> {
     kind: PackedKind<'text>,
 }
 
+/// The packed form of [`RecordKind`], with the same variants.
 #[derive(Serialize, Deserialize)]
 enum PackedKind<'text> {
     Requested {
         client: u16,
+        /// The number of the request among its client's requests. Together with `client`, it gives the request ID.
         ordinal: u64,
         operation: Operation,
         value: Option<&'text str>,
@@ -116,38 +119,41 @@ enum PackedKind<'text> {
     Unknown(OperationRef),
 }
 
-/// A reference to the operation of a record, among the packed records of its key.
+/// Identifies the operation that a record belongs to.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 enum OperationRef {
-    /// A back reference: the number of requests that were recorded after the operation's request.
+    /// A back reference to an earlier `Requested` record of the key: 0 is the latest, 1 is the one before it, and so
+    /// on.
     Recent(u32),
-    /// An operation whose request is not among the records.
+    /// The parts of the request ID, for an operation whose `Requested` record is not in this [`PackedRecords`].
     Other { client: u16, ordinal: u64 },
 }
 
-/// A reference to a version, or a new version.
+/// A version in a record: either a back reference to an earlier version, or the version's own data.
 #[derive(Serialize, Deserialize)]
 enum VersionRef<'text> {
-    /// A back reference: the number of new versions that were recorded after this version.
+    /// A back reference into `DeltaCodec::versions`: 0 is the last version, 1 is the one before it, and so on.
     Recent(u32),
-    /// A new version.
+    /// A version that is not among the recent versions, with its data.
     New {
         dot: Dot,
         past: PackedContext,
+        /// The version's position in the order of writes if the key is a linearizable register, or else zero.
         rank: u64,
-        /// The time of the write, relative to the record.
+        /// The time of the write minus the time of the record.
         written_us: i64,
-        /// The time of expiry, relative to the write.
+        /// The time of expiry minus the time of the write, or `None` if the version does not expire.
         expires_us: Option<i64>,
         #[serde(borrow)]
         value: PackedValue<'text>,
     },
 }
 
-/// The context of a version in its packed form.
+/// The packed form of a version's context: the clock that lists the writes that the version replaces.
 #[derive(Serialize, Deserialize)]
 enum PackedContext {
-    /// A vector with the same actors as the previous new version's vector, stored as the change of each counter.
+    /// The change of each counter from the vector of the last version in `DeltaCodec::versions`. This is used if the
+    /// context is only a vector, and both vectors have counters for the same actors (writing nodes).
     Deltas(Vec<i64>),
     /// Any other context.
     Other(Context),
@@ -168,10 +174,13 @@ enum PackedValue<'text> {
 /// to.
 #[derive(Default)]
 struct DeltaCodec {
+    /// The time of the previous record.
     at: Instant,
+    /// The journal entry number of the previous record.
     entry: u32,
-    /// The operations with the values that they write.
+    /// The requests so far, oldest first, each with the value that it writes.
     requests: Vec<(RequestId, Option<Value>)>,
+    /// The versions so far, oldest first. A version is not added again while it is among the recent versions.
     versions: Vec<Arc<Version>>,
 }
 
@@ -183,6 +192,8 @@ impl DeltaCodec {
         self.versions.clear();
     }
 
+    /// Remembers a record so that later records can refer to it. The encoder and the decoder both call this after each
+    /// record, which keeps their states equal.
     fn remember(&mut self, record: &HistoryRecord) {
         (self.at, self.entry) = (record.at, record.entry);
         match &record.kind {
@@ -353,6 +364,7 @@ impl DeltaCodec {
             PackedValue::Other(text) => Some(Value::new(text)),
         };
         Arc::new(Version {
+            // Only counters and sets have a `state`, and their operations are not recorded.
             state: None,
             dot,
             past: match past {
@@ -369,6 +381,7 @@ impl DeltaCodec {
 
     fn encode_context(&self, encode_context: &Context) -> PackedContext {
         let latest = self.versions.last().map(|version| &version.past);
+        // Deltas can describe only a vector, so the context must have no single dots in addition (`beyond`).
         let base = latest.filter(|latest| {
             let [base_actors, actors] = [latest, encode_context]
                 .map(|context| context.vector().iter().map(|(actor, _)| actor));
@@ -385,7 +398,7 @@ impl DeltaCodec {
         )
     }
 
-    /// Adds a change to each counter of the latest version's vector.
+    /// Returns the vector of the last version in `versions`, with `deltas` added to its counters.
     fn apply_deltas(&self, deltas: &[i64]) -> VersionVector {
         let mut vector = VersionVector::new();
         let latest =
@@ -397,7 +410,7 @@ impl DeltaCodec {
     }
 }
 
-/// Returns `more - less`, wrapping around.
+/// Returns `to - from`, wrapping around.
 const fn signed_difference(to: u64, from: u64) -> i64 {
     to.wrapping_sub(from).cast_signed()
 }

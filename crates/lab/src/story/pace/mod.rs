@@ -1,8 +1,8 @@
-//! The automatic pace: how fast virtual time runs, as a function of the run.
+//! The automatic pace: chooses how fast virtual time runs, depending on what is happening in the run.
 //!
-//! Messages take milliseconds, but the steps of a story are seconds apart, so no fixed speed can show both. The
-//! automatic pace shows the messages of the followed operation slowly, shows other messages a few at a time, and skips
-//! quickly over idle time. It does not affect the run.
+//! Messages take milliseconds, but interesting operations are seconds apart, so no fixed speed can show both. The
+//! automatic pace plays the messages of one operation slowly; that operation is called the followed operation. It plays
+//! other messages somewhat faster, and skips quickly over idle time. It does not affect the run's results.
 
 mod exchanges;
 mod follower;
@@ -24,18 +24,20 @@ use crate::lab::Lab;
 const FOLLOWED_MESSAGE_MS: f64 = 2_000.0;
 /// The real time in which a message of the followed operation travels between a client and a node, in milliseconds.
 const CLIENT_MESSAGE_MS: f64 = 1_000.0;
-/// The minimum real time for which a message is shown in flight, in milliseconds. A lost message disappears halfway.
+/// The minimum real time that any message's flight takes, in milliseconds. A lost message is visible for only half of
+/// that time, because it disappears halfway.
 const MIN_MESSAGE_MS: f64 = 1_000.0;
-/// The target real time for any other message, in milliseconds. `MIN_MESSAGE_MS` takes precedence if it is longer.
+/// The target real time for the flight of any other message, in milliseconds. It is applied to the median message, and
+/// `MIN_MESSAGE_MS` can slow the run down further.
 const OTHER_MESSAGE_MS: f64 = 800.0;
-/// The real time in which the followed operation waits for a timeout, in milliseconds.
+/// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
 const TIMEOUT_MS: f64 = 3_000.0;
 /// The real time that it takes to skip a period without messages, in milliseconds.
 const GAP_MS: f64 = 400.0;
-/// Real-time speed, in virtual microseconds per real millisecond. It is used for measurements and when nothing is due.
+/// Real-time speed, in virtual microseconds per real millisecond. It is used for charts and when nothing is scheduled.
 const REAL_TIME_US_PER_MS: f64 = 1_000.0;
 
-/// The part of a run that the automatic pace makes visible.
+/// What the user is watching, which determines the speed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attention {
     /// The messages of one operation or background task, until all have arrived. After that, any messages.
@@ -44,7 +46,7 @@ pub enum Attention {
     Secondary(RequestId),
     /// Any messages.
     Messages,
-    /// Measurements. They need time to pass, and single messages do not have to be visible.
+    /// Charts of measurements. They fill only as time passes, so the run plays at real-time speed.
     Measurements,
 }
 
@@ -65,7 +67,7 @@ impl Stretch {
         Self { until: now, us_per_ms: 0.0, skips: false }
     }
 
-    /// Returns the stretch with a fixed ratio of virtual to real time. A paused stretch stays paused.
+    /// Returns the stretch with its speed set to `ratio` times real-time speed. A paused stretch stays paused.
     #[must_use]
     pub fn at_ratio(self, ratio: f64) -> Self {
         if self.us_per_ms <= 0.0 {
@@ -141,10 +143,12 @@ impl Lab {
     /// Whether an operation or a background task is still waiting for answers, or has messages in flight.
     pub fn is_under_way(&self, request: RequestId) -> bool {
         self.run.cluster.deadline(request).is_some()
+            // A held message stays where it is until a command releases it, so the pace ignores held messages.
             || self.in_flight().any(|message| message.request == request && message.held.is_none())
     }
 
-    /// Returns the pace that shows the messages of an operation, or `None` if the operation is over.
+    /// Returns the pace that shows the messages of an operation, or `None` if the operation is over. `real_ms` gives
+    /// the real time that a message's flight should take.
     fn pace_of_request(
         &self,
         request: RequestId,
@@ -157,7 +161,8 @@ impl Lab {
         {
             return Some(stretch);
         }
-        // No message is in flight, so the operation is waiting for a node's work or for its timeout.
+        // No message is in flight, so the operation is waiting for a node's work or for its timeout. Choose the speed
+        // at which the whole timeout takes `TIMEOUT_MS`.
         let (_, deadline) = self.run.cluster.deadline(request)?;
         let timeout = self.scenario().cluster.request_timeout;
         let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_MS;
@@ -181,8 +186,10 @@ impl Lab {
             .unwrap_or_else(|| self.pace_of_gap())
     }
 
-    /// Returns the pace at which the median message takes the real time that `real_ms` gives it, and no message passes
-    /// too quickly to see. Returns `None` if there are no messages.
+    /// Returns the pace that shows these messages until the first of them arrives, or `None` if there are no messages.
+    ///
+    /// Each message has an ideal speed, at which its flight takes `real_ms(message)`. The result is the median of these
+    /// speeds, lowered if necessary so that every flight takes at least `MIN_MESSAGE_MS`.
     fn pace_for_messages(
         &self,
         messages: impl Iterator<Item = InFlight>,

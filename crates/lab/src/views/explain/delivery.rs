@@ -26,7 +26,9 @@ pub(super) fn answer_entry_number(evidence: &OperationEvidence<'_>, node: NodeId
         .map_or(u64::MAX, |entry| entry.number)
 }
 
-/// Explains why the writer of the `later` sibling, whose coordinator was `node`, had not read the `earlier` sibling.
+/// Explains why two siblings exist: why the writer of `later` had not read `earlier`.
+///
+/// `node` coordinated the write of `later`, and `later_began` is the journal entry in which it began to do so.
 pub(super) fn why_unseen<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -49,7 +51,8 @@ pub(super) fn why_unseen<'lab>(
     (text, vec![stored, later_began])
 }
 
-/// Returns the journal entry in which a node stored a write.
+/// Returns the journal entry in which `node` stored the version of the request `write`, or `None` if there is no such
+/// entry.
 pub(super) fn stored_entry<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -60,7 +63,8 @@ pub(super) fn stored_entry<'lab>(
     })
 }
 
-/// Explains why a node did not have a write before the journal entry with the number `before`.
+/// Explains why `node` did not have `version`, which the request `write` wrote. The question is about the time of the
+/// journal entry with the number `before`. Pass `u64::MAX` to ask about the present.
 pub(super) fn why_missing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -69,6 +73,8 @@ pub(super) fn why_missing<'lab>(
     before: u64,
 ) -> Cause<'lab> {
     let write_name = version_name(version);
+    // Find the entry in which the write's message was last delivered or lost. Without one, use the message's first
+    // entry.
     let mut last_message: Option<&Entry> = None;
     for entry in evidence.messages_to(write, &WRITE_KINDS, node) {
         let is_end = matches!(entry.kind, EntryKind::Delivered { .. } | EntryKind::Lost { .. });
@@ -101,6 +107,7 @@ fn why_missing_after_storing<'lab>(
     write_name: &str,
     stored: &'lab Entry,
 ) -> Cause<'lab> {
+    // An intervention is the journal's record of a command or a random fault. `u64::MAX` searches all of them.
     let wiped = evidence.find_intervention(
         u64::MAX,
         |intervention| matches!(intervention, Intervention::Wipe(wiped_node) if *wiped_node == node),
@@ -205,6 +212,7 @@ fn why_unsent<'lab>(
     }
 }
 
+/// Whether `node` is among the replicas that the coordinator asked, according to a `Coordinating` entry.
 fn was_asked(coordinating: &Entry, node: NodeId) -> bool {
     match &coordinating.kind {
         EntryKind::Node { event: Event::Coordinating { asked, .. }, .. } => asked.contains(&node),
@@ -225,6 +233,8 @@ pub(super) fn why_no_vote<'lab>(
         } else {
             (&READ_KINDS, &[MessageKind::ReadAnswer, MessageKind::DigestAnswer])
         };
+    // Picks the last entry that says what became of a message. If there are only `Sent` entries, picks the last of
+    // them.
     let latest_outcome = |entries: Vec<&'lab Entry>| {
         let is_past_sending = |entry: &&&Entry| !matches!(entry.kind, EntryKind::Sent { .. });
         entries.iter().rev().find(is_past_sending).or(entries.last()).copied()
@@ -238,7 +248,8 @@ pub(super) fn why_no_vote<'lab>(
     }
 }
 
-/// Explains what happened to a request to a replica or to the replica's answer.
+/// Explains what happened to a request to a replica, or to the replica's answer. `message_role` is `"request"` or
+/// `"answer"`, and `entry` is the message's latest journal entry.
 fn explain_message<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -274,8 +285,8 @@ fn explain_message<'lab>(
     (text, vec![entry])
 }
 
-/// Explains the loss of a message in a clause that begins with "because". The evidence is the intervention that caused
-/// the loss, if there is one.
+/// Explains the loss of a message in a clause that begins with "because". The returned entries contain the command or
+/// fault that caused the loss, if there is one.
 fn why_lost<'lab>(
     evidence: &OperationEvidence<'lab>,
     message: &Envelope,

@@ -1,4 +1,4 @@
-//! The evidence for an explanation: the journal entries of an operation and of its key.
+//! Looks up evidence in the journal: the entries that explain why an operation had its outcome.
 
 use ringside_sim::{
     ClientId, Endpoint, Entry, EntryKind, Envelope, Intervention, MessageKind, Outcome,
@@ -12,20 +12,24 @@ use crate::lab::Lab;
 /// The journal entries from which an operation's explanation is built.
 pub(super) struct OperationEvidence<'lab> {
     request: RequestId,
-    /// The operation's own entries, oldest first.
+    /// The operation's own entries, oldest first. The first is always the `Invoked` entry, in which the client sent its
+    /// request.
     own_entries: Vec<&'lab Entry>,
     /// All entries that the journal still has, oldest first.
     journal: Vec<&'lab Entry>,
-    /// The interventions since the run began.
+    /// The entries of all commands and random faults that changed the cluster. They are kept from the start of the run,
+    /// even after the journal has dropped them.
     interventions: Vec<&'lab Entry>,
 }
 
 impl<'lab> OperationEvidence<'lab> {
-    /// Collects the evidence, or returns `None` if the journal no longer has the operation's invocation.
+    /// Collects the evidence for an operation. Returns `None` if the entry in which the operation began is no longer
+    /// kept.
     pub(super) fn new(lab: &'lab Lab, request: RequestId) -> Option<Self> {
         let journal: Vec<&Entry> = lab.journal(0..u64::MAX).collect();
         let request_entries =
             || journal.iter().copied().filter(|entry| entry.kind.request() == Some(request));
+        // An observer keeps the entries of the user's own operations for longer than the journal does, so prefer those.
         let recorded = lab.observers.user_operations.get(request);
         let own_entries: Vec<&Entry> = recorded
             .map_or_else(|| request_entries().collect(), |entries| entries.iter().collect());
@@ -39,7 +43,7 @@ impl<'lab> OperationEvidence<'lab> {
         self.own_entries.iter().copied()
     }
 
-    /// Returns the operation's invocation.
+    /// Returns the entry in which the operation began.
     pub(super) fn invoked(&self) -> &'lab Entry {
         self.own_entries[0]
     }
@@ -65,8 +69,8 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the last write to the key that was acknowledged before the operation began, with the entry in which its
-    /// client received the acknowledgement.
+    /// Returns the last write to the operation's key that was acknowledged before the operation began. The result is
+    /// the entry in which the writer received the acknowledgement, and the written version.
     pub(super) fn last_acknowledged_write(&self) -> Option<(&'lab Entry, &'lab Version)> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
         let before = self.invoked().number;
@@ -77,6 +81,7 @@ impl<'lab> OperationEvidence<'lab> {
                 EntryKind::Invoked { request, key: other, .. } if other == key => {
                     requests_on_key.insert(*request);
                 }
+                // The journal may have dropped a request's `Invoked` entry, but this later entry names the key too.
                 EntryKind::Node {
                     event: Event::Coordinating { request, key: other, .. }, ..
                 } if other == key => {
@@ -129,7 +134,8 @@ impl<'lab> OperationEvidence<'lab> {
         seen
     }
 
-    /// Returns the entry in which a coordinator assigned a dot to a write of the operation's key, and that coordinator.
+    /// Finds the write to the operation's key that has the dot `wanted_dot`. Returns the entry in which its coordinator
+    /// assigned the dot, and that coordinator.
     pub(super) fn dot_assignment(&self, wanted_dot: Dot) -> Option<(&'lab Entry, NodeId)> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
         self.journal.iter().find_map(|entry| match &entry.kind {
@@ -141,7 +147,7 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the entry in which a client learned that its write had failed, or `None` if the write has not failed.
+    /// Returns the entry in which the write with this dot ended in failure, or `None` if the journal has no such entry.
     pub(super) fn failure_of(&self, dot: Dot) -> Option<&'lab Entry> {
         let write = self.request_of(self.dot_assignment(dot)?.0);
         self.journal.iter().copied().find(|entry| {
@@ -149,7 +155,8 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the entries for a request's messages of the given kinds to a node, oldest first.
+    /// Returns the entries about the messages of `request` that have one of `kinds` and go to the node `to`, oldest
+    /// first.
     pub(super) fn messages_to(
         &self,
         request: RequestId,
@@ -159,7 +166,7 @@ impl<'lab> OperationEvidence<'lab> {
         self.find_messages(request, kinds, move |message| message.to == Endpoint::Node(to))
     }
 
-    /// Returns the entries for a request's messages of the given kinds from a node, oldest first.
+    /// Like [`Self::messages_to`], but for the messages that come from the node `from`.
     pub(super) fn messages_from(
         &self,
         request: RequestId,
@@ -184,7 +191,8 @@ impl<'lab> OperationEvidence<'lab> {
         entries.collect::<Vec<_>>().into_iter()
     }
 
-    /// Returns the first node event of a request that matches a predicate.
+    /// Returns the first entry in which a node reports an event of `request` that matches `predicate`. The predicate
+    /// receives the node and the event.
     pub(super) fn find_event(
         &self,
         request: RequestId,

@@ -52,6 +52,7 @@ impl Lab {
     /// the operation's invocation.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
         let evidence = OperationEvidence::new(self, request)?;
+        // The frame summarises the operation: its coordinator, the replicas that were asked, and their answers.
         let frame = operation_frame(evidence.own_entries())?;
         let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
         explanation.add_opening(&evidence, &frame);
@@ -59,10 +60,13 @@ impl Lab {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
                 let anomalies = self.checker.anomalies.for_request(request);
                 explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
+                // If the read missed versions that its client had already seen, this adds sentences about them.
                 explanation.explain_went_back(&evidence, anomalies, &siblings);
             }
             Some((entry, Outcome::Answered(Response::Stored { version }))) => {
                 explanation.explain_write(&evidence, &frame, entry, &version);
+                // These two calls add sentences only if the write was later overwritten by a concurrent update, or
+                // lost.
                 explanation
                     .explain_overwritten(self.checker.anomalies.for_request(request), &version);
                 explanation.explain_lost(
@@ -81,13 +85,14 @@ impl Lab {
 }
 
 impl Explanation {
+    /// Appends a sentence, with the journal entries that support it and the nodes that it is about.
     fn add(&mut self, text: String, entries: &[&Entry], nodes: &[NodeId]) {
         let times = entries.iter().map(|entry| entry.at).collect();
         let entries = entries.iter().map(|entry| entry.number).collect();
         self.sentences.push(ExplanationSentence { text, entries, times, nodes: nodes.to_vec() });
     }
 
-    /// Adds the opening sentence: the request, its coordinator and the replicas that were asked.
+    /// Adds the first sentence, which names the request, its coordinator and the replicas that were asked.
     fn add_opening(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         let who = capitalised(&client_name(frame.client));
         let operation = operation_name(frame.operation);
@@ -107,6 +112,8 @@ impl Explanation {
         self.add(format!("{asked} {coordinated}"), &[evidence.invoked(), entry], &replicas);
     }
 
+    /// Explains a successful read: which replicas answered, and whether the answer was fresh or stale. `returned_entry`
+    /// is the journal entry in which the client received `answer`.
     fn explain_read(
         &mut self,
         evidence: &OperationEvidence<'_>,
@@ -222,6 +229,7 @@ impl Explanation {
         }
     }
 
+    /// Explains a successful write: which replicas acknowledged it in time, and what happened at the other replicas.
     fn explain_write(
         &mut self,
         evidence: &OperationEvidence<'_>,
@@ -246,6 +254,7 @@ impl Explanation {
                 let (text, entries) = if delivery::stored_entry(evidence, node, request).is_some() {
                     why_not_counted(evidence, frame, replica)
                 } else {
+                    // `u64::MAX` asks why the replica still lacks the write now, and not at some earlier journal entry.
                     delivery::why_missing(evidence, node, version, request, u64::MAX)
                 };
                 self.add(text, &entries, &[node]);
@@ -253,6 +262,7 @@ impl Explanation {
         }
     }
 
+    /// Explains an operation that failed: how it ended, and why each missing answer did not count.
     fn explain_failure(
         &mut self,
         evidence: &OperationEvidence<'_>,
@@ -312,7 +322,7 @@ fn why_not_counted<'lab>(
 /// The title of the explanation of a stale read.
 const STALE_TITLE: Label = label!("this read was stale");
 
-/// Whether an answer contains a write, or a version causally after it.
+/// Whether a read's answer contains the version `write`, or a version that replaces it.
 fn includes_write(answer: &Siblings, write: &Version) -> bool {
     answer.iter().any(|held| held.dot == write.dot || held.past.contains(write.dot))
 }

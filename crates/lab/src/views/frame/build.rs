@@ -1,4 +1,4 @@
-//! Builds frames from a run.
+//! Builds frames. A [`Frame`] is a snapshot of a run's state at one time, as plain data for the views.
 
 use ringside_sorted::SortedSet;
 
@@ -14,7 +14,7 @@ use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
 use crate::run::Due;
 
-/// The number of positions on the ring.
+/// The number of positions on the ring: 2^64.
 pub(crate) const FULL_TURN: f64 = 18_446_744_073_709_551_616.0;
 
 /// The maximum number of planned commands that a frame lists.
@@ -59,6 +59,7 @@ impl Lab {
             balance: self.shares.balance,
             nodes: cluster.nodes().map(|node| self.node_frame(&node)).collect(),
             cuts: links(cluster.cuts()),
+            // A clogged link holds its messages until it is unclogged.
             clogs: links(cluster.clogs()),
             impairments: cluster
                 .impairments()
@@ -85,14 +86,16 @@ impl Lab {
         }
     }
 
+    /// Lists the network links for which the scenario sets a loss rate, as pairs of sender and receiver with that rate.
     fn link_losses(&self) -> Vec<((NodeId, NodeId), f64)> {
         let links = self.run.cluster.channels().links.iter();
         links.filter_map(|(link, model)| model.loss.map(|loss| (*link, loss))).collect()
     }
 
-    /// Returns the numbers of the scenario's events that are still to come.
+    /// Returns the indices in `Scenario::events` of the events that have not been executed yet.
     pub fn events_ahead(&self) -> Vec<u32> {
         let events = self.run.scenario.events.len() as u32;
+        // The schedule numbers the scenario's events first. Higher numbers belong to commands that the user planned.
         self.run.schedule.iter().map(|due| due.number).filter(|number| *number < events).collect()
     }
 
@@ -103,7 +106,8 @@ impl Lab {
             || self.run.cluster.chaos() > 0.0
     }
 
-    /// Returns the numbers of the writes, reads and deletes that the scenario or the user has scheduled for later.
+    /// Returns the schedule's ID numbers of the writes, reads and deletes that the scenario or the user has planned for
+    /// later.
     pub fn requests_ahead(&self) -> Vec<u32> {
         let requests = self.run.schedule.iter().filter(|due| due.command.request().is_some());
         requests.map(|due| due.number).collect()
@@ -119,6 +123,7 @@ impl Lab {
 
     fn node_frame(&self, view: &NodeView<'_>) -> NodeFrame {
         let wall_us = view.clock.wall(self.now()).as_us().cast_signed();
+        // `view.node` is the running node, and is `None` while the node is down. Such a node suspects nobody.
         let members = view.node.into_iter().flat_map(Node::members);
         let suspected = members.filter(|member| {
             let is_believed_up = view.node.is_some_and(|node| node.believes_up(member.node));
@@ -169,8 +174,10 @@ impl Lab {
         }
     }
 
+    /// Builds the frame of an operation, by default the user's last operation. Returns `None` if its entries are gone.
     fn operation_frame(&self, request: Option<RequestId>) -> Option<OperationFrame> {
         let request = request.or_else(|| self.observers.user_operations.last())?;
+        // An observer keeps the entries of the user's own operations for longer than the journal does, so prefer those.
         let mut frame = if let Some(entries) = self.observers.user_operations.get(request) {
             operation_frame(entries)
         } else {
@@ -187,7 +194,7 @@ impl Lab {
         Some(frame)
     }
 
-    /// Returns the next time limit of an operation in progress.
+    /// Returns the next timeout of an operation in progress, which is either the coordinator's or the client's.
     fn time_limit(&self, request: RequestId) -> Option<TimeLimit> {
         let (waiter, at) = self.run.cluster.deadline(request)?;
         let span = match waiter {
@@ -197,7 +204,8 @@ impl Lab {
         Some(TimeLimit { waiter, at, span })
     }
 
-    /// Returns the previous and the next operation that can be shown.
+    /// Returns the operations just before and just after `request`, to which the user can navigate. For one of the
+    /// user's own operations, only the user's operations count.
     fn neighbours(&self, request: RequestId) -> [Option<RequestId>; 2] {
         if self.observers.user_operations.get(request).is_some() {
             return self.observers.user_operations.neighbours(request);
@@ -213,8 +221,8 @@ impl Lab {
         [before, after]
     }
 
-    /// Returns the current stage of a hint. The operation's own entries show only that the hint was kept, so this
-    /// checks whether it has since been delivered or dropped.
+    /// Returns what has become of a hint. The write's own journal entries end when the hint is stored, so this checks
+    /// whether the hint has since been delivered or dropped.
     fn current_hint_stage(&self, key: &Key, hint: &HintFrame) -> HintStage {
         let HintStage::Kept(since) = hint.stage else { return hint.stage };
         let view = self.run.cluster.nodes().find(|view| view.id == hint.holder);

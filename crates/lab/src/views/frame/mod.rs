@@ -1,4 +1,4 @@
-//! Frames: the state of a run at one time, as plain data.
+//! Frames: snapshots of a run's state at one time, as plain data for the views.
 
 mod build;
 pub(crate) mod log;
@@ -45,23 +45,25 @@ pub struct Frame {
     pub guarantee: ReadGuarantee,
     /// The latency model between nodes.
     pub latency: LatencyModel,
-    /// Separate delays for the messages of writes and reads, or `None` if these messages use the general latency model.
+    /// Separate delays for the four legs of an operation: write, acknowledgement, read and answer. `None` if these
+    /// messages use `latency`.
     pub legs: Option<Legs>,
-    /// The regions of the nodes, set directly or by a preset of the legs, or `None` if there is only one region.
+    /// The regions into which the nodes are divided, or `None` if there is only one region. Messages between regions
+    /// take extra time.
     pub regions: Option<Regions>,
     /// The share of messages between nodes that are lost, from 0 to 1.
     pub loss: f64,
     /// The share of messages between nodes that arrive twice, from 0 to 1.
     pub duplication: f64,
-    /// The share of messages between nodes that are delayed a second time, from 0 to 1.
+    /// The share of messages between nodes that are delayed twice, so that later messages overtake them, from 0 to 1.
     pub reordering: f64,
     /// The workload that simulated clients generate.
     pub workload: Workload,
-    /// The service time of nodes and the capacity of their mailboxes.
+    /// The time that a node takes to process a message, and the capacity of its mailbox.
     pub service: Service,
     /// The rule by which clients choose a coordinator.
     pub coordinator: CoordinatorChoice,
-    /// The rate of random faults, from 0 to 1.
+    /// The rate of random faults, from 0 (none) to 1 (one fault a second).
     pub chaos: f64,
     /// The average time between two random faults, or `None` if there are none.
     pub chaos_gap: Option<Duration>,
@@ -69,15 +71,16 @@ pub struct Frame {
     pub chaos_faults: usize,
     /// The settings of the store.
     pub settings: Settings,
-    /// The balance of the ring: the nodes' mean share divided by their largest share. 1 is perfect.
+    /// How evenly the ring is divided: the nodes' mean share divided by the largest share. 1 means equal shares.
     pub balance: f64,
     /// The nodes, by number.
     pub nodes: Vec<NodeFrame>,
-    /// The cut links, as pairs of sender and receiver.
+    /// The network links that are cut, as pairs of sender and receiver.
     pub cuts: Vec<(NodeId, NodeId)>,
-    /// The clogged links, as pairs of sender and receiver.
+    /// The clogged links, as pairs of sender and receiver. A clogged link holds its messages until it is unclogged.
     pub clogs: Vec<(NodeId, NodeId)>,
-    /// The links that were made slow or lossy, as pairs of sender and receiver.
+    /// The links that a command has made slow or lossy, as pairs of sender and receiver, each with its extra delay and
+    /// loss.
     pub impairments: Vec<((NodeId, NodeId), LinkImpairment)>,
     /// The links for which the scenario sets a specific loss rate, as pairs of sender and receiver, with that rate.
     pub link_losses: Vec<((NodeId, NodeId), f64)>,
@@ -91,7 +94,7 @@ pub struct Frame {
     pub operation: Option<OperationFrame>,
     /// Counters since the run began.
     pub totals: Totals,
-    /// Counters of each mechanism.
+    /// The counters of the store's mechanisms, such as hinted handoff, read repair and anti-entropy.
     pub mechanisms: Mechanisms,
 }
 
@@ -135,13 +138,13 @@ pub struct NodeFrame {
     pub status: Status,
     /// The members that the node believes to be down.
     pub suspects: Vec<NodeId>,
-    /// The number of hints that the node keeps for each target.
+    /// The hints that the node keeps, as pairs of the replica that they are for and their number.
     pub hints: Vec<(NodeId, u32)>,
     /// The total size of the node's hints, in bytes.
     pub hint_bytes: u64,
     /// The number of keys for which the node holds only tombstones.
     pub tombstones: u32,
-    /// The number of ranges that the node still has to fetch.
+    /// The number of ring ranges whose keys the node still has to fetch before it can own them.
     pub fetching: u32,
 }
 
@@ -173,7 +176,7 @@ pub struct ReplicaFrame {
 pub struct VersionFrame {
     /// The dot of the write. For example, `A3` is the third write to the key that A coordinated.
     pub dot: String,
-    /// The causal past of the write, such as `{A:2, C:1}`.
+    /// The writes that this version replaces, as a vector clock such as `{A:2, C:1}`.
     pub past: String,
     /// The value, or `None` for a tombstone.
     pub value: Option<String>,
@@ -202,21 +205,23 @@ pub struct OperationFrame {
     pub replicas: Vec<ReplicaProgress>,
     /// The number of distinct replicas that must answer.
     pub needed: u16,
-    /// The votes that counted towards the quorum, oldest first. There are at most `needed`.
+    /// The replicas' answers (votes) that counted towards the quorum, oldest first. There are at most `needed`.
     pub counted_votes: Vec<CountedVote>,
     /// The time at which the coordinator decided the outcome, or `None` if it has not decided yet.
     pub decided: Option<Instant>,
     /// The outcome, or `None` until the client has learned of it.
     pub outcome: Option<OutcomeFrame>,
-    /// The anomalies found in the answer so far. Empty if a single server could have given the answer.
+    /// The anomalies found in the operation's result so far, such as staleness. Empty if a single server could have
+    /// given the same result.
     pub anomalies: Vec<Anomaly>,
     /// The hints that the write caused, in the order in which they were requested.
     pub hints: Vec<HintFrame>,
     /// The repairs that the read caused, in the order in which they were sent.
     pub repairs: Vec<ReadRepairFrame>,
-    /// The previous and the next operation that can be shown. For a user's operation, these are the user's too.
+    /// The operations just before and just after this one, to which the user can navigate. For one of the user's own
+    /// operations, only the user's operations count.
     pub neighbours: [Option<RequestId>; 2],
-    /// The next time limit of the operation, or `None` once it has ended.
+    /// The next timeout that applies to the operation, or `None` once the operation has ended.
     pub time_limit: Option<TimeLimit>,
 }
 
@@ -255,7 +260,8 @@ pub enum HintStage {
     HandedOver(Instant),
     /// The hint was kept and then dropped, because it expired or its holder lost its disk.
     Gone,
-    /// The hint was refused, or its message was lost. Holds the reason, as a clause that can follow "because".
+    /// The holder refused the hint, or the message to the holder was lost. The text is the reason, as a clause that can
+    /// follow "because".
     Refused(&'static str),
 }
 
@@ -300,7 +306,8 @@ pub struct ReplicaProgress {
     pub request_kind: ReplicaRequest,
     /// The time of the first request to the replica, or `None` if none was sent, as for the coordinator itself.
     pub asked_at: Option<Instant>,
-    /// The time at which the replica's digest was counted, or `None` if it sent no digest.
+    /// The time at which the coordinator counted the replica's digest (a hash of its versions), or `None` if it sent no
+    /// digest.
     pub digest_at: Option<Instant>,
     /// The versions in the replica's answer to a read.
     pub versions: Vec<VersionFrame>,

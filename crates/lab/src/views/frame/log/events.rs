@@ -1,4 +1,7 @@
-//! Log lines for node events.
+//! Describes the events that nodes report as lines of the event log.
+//!
+//! Each description comes with a [`Tone`], which selects the line's icon and colour. The macros `text!` and `count!`
+//! translate and format a text. `count!` also chooses between singular and plural, and replaces `#` with the number.
 
 use ringside_language::{count, text};
 use ringside_store::{Event, HintCause, NodeId, Status};
@@ -6,14 +9,16 @@ use ringside_store::{Event, HintCause, NodeId, Status};
 use super::Tone;
 use crate::format::{hint_refusal_reason, joined, operation_name, read_result};
 
-/// Describes what a node did and why. Returns `None` if the description would repeat another line.
+/// Describes what a node did and why. Returns `None` for events that the log omits, usually because another line
+/// implies them.
 pub(crate) fn describe(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     describe_main_step(node, event)
         .or_else(|| describe_extra_step(node, event))
         .or_else(|| describe_background(node, event))
 }
 
-/// Describes the main steps of an operation: coordination, storage, votes and read repair.
+/// Describes the main steps of an operation: coordinating it, storing a write, counting answers, and read repair.
+/// Returns `None` for other events, as do the functions below.
 fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Coordinating { operation, key, asked, needed, dot, level, .. } => {
@@ -39,6 +44,7 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::Stored { key, dot, changed: false, .. } => {
             (Tone::Step, text!("{node} already has {dot} of {key}, or a newer version"))
         }
+        // `counts` says whether the answer counts towards the quorum.
         Event::Acknowledged { from, counts: false, .. }
         | Event::Answered { from, counts: false, .. }
         | Event::DigestAnswered { from, counts: false, .. } => {
@@ -82,7 +88,7 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes the less common steps of an operation, such as digests, speculation, write-backs and hints.
+/// Describes the less common steps of an operation, such as digest reads, speculative reads and hints.
 fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Overloaded { in_progress, .. } => {
@@ -115,6 +121,8 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::SpeculationWon { replica, .. } => {
             (Tone::Success, text!("{node}: the extra request to {replica} completed the read"))
         }
+        // If keys are linearizable registers, a write first reads a quorum to choose a higher rank (sequence number),
+        // and a read writes its result back to a quorum.
         Event::Ranked { rank, .. } => {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
@@ -139,7 +147,7 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes the request to keep a hint, and whether the hint was kept or refused.
+/// Describes a coordinator's request that a node keep a hint, and whether that node kept or refused the hint.
 fn describe_hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Hinting { key, target, holder, why, .. } => {
@@ -195,6 +203,7 @@ fn describe_background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             let silent = silent.as_ms();
             text!("{node} suspects {peer}: no heartbeat for {silent:.0} ms")
         }
+        // A node refutes a suspicion by raising its incarnation number, as in the SWIM protocol.
         Event::Recovered { peer, refuted: true } => {
             text!("{node} trusts {peer} again: it has begun a new incarnation")
         }
@@ -285,7 +294,7 @@ fn describe_exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some((Tone::Background, text))
 }
 
-/// Describes the progress of a range stream.
+/// Describes the progress of streaming, in which a node fetches the keys of a ring range that it is about to own.
 fn describe_stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::StreamBegan { source, resumed: false, .. } => {
@@ -299,7 +308,8 @@ fn describe_stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             "{node} got # key of a range from {source}",
             "{node} got # keys of a range from {source}"
         ),
-        // The end of a range is not logged. Most ranges fit in one message, so that would double the lines.
+        // The end of a stream is not logged. Most ranges fit in one message, so a line for the end would double the
+        // number of lines.
         _ => return None,
     };
     Some((Tone::Background, text))
@@ -310,7 +320,8 @@ fn voter_name(coordinator: NodeId, from: NodeId) -> String {
     if coordinator == from { text!("its own vote").to_owned() } else { from.to_string() }
 }
 
-/// Describes the vote count, as the end of a log line. Votes that arrive after the quorum is met decide nothing.
+/// Describes the vote count, as the end of a log line: `: 1 of 2 needed`. A vote beyond the needed number is described
+/// as late instead.
 fn describe_vote_count(have: u16, needed: u16) -> String {
     if have > needed {
         text!(", after the quorum was met").to_owned()

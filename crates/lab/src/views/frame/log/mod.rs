@@ -40,15 +40,16 @@ pub enum Tone {
     Step,
     /// An operation met its quorum.
     Success,
-    /// An operation met its quorum, but with an answer that a single server would not give.
+    /// An operation met its quorum, but had an anomaly: a result that a single server would not give, such as a stale
+    /// read.
     Anomaly,
     /// An operation failed, or a message was lost.
     Failure,
     /// A replica was repaired by any mechanism.
     Repair,
-    /// A node's background work: gossip, an anti-entropy exchange or a range stream.
+    /// A node's background work, such as gossip, anti-entropy, or fetching the keys of a new range.
     Background,
-    /// The user, the schedule or chaos changed the cluster.
+    /// The user, the scenario's schedule or a random fault changed the cluster.
     Command,
 }
 
@@ -58,7 +59,8 @@ impl Lab {
         self.log_with_anomalies(count, |_| None)
     }
 
-    /// Like [`Lab::log`], but the callback can supply one more anomaly for each operation.
+    /// Like [`Lab::log`], but `extra_anomaly` can supply an anomaly that the run's own checker does not know of, such
+    /// as a violation of linearizability. It is ignored for a stale read.
     pub(crate) fn log_with_anomalies(
         &self,
         count: usize,
@@ -79,10 +81,12 @@ impl Lab {
     ) -> Option<LogLine> {
         let mut line = line(entry)?;
         if let EntryKind::Intervention(intervention) = &entry.kind {
+            // The journal describes planned and refused commands in English, so translate that part of the line.
             line.text = self.run.journal_translations.translate(intervention, line.text);
         }
         let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
-        // A read's line already describes its siblings.
+        // The line of a read already lists its siblings. In that case, the `Conflict` anomaly is left out of the text
+        // below, and only sets the tone.
         let has_siblings = matches!(
             outcome,
             Outcome::Answered(Response::Found { siblings, .. }) if siblings.values().count() > 1
@@ -136,6 +140,7 @@ pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
                     Some(ttl) => text!("{who}: write {key} = {value}, expires after {ttl}"),
                     None => text!("{who}: write {key} = {value}"),
                 },
+                // Any other operation with a value updates a counter or a set, such as `add 2 to likes`.
                 (operation, Some(value)) => format!(
                     "{who}: {}",
                     update_order(*operation, &value.to_string(), &key.to_string())
