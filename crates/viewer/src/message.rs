@@ -1,4 +1,7 @@
 //! Messages: all inputs that the user or the browser can send to the viewer.
+//!
+//! Ann and Ben are the two people as whom the user makes requests. A *mark* is a notable event on the timeline, such as
+//! a stale read. A *part* is a piece of the app's code that is downloaded on demand.
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
@@ -38,22 +41,23 @@ use crate::{Part, Timer};
 /// An input to the viewer.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// Sends the request in the form.
+    /// Sends the request that the request form describes. The `Verb` says whether to write or read, for example.
     Request(Verb),
-    /// Sends the request in the form through this coordinator.
+    /// Like `Request`, but through this coordinator.
     RequestThrough(Verb, NodeId),
-    /// Sends the request in the form as Ben, who is on the other side of a partition.
+    /// Like `Request`, but as Ben, who is on the other side of a partition.
     RequestAcross(Verb),
-    /// Executes a command. If the run was rewound, the command starts a branch. At the automatic pace, it also starts
-    /// time.
+    /// Executes a command. If the run was rewound, the command starts a branch. It also starts time, unless the user
+    /// has chosen a fixed speed.
     Command(Command),
-    /// Partitions these nodes from the others, along the line that the user has drawn through two points of the ring.
+    /// Partitions these nodes from the others. The two points define the line that the user has drawn across the ring.
     DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Executes a command after a delay, or immediately if the delay is `None`.
     Plan(Command, Option<Duration>),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     Switch(Mechanism, bool),
-    /// Adds a node to the cluster. Outside a challenge, it first switches gossip on and adds keys, if necessary.
+    /// Adds a node to the cluster. If necessary, it first switches gossip on and adds keys, so that the join has
+    /// something to show. Those extra steps are left out in a lesson's graded challenge.
     AddNode,
     /// Performs an action that the caption offers.
     TakeOffer(Offer),
@@ -93,9 +97,9 @@ pub enum Message {
     Example(ExampleMessage),
     /// Opens a file.
     File(FileMessage),
-    /// Controls the search for a run.
+    /// Controls the dialog that searches for a run with a given outcome.
     Find(FindMessage),
-    /// Controls the advisor.
+    /// Controls the advisor, which suggests N, R and W for measured latencies.
     Advisor(AdvisorMessage),
     /// Controls the second window.
     Window(WindowMessage),
@@ -157,7 +161,8 @@ impl Message {
     }
 }
 
-/// Implements `From` for each group of messages, so that it can be sent as a [`Message`].
+/// Implements `From<$group> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
+/// directly.
 macro_rules! groups {
     ($($variant:ident($group:ty)),* $(,)?) => {$(
         impl From<$group> for Message {
@@ -200,11 +205,11 @@ groups!(
 pub enum FormMessage {
     /// Sets the text of the value field.
     SetValue(String),
-    /// Chooses one of the proposed values.
+    /// Fills the value field with one of the values that the form suggests.
     ProposeValue(String),
     /// Sets the person who makes the next request.
     SetPerson(Person),
-    /// Sets the coordinator of the next request, or lets the cluster choose it.
+    /// Sets the coordinator of the next request. With `None`, the cluster chooses it.
     SetThrough(Option<NodeId>),
     /// Sets the time to live of the next value.
     SetTtl(Option<Duration>),
@@ -219,7 +224,7 @@ pub enum SelectionMessage {
     SelectOperation(RequestId),
     /// Selects the user's own last operation.
     SelectOwnOperation,
-    /// Sets whether the selection follows the run's latest operations, or stays as it is.
+    /// Sets whether the selection automatically moves to the run's latest operations.
     SetFollowing(bool),
     /// Selects a message in flight, and shows it in the log panel.
     SelectMessage(MessageId),
@@ -229,7 +234,7 @@ pub enum SelectionMessage {
     OpenNodeMenu(NodeId),
     /// Deselects all nodes.
     ClearNodes,
-    /// Highlights these nodes, because a sentence names them.
+    /// Highlights these nodes, because a sentence of an explanation refers to them.
     Highlight(Vec<NodeId>),
 }
 
@@ -238,7 +243,7 @@ pub enum SelectionMessage {
 pub enum LayoutMessage {
     /// Opens a view.
     ShowView(ViewKind),
-    /// Opens a panel instead of the panel that is open, or closes the panel for `None`.
+    /// Replaces the open panel with this panel, or closes the open panel for `None`.
     ShowPanel(Option<SidePanel>),
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
@@ -246,19 +251,19 @@ pub enum LayoutMessage {
     ShowTab(Tab),
     /// Shows or hides the advisor in the Compare view.
     ShowAdvisor(bool),
-    /// Opens or closes a disclosure.
+    /// Opens or closes a collapsible section.
     ToggleDisclosure(Disclosure),
-    /// Shows or hides a family of messages.
+    /// Shows or hides a group of network messages, such as gossip.
     ToggleFamily(Family),
-    /// Enters or leaves Stage.
+    /// Enters or leaves Stage, the mode for projectors.
     ToggleStage,
     /// Sets the colour theme.
     SetTheme(Theme),
     /// Sets which keyboard shortcuts are on.
     SetKeySettings(KeySettings),
-    /// Sets the windows on which the SLOs are evaluated.
+    /// Sets whether SLOs are evaluated over their full time windows, or over shortened windows that suit a class.
     SetTimescale(Timescale),
-    /// Sets the time at which the staleness curve is read out, in milliseconds.
+    /// Sets the time after a write for which the staleness curve shows its exact value, in milliseconds.
     SetReadOut(f64),
     /// Chooses the chart of the Staleness view.
     ShowChart(StalenessChart),
@@ -271,13 +276,13 @@ pub enum TimeMessage {
     Play(bool),
     /// Sets the speed, and stores it for the next visit.
     SetSpeed(SpeedChoice),
-    /// Steps forward by one unit.
+    /// Steps forward by one `Stride`: an event, a message or an operation.
     StepForward(Stride),
-    /// Steps back by one unit.
+    /// Steps back by one `Stride`.
     StepBack(Stride),
-    /// Seeks to the scrubber's moment. The changes are summarised when the scrubber is released.
+    /// Seeks to this moment while the user drags the scrubber, the slider that moves through time.
     Scrub(Instant),
-    /// Summarises the changes since the scrubber was grabbed.
+    /// Ends the drag, and shows a summary of how the cluster has changed since the drag began.
     ReleaseScrubber,
     /// Seeks to the start of the run.
     ToStart,
@@ -291,7 +296,8 @@ pub enum TimeMessage {
     ToMark(Mark),
     /// Seeks to just after the journal entry with this number and time.
     ToEntry(u64, Instant),
-    /// Seeks to a column of the timeline and selects its operation, or seeks to the start for `None`.
+    /// Seeks to a column of the timeline, and selects the column's operation. A column stands for one or more
+    /// consecutive events. `None` seeks to the start.
     ToColumn(Option<Column>),
     /// Seeks to a moment and selects an operation there.
     ToOperation(Instant, RequestId),
@@ -303,11 +309,11 @@ pub enum TimeMessage {
     SwitchBranch(usize),
     /// Runs as fast as possible: to the end of the open challenge, or otherwise for a thousand reads.
     Measure,
-    /// Chooses the kind of mark to jump to, or any kind.
+    /// Chooses the kind of mark that `ToNextMark` and `ToPreviousMark` seek to. `None` means any kind.
     SetMarkKind(Option<MarkKind>),
-    /// Chooses the unit of a step.
+    /// Chooses the unit in which the time controls step.
     SetStride(Stride),
-    /// Closes the summary of the last jump.
+    /// Closes the summary of what changed in the last jump in time.
     DismissJump,
 }
 
@@ -333,12 +339,13 @@ pub enum BrowserMessage {
 pub enum Shortcut {
     /// Starts or stops time.
     PlayOrPause,
-    /// Steps to the next event, or back before the last one.
+    /// Steps forward or back by one event.
     Step {
         /// Whether the direction is forward.
         forward: bool,
     },
-    /// Steps by the chosen unit.
+    /// The forward or back key of a presenter's remote. It moves through the open lesson, story, example or tour.
+    /// Otherwise it steps by the chosen `Stride`, except that the forward key takes an offered action if there is one.
     Stride {
         /// Whether the direction is forward.
         forward: bool,
@@ -358,17 +365,17 @@ pub enum Shortcut {
     Slower,
     /// Switches to a view.
     ShowView(ViewKind),
-    /// Sends the request in the form.
+    /// Sends the request that the request form describes.
     Ask(Verb),
     /// Partitions the selected nodes from the others.
     Partition,
-    /// Restores every link.
+    /// Heals the network: restores every link between nodes.
     Heal,
     /// Opens or closes the panel of all mechanisms.
     Mechanisms,
     /// Deselects all nodes.
     DeselectNodes,
-    /// Enters or leaves stage mode.
+    /// Enters or leaves Stage, the mode for projectors.
     Stage,
     /// Tells the story of the scenario from its beginning.
     TellStory,

@@ -1,4 +1,7 @@
 //! The view model: everything that the app draws, as plain data.
+//!
+//! Ann and Ben are the two people as whom the user makes requests. A *part* is a piece of the app's code that is
+//! downloaded on demand.
 
 use std::rc::Rc;
 
@@ -66,7 +69,8 @@ pub struct ViewModel {
     pub time: TimeState,
     /// The selected key, operation and nodes.
     pub selection: Selection,
-    /// Whether the selection follows the run, or `None` while a story controls the selection.
+    /// Whether the selection automatically moves to the run's latest operations, or `None` while a story controls the
+    /// selection.
     pub following: Option<bool>,
     /// The form for the next request.
     pub form: RequestForm,
@@ -88,12 +92,13 @@ pub struct ViewModel {
     pub lesson: Option<LessonPosition>,
     /// The guided mode that the keys of a presenter's remote step through, if any.
     pub guide: Option<Guide>,
-    /// The question that replaces the caption, if any.
+    /// A text that is shown in place of the caption, such as a lesson's question.
     pub slide: Option<Slide>,
-    /// The tasks that the user has done in this visit.
+    /// The list of things to try, with those that the user has done.
     pub checklist: Checklist,
     /// The notice, if there is one.
     pub notice: Option<Notice>,
+    /// The download state of each part.
     pub(crate) parts: Parts,
 }
 
@@ -113,12 +118,12 @@ impl ViewModel {
         self.guide.is_some() || self.presentation == Presentation::Stage
     }
 
-    /// Whether a part and the parts that it needs are installed.
+    /// Whether `part` and all parts that it depends on are installed.
     pub fn is_ready(&self, part: Part) -> bool {
         part.needs().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
     }
 
-    /// Whether the code of a part, or of a part that it needs, could not be downloaded.
+    /// Whether the download of `part`, or of a part that it depends on, has failed.
     pub fn is_missing(&self, part: Part) -> bool {
         part.needs()
             .iter()
@@ -136,42 +141,45 @@ pub enum Guide {
     Lesson,
     /// A typed example.
     Example,
-    /// The scripted opening of a first visit.
+    /// The scripted write and read that the app plays on a first visit.
     Opening,
     /// The tour, at this position.
     Tour(TourPosition),
 }
 
-/// The run at one moment. Features fill `log` and all later fields, which are empty until those features are loaded.
+/// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
+/// features, and stay empty until those features are loaded.
 #[derive(Debug)]
 pub struct Snapshot {
     /// The cluster, the selected key and the selected operation.
     pub frame: Frame,
-    /// The holders of the selected key and the caption, as the Ring view shows them.
+    /// The nodes that hold the selected key, and the caption, as the Ring view shows them.
     pub ring: Rc<RingFrame>,
     /// Whether the cluster holds more than one key.
     pub has_several_keys: bool,
-    /// For each node, the number of keys that it lacks and that are not on their way to it.
+    /// For each node, the number of keys for which it has been stale for longer than the request timeout.
     pub overdue_keys: Vec<u32>,
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
-    /// The members clockwise from the top, each with the index of its partition side, or else of its data centre.
+    /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
+    /// partition, and otherwise its data centre.
     pub grouped_nodes: Vec<(NodeId, usize)>,
-    /// The sides of the partition: Ann's, Ben's, and any others. It is empty without a clean partition.
+    /// The sides of the partition: Ann's, Ben's, and any others. It is empty unless the cut links divide the nodes into
+    /// separate groups.
     pub sides: Vec<Vec<NodeId>>,
     /// Two points on the line that the user drew, if she drew the partition.
     pub drawn_line: Option<[Point; 2]>,
-    /// The command of the button that partitions the network, or `None` if one side would be empty.
+    /// The command that the Partition button executes, or `None` if one side would be empty.
     pub partition: Option<Command>,
     /// The actions that the caption offers, the likeliest first.
     pub offers: Vec<Offer>,
     /// The shapes and colours of the values of the selected key.
     pub marks: Rc<ValueMarks>,
-    /// The stage of a first visit's scripted opening, until the user takes over.
+    /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
     pub opening: Option<OpeningStage>,
-    /// The numbers of stale reads and of all reads under the current N, R and W.
+    /// The counts `(stale reads, all reads)` under the current N, R and W.
     pub read_counts: (u64, u64),
-    /// The versions of the selected key that the form's person has read, while the form is open.
+    /// What the person who is chosen in the request form has read of the selected key, while that form is open.
     pub reader: Option<ClientReads>,
     /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     pub flights: Vec<InFlight>,
@@ -201,7 +209,7 @@ pub struct Snapshot {
     pub proofs: Rc<ProofAnswers>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
-    /// The diagram of all messages with its settings, while the details of Messages are open.
+    /// The settings and the data of the diagram of all messages, while the Messages view has its Details panel open.
     pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
     /// The caption of the open view, or `None` if the view uses the ring's caption.
     pub view_sentence: Option<Caption>,
@@ -234,7 +242,7 @@ pub enum ViewFrame {
     Nothing,
     /// The messages of the selected operation.
     Messages(Rc<MessagesFrame>),
-    /// A typed history, which is shown instead of the messages.
+    /// A history of operations that the user has typed in. It is shown instead of the messages.
     History(Rc<HistoryFrame>),
     /// The versions of the selected key.
     Versions(Rc<VersionsFrame>),
@@ -242,18 +250,19 @@ pub enum ViewFrame {
     States(Rc<StatesFrame>),
     /// The Merkle trees of two replicas.
     Merkle(Rc<MerkleFrame>),
-    /// The nodes' opinions of one node.
+    /// What each node's failure detector concludes about one chosen node.
     Gossip(Rc<GossipFrame>),
     /// Two runs side by side.
     Twins(Rc<TwinsFrame>),
     /// The ranges of the ring.
     HashRing(Rc<HashRingFrame>),
-    /// A live chart of the Staleness view.
+    /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
     Strips(Rc<Strips>),
 }
 
 impl Snapshot {
-    /// Returns the caption of the picture.
+    /// Returns the caption to show below the picture: the override if there is one, else the open view's caption, else
+    /// the ring's caption.
     pub fn sentence(&self) -> &Caption {
         self.override_sentence
             .as_ref()

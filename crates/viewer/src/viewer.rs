@@ -1,4 +1,8 @@
 //! The state machine: it routes messages, advances time frame by frame, and builds the view model.
+//!
+//! The screen is updated in two ways. A *snapshot* of the run goes into a new view model, which is costly and happens
+//! only a few times a second. A *paint* redraws only what moves, and can happen in every animation frame. A *part* is a
+//! piece of the app's code that is downloaded on demand, and it may contain a `Feature`.
 
 use std::any::Any;
 use std::rc::Rc;
@@ -20,14 +24,15 @@ use crate::{
 /// The real time that background work may use each time its timer expires, in milliseconds.
 const WORK_BUDGET_MS: f64 = 24.0;
 
-/// If a frame's work takes longer than this, a snapshot is built in a separate frame, in milliseconds.
+/// If the average work of a frame exceeds this many milliseconds, a frame that builds a snapshot does not also advance
+/// the run.
 const MAX_SHARED_FRAME_MS: f64 = 1.5;
 
-/// The minimum time between two repaints under reduced motion, in milliseconds.
+/// The minimum time between two paints if the user's system asks for reduced motion, in milliseconds.
 const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
 
-/// The minimum time between two view models in the second window, in milliseconds. That window gets a message in every
-/// frame.
+/// The minimum time between two view models in the second window, in milliseconds. That window gets a message from the
+/// first window in every frame, and building a view model for each would be too slow.
 const SECOND_WINDOW_REFRESH_MS: u32 = 100;
 
 /// The whole app as a state machine, without a browser.
@@ -46,11 +51,13 @@ pub struct Viewer {
 /// The state of the animation loop.
 #[derive(Debug, Default)]
 struct AnimationLoop {
+    /// Whether an animation frame has been requested and has not arrived yet.
     is_requested: bool,
+    /// Decides when the next snapshot is due.
     snapshot_rate: SnapshotRate,
     /// The moving average of a frame's work, not counting its snapshot, in milliseconds.
     work_ms: f64,
-    /// The time of the last repaint, in milliseconds.
+    /// The time of the last paint, in milliseconds.
     painted_ms: f64,
     /// Whether the last frame built a snapshot.
     had_snapshot: bool,
@@ -85,6 +92,7 @@ impl Viewer {
         self.dispatch();
         match timer {
             Some(Timer::Work) => self.work_in_background(),
+            // This is the second window, which builds its view models on a timer.
             None if self.session.embedding() == Some(Embedding::Screen) => {
                 self.session.start_timer(Timer::Refresh, SECOND_WINDOW_REFRESH_MS);
                 self.paint();
@@ -112,7 +120,7 @@ impl Viewer {
         );
         let needs_own_frame =
             self.session.is_playing() && self.animation.work_ms > MAX_SHARED_FRAME_MS;
-        // If the snapshot uses up this frame, the run catches up in the next frame.
+        // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
         let advances = !(is_snapshot_due && needs_own_frame);
         if advances {
             let began_ms = self.session.now_ms();
@@ -120,6 +128,7 @@ impl Viewer {
             self.session.advance(now_ms, budget_ms, is_waiting);
             self.work(budget_ms);
             let work_ms = self.session.now_ms() - began_ms;
+            // An exponential moving average, in which this frame has a weight of 0.1.
             self.animation.work_ms += (work_ms - self.animation.work_ms) * 0.1;
         }
         let has_snapshot = is_snapshot_due || self.session.is_model_outdated;
@@ -136,6 +145,7 @@ impl Viewer {
 
     /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
     pub fn record_paint_time(&mut self, paint_ms: f64) {
+        // The same weight as in `tick`, which has already added the rest of this frame's work.
         self.animation.work_ms += paint_ms * 0.1;
     }
 
@@ -201,7 +211,7 @@ impl Viewer {
         self.features.iter().find_map(|(_, feature)| (&**feature as &dyn Any).downcast_ref())
     }
 
-    /// Delivers the changes and the messages that have been posted, until there are no more.
+    /// Tells the features about changes of the run, and delivers posted messages, until both queues are empty.
     fn dispatch(&mut self) {
         loop {
             if let Some(change) = self.session.changes.pop_front() {
@@ -216,6 +226,8 @@ impl Viewer {
         }
     }
 
+    /// Passes a message to the session or to its feature. If the feature is not installed, this queues the message and
+    /// requests the feature's code.
     fn deliver(&mut self, message: Message) {
         let Some(part) = message.part() else {
             if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
@@ -228,7 +240,8 @@ impl Viewer {
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
                 self.session.url_state.is_changing = true;
-                // Drop earlier requests to open a run, which would add history entries after the browser has navigated.
+                // The user has navigated with the browser, so drop the queued requests to open a run. They would add
+                // history entries on top of the one that she went to. Only `Start` is kept.
                 self.waiting_messages.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
                     _ => true,
@@ -243,6 +256,7 @@ impl Viewer {
     fn drop_waiting(&mut self, part: Part) {
         let count_before = self.waiting_messages.len();
         self.waiting_messages.retain(|message| message.part() != Some(part));
+        // Without the navigation code, a pending change of the URL will never be followed.
         self.session.url_state.is_changing &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
             && matches!(self.session.playback, Playback::PreparingStory(..));
@@ -257,12 +271,14 @@ impl Viewer {
         }
     }
 
+    /// Whether any feature has unfinished background work.
     fn is_busy(&self) -> bool {
         self.features.iter().any(|(_, feature)| feature.is_busy(&self.session))
     }
 
+    /// Lets the features do background work for about `budget_ms` of real time.
     fn work(&mut self, budget_ms: f64) {
-        // Features skip the intermediate states of a seek.
+        // Features do no work during a seek, because the run is only passing through those states.
         if !self.session.is_seeking() {
             self.dispatch();
             let deadline = self.session.deadline(budget_ms);
@@ -311,8 +327,8 @@ impl Viewer {
         if self.session.playback.is_paused() {
             return true;
         }
-        // While messages are hidden, the picture changes only with a snapshot. It is painted one frame later, to spread
-        // the work.
+        // While messages are too fast to be drawn, the picture changes only when a snapshot is built. Paint only in the
+        // frame after a snapshot, so that the two costs fall into different frames.
         let has_changed = !self.session.are_messages_too_fast() || self.animation.had_snapshot;
         let has_waited = now_ms - self.animation.painted_ms >= REDUCED_MOTION_PAINT_MS;
         has_changed && (has_waited || !self.session.environment.reduced_motion)

@@ -1,5 +1,7 @@
-//! The Hash ring view: the walk from the selected key to its replicas, or the ranges that move when a node joins or
-//! leaves.
+//! The Hash ring view. It shows one of two things: the *walk* clockwise from the selected key to its replicas, or the
+//! *handover*, which is the set of ranges that change owner when a node joins or leaves.
+//!
+//! Positions on the ring are fractions of a full turn, from 0 to 1.
 
 use std::rc::Rc;
 
@@ -20,7 +22,7 @@ const MAX_KEYS: usize = 150;
 /// An action in the Hash ring view.
 #[derive(Clone, Copy, Debug)]
 pub enum HashRingMessage {
-    /// Shows the last join or leave (`true`), or the walk from the selected key (`false`).
+    /// Shows the handover of the last join or leave (`true`), or the walk from the selected key (`false`).
     ShowHandover(bool),
 }
 
@@ -40,6 +42,7 @@ impl Range {
         f64::midpoint(self.start, self.end)
     }
 
+    /// Whether the position `turn` lies in the range, allowing for wrap-around.
     pub(crate) fn contains(self, turn: f64) -> bool {
         (turn - self.start).rem_euclid(1.0) <= self.end - self.start
     }
@@ -48,21 +51,22 @@ impl Range {
 /// The data that the Hash ring view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HashRingFrame {
-    /// The keys, the shares of the nodes, and the ranges that are being fetched.
+    /// The positions of the keys, each node's share of the ring, and the ranges that nodes are fetching.
     pub ring: HashRingData,
     /// The ranges, clockwise.
     pub ranges: Vec<Range>,
-    /// The ranges on the clockwise walk from the selected key, each with whether its owner becomes a replica.
+    /// The ranges on the clockwise walk from the selected key. The flag is true if the range adds its owner to the
+    /// key's replicas, and false if the walk skips the range.
     pub walk: Vec<(Range, bool)>,
     /// The last join or leave of the run.
     pub last_change: Option<MemberChange>,
-    /// The ranges that the last change moves, while the picture shows them instead of the walk.
+    /// The ranges that `last_change` moves, or `None` while the picture shows the walk.
     pub handover: Option<Rc<Handover>>,
     /// The progress of the joining node in fetching its keys.
     pub join: Option<Join>,
     /// Each node's token as a fraction of a full turn. It is empty unless every node has exactly one token.
     pub single_tokens: Vec<(NodeId, f64)>,
-    /// The number of positions on the ring, if the scenario places the tokens explicitly.
+    /// The size of the ring, such as 100 for the positions 0 to 99, if the scenario places the tokens explicitly.
     position_count: Option<u32>,
 }
 
@@ -70,7 +74,7 @@ impl HashRingFrame {
     /// Converts a fraction of a full turn to a position in the scenario's units. Returns `None` unless the scenario
     /// places the tokens explicitly.
     pub(crate) fn position(&self, turn: f64) -> Option<u32> {
-        // The small addend keeps rounding errors from making a token's position one too low.
+        // Add 1e-6 before truncating, so that a rounding error such as 24.9999999 still gives 25.
         self.position_count
             .map(|position_count| (turn.rem_euclid(1.0) * f64::from(position_count) + 1e-6) as u32)
     }
@@ -79,14 +83,15 @@ impl HashRingFrame {
 /// The feature that builds the Hash ring view.
 #[derive(Debug, Default)]
 pub struct HashRing {
-    /// The join or leave for which the user last made a choice, and whether she chose to see its handover.
+    /// The user's last choice between handover (`true`) and walk (`false`), with the join or leave that it applies to.
     handover_choice: Option<(MemberChange, bool)>,
     /// The latest handover, with the members that it was computed for.
     cached_handover: Option<(Vec<NodeId>, Rc<Handover>)>,
 }
 
 impl HashRing {
-    /// Returns the handover to show. By default, a join or leave is shown until the user makes a request.
+    /// Returns the handover of `change`, or `None` if the walk should be shown instead. Unless the user has chosen one
+    /// of the two, the handover is shown until she makes her next request.
     fn handover(
         &mut self,
         session: &Session,
@@ -136,8 +141,10 @@ impl Feature for HashRing {
             last_change.and_then(|change| self.handover(session, &snapshot.frame, change));
         let join_handover = handover.as_ref().filter(|handover| handover.change.joins);
         let mut single_tokens = Vec::new();
+        // There is one range for each token, so equal counts mean that every node has exactly one token.
         if ranges.len() == lab.cluster().ring().nodes().len() {
             single_tokens.extend(ranges.iter().map(|range| (range.owner, range.end)));
+            // A node that is still joining owns no range yet. Take its token from the range that it is taking over.
             let transfers = join_handover.iter().flat_map(|handover| &handover.transfers);
             let new_ranges =
                 transfers.filter(|range| ranges.iter().all(|existing| existing.owner != range.to));
@@ -163,6 +170,7 @@ impl Feature for HashRing {
     }
 }
 
+/// Returns the range that ends at each token. `tokens` must be sorted by position.
 fn ranges(tokens: &[Token]) -> Vec<Range> {
     let turn = |token: &Token| token.position as f64 / u64::MAX as f64;
     let previous_tokens = tokens.last().into_iter().chain(tokens);
@@ -175,8 +183,8 @@ fn ranges(tokens: &[Token]) -> Vec<Range> {
     previous_tokens.zip(tokens).enumerate().map(range).collect()
 }
 
-/// Walks clockwise from a key until all its replicas are found. Returns each range with whether its owner becomes a
-/// replica.
+/// Walks clockwise from a key until all its replicas are found. Returns the ranges that it passes, each with a flag
+/// that is true if the range adds a replica.
 fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
     let first = ranges.iter().position(|range| range.contains(key.position)).unwrap_or_default();
     let mut missing_replicas: Vec<NodeId> =

@@ -1,4 +1,5 @@
-//! The Messages view: the selected operation, together with the operations that explain its result.
+//! The Messages view: a sequence diagram of the selected operation, together with the operations that explain its
+//! result.
 
 use std::rc::Rc;
 
@@ -25,21 +26,23 @@ pub struct MessagesFrame {
     pub is_stale: bool,
     /// The previous and the next operation.
     pub neighbours: [Option<RequestId>; 2],
-    /// The replicas of the selected key. They get lanes in a typed example, and while no node has a message.
+    /// The replicas of the selected key. Normally a node gets a lane in the diagram only if it sends or receives a
+    /// message. These replicas get lanes anyway in a typed example, or if the diagram would have no nodes.
     pub replicas: Vec<NodeId>,
     /// In a typed example: the versions of the key that the nodes hold now, and the sides of any partition.
     pub example_state: Option<(KeyHoldings, Vec<Vec<NodeId>>)>,
 }
 
-/// The inputs of a cached sequence. The sequence already includes future messages, so it is rebuilt only when one of
-/// these inputs changes.
+/// The values that determine whether the cached `MessagesData` is still valid. That data already includes the
+/// operation's future messages, so the mere passing of time does not invalidate it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct CacheKey {
     request: RequestId,
     command_count: usize,
     has_ended: bool,
     anomaly_count: usize,
-    /// The number of hints, which a coordinator may ask for long after the operation's messages have arrived.
+    /// The number of the operation's hints. A coordinator may create a hint long after the operation's other messages
+    /// have arrived, and the hint adds messages.
     hint_count: usize,
 }
 
@@ -47,11 +50,12 @@ struct CacheKey {
 #[derive(Debug, Default)]
 pub struct Messages {
     cached_sequence: Option<(CacheKey, Rc<MessagesData>)>,
-    /// The cached sequence of a typed example, with the position that it was built for.
+    /// The cached messages of a typed example, with the position in the example that they were built for.
     cached_example: Option<(ExamplePosition, Rc<MessagesData>)>,
 }
 
 impl Messages {
+    /// Returns the messages of an operation and of its related operations, from the cache if it is still valid.
     fn sequence(&mut self, session: &mut Session, operation: &OperationFrame) -> Rc<MessagesData> {
         let cache_key = CacheKey {
             request: operation.request,
@@ -68,7 +72,7 @@ impl Messages {
         sequence.clone()
     }
 
-    /// Shows the requests that the editor of a typed example has chosen. The editor writes the caption.
+    /// Shows the requests that the editor of a typed example has chosen. It sets no caption, because the editor does.
     fn show_example(
         &mut self,
         session: &mut Session,
@@ -80,6 +84,7 @@ impl Messages {
         let (_, sequence) = self
             .cached_example
             .get_or_insert_with(|| (position, Rc::new(session.run.timeline.messages(&requests))));
+        // Give each value in the diagram its own colour and shape.
         session.assign_value_marks(snapshot, &values(sequence));
         let lab = session.lab();
         let operation =
@@ -116,10 +121,11 @@ impl Feature for Messages {
             .map(|operation| self.sequence(session, operation))
             .unwrap_or_default();
         let key = snapshot.frame.key.clone();
+        // Colours and shapes are assigned only to values of the selected key, so skip an operation on another key.
         if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
             session.assign_value_marks(snapshot, &values(&sequence));
         }
-        // If the ring's caption is about an operation, it is the better explanation, so it is kept.
+        // If the ring's caption describes an operation, keep it, because it explains more than this view's caption.
         if snapshot.ring.answer.is_none() {
             snapshot.view_sentence = Some(caption(operation.as_ref()));
         }
@@ -150,6 +156,7 @@ fn is_stale(operation: Option<&OperationFrame>) -> bool {
     })
 }
 
+/// Lists the values that the messages carry.
 fn values(sequence: &MessagesData) -> Vec<&str> {
     let mut values = Vec::new();
     for arrow in &sequence.messages {

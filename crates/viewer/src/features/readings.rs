@@ -1,4 +1,5 @@
-//! The readings that panels and screen readers need: the event log, the SLOs and the checkers' verdict.
+//! The *readings* that panels and screen readers need: the event log, the status of the SLOs, and the verdict on
+//! whether the selected key is linearizable.
 
 use std::rc::Rc;
 
@@ -10,17 +11,17 @@ use ringside_lab::{Instant, Lab};
 use crate::state::layout::SidePanel;
 use crate::{Change, Feature, Session, Snapshot, Timer, Viewer};
 
-/// The number of log lines in a snapshot while time runs. Each line is rendered again with each snapshot.
+/// The number of log lines in a snapshot while time runs. It is small, because every snapshot renders all lines again.
 const LOG_LINES_PLAYING: usize = 20;
 
-/// The number of log lines in a snapshot in a pause.
+/// The number of log lines in a snapshot while the run is paused.
 const LOG_LINES_PAUSED: usize = 240;
 
-/// The least real time between two verdicts for each operation of the key, in milliseconds. A verdict goes through the
-/// whole history of the key.
+/// Checking a key goes through all its operations, so a key with more operations is checked less often. The real time
+/// between two checks is this many milliseconds multiplied by the number of operations.
 const VERDICT_MS_PER_OPERATION: f64 = 0.1;
 
-/// The most real time between two verdicts, in milliseconds.
+/// The upper limit for the real time between two checks of a key that has changed, in milliseconds.
 const VERDICT_EVERY_MS: f64 = 1_000.0;
 
 /// The checkers' verdict on the selected key, with the key and the moment that it is for.
@@ -30,11 +31,12 @@ pub enum KeyVerdict {
     NoKey,
     /// The history of this key is being checked.
     Checking(String),
-    /// No client has asked for this key.
+    /// No client has read or written this key.
     Unused(String),
-    /// The verdict of the present moment.
+    /// A verdict that covers all operations up to the current moment.
     Now(Rc<Verdict>),
-    /// The verdict of an earlier moment: the key has been used since, and is being checked again.
+    /// A verdict that covers the operations up to this earlier moment. The key has been used since, and will be checked
+    /// again.
     UpTo(Instant, Rc<Verdict>),
 }
 
@@ -53,7 +55,7 @@ impl KeyVerdict {
     }
 }
 
-/// The feature that takes the readings.
+/// The feature that adds the readings to each snapshot.
 #[derive(Debug, Default)]
 pub struct Readings {
     slo_status: Rc<SloStatus>,
@@ -64,8 +66,10 @@ pub struct Readings {
 #[derive(Debug)]
 struct Checked {
     key: String,
-    /// The length of the key's history.
+    /// The number of records in the key's history of operations at the time of the check. If the number has changed,
+    /// the verdict is outdated.
     length: u64,
+    /// The virtual time of the check.
     at: Instant,
     /// The real time of the check, in milliseconds.
     at_ms: f64,
@@ -73,8 +77,9 @@ struct Checked {
     verdict: Option<Rc<Verdict>>,
 }
 
-/// Lists as many lines of the log as a pause shows, up to the line with this number.
+/// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line that has this number.
 pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
+    // Fetch twice as many lines, because those after `number` are dropped.
     let mut lines = viewer.session().run.timeline.log(2 * LOG_LINES_PAUSED);
     lines.retain(|line| line.number <= number);
     lines.drain(..lines.len().saturating_sub(LOG_LINES_PAUSED));
@@ -82,13 +87,14 @@ pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
 }
 
 impl Readings {
-    /// Whether anything shows the readings. In a pause something always does: a screen reader hears the log, and a
-    /// verdict can mark an answer.
+    /// Whether anything uses the readings. While time runs, only an open panel does. While the run is paused they are
+    /// always used: a screen reader reads the log, and the verdict can flag the shown answer as an anomaly.
     fn are_needed(session: &Session) -> bool {
         !session.is_playing() || session.layout.panel.is_some()
     }
 
-    /// Returns in how many milliseconds the key has to be checked again, or `None` if the latest verdict holds.
+    /// Returns the milliseconds until the key's next check, which is due if the result is zero or less. Returns `None`
+    /// if the latest verdict is still up to date.
     fn verdict_due_ms(&self, lab: &Lab, key: &str, now_ms: f64) -> Option<f64> {
         let Some(checked) = self.checked.as_ref().filter(|checked| checked.key == key) else {
             return Some(0.0);
@@ -98,6 +104,7 @@ impl Readings {
         (checked.length != lab.history_length(key)).then_some(checked.at_ms + every_ms - now_ms)
     }
 
+    /// Returns the stored verdict for a key, labelled with whether it is up to date. It runs no check.
     fn verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
         let length = lab.history_length(key);
         match self.checked.as_ref().filter(|checked| checked.key == key) {
@@ -110,7 +117,7 @@ impl Readings {
             {
                 KeyVerdict::UpTo(*at, verdict.clone())
             }
-            // A verdict of the future says nothing about the past.
+            // There is no usable verdict. That includes a verdict from a later moment, after the user has rewound.
             _ => KeyVerdict::Checking(key.to_owned()),
         }
     }
@@ -123,7 +130,8 @@ impl Feature for Readings {
         }
     }
 
-    /// Checks the selected key before the snapshot is taken, because a verdict can add a mark and an anomaly.
+    /// Checks the selected key if a check is due. This happens before the snapshot is built, because a check can add an
+    /// anomaly to an operation and to the timeline.
     fn update(&mut self, session: &mut Session) {
         let Some(key) = session.selection.shown_key().map(str::to_owned) else { return };
         if !Self::are_needed(session) {
@@ -137,7 +145,7 @@ impl Feature for Readings {
                 self.checked =
                     Some(Checked { key, length, at: session.lab().now(), at_ms, verdict });
             }
-            // No frame will bring another snapshot.
+            // While the run is paused, no animation frame calls this method again. Set a timer for the check instead.
             Some(due_ms) if session.playback.is_paused() => {
                 session.start_timer(Timer::Refresh, due_ms.ceil() as u32);
             }

@@ -2,6 +2,10 @@
 //!
 //! Whenever a command changes the run, it is sent to the second window as a link. After that only the position is sent,
 //! because the same commands give the same run there. The view and the caption are sent as well.
+//!
+//! Each message between the windows is a list of strings, the first of which names its kind. The second window sends
+//! `hello` and `bye`. The first window sends `run`, `time`, `view` and `slide`. A *slide* is the text that the second
+//! window shows: a caption, or a lesson's question.
 
 use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;
@@ -13,37 +17,40 @@ use crate::state::slide::Slide;
 use crate::state::view_params::{Position, ViewParams};
 use crate::{Change, Deadline, Effect, Feature, Message, Session, Snapshot};
 
-/// An event of the two windows.
+/// An action or an event that concerns the second window.
 #[derive(Clone, Debug)]
 pub enum WindowMessage {
     /// Opens the second window.
     Open,
-    /// Reports that the browser did not open it.
+    /// Reports that the browser has blocked the second window.
     Blocked,
-    /// Lets this window follow the first one.
+    /// In the second window: asks the first window to start sending its run.
     Follow,
-    /// Reports that this window, which follows the first one, is being closed.
+    /// In the second window: tells the first window that this window is being closed.
     Closing,
-    /// Delivers the texts of an [`Effect::PostToWindow`] of the other window.
+    /// Delivers the strings that the other window has sent with [`Effect::PostToWindow`].
     Received(Vec<String>),
 }
 
 /// The feature that keeps two windows in step.
 #[derive(Debug, Default)]
 pub struct SecondWindow {
-    /// What the second window has been sent, or `None` if this window has no second one.
+    /// The data that was last sent to the second window, or `None` if this window has no second window.
     sent: Option<Sent>,
 }
 
+/// The data that was last sent, so that only changes are sent again. A field is `None` if it still has to be sent.
 #[derive(Debug, Default)]
 struct Sent {
-    /// The number of the run's commands, and the last one.
+    /// A cheap fingerprint of the run: the number of its commands, and the last command with its time. The inner
+    /// `Option` is `None` if the run has no commands.
     commands: Option<(usize, Option<(Instant, Command)>)>,
     position: Option<Position>,
     view: Option<(ViewParams, Slide)>,
 }
 
 impl SecondWindow {
+    /// Handles a message from the other window.
     fn receive(&mut self, session: &mut Session, texts: &[String]) {
         let Some((kind, texts)) = texts.split_first() else { return };
         let is_second = session.embedding() == Some(Embedding::Screen);
@@ -74,6 +81,7 @@ impl SecondWindow {
         let commands = session.lab().commands();
         let commands = Some((commands.len(), commands.last().cloned()));
         if sent.commands != commands {
+            // `whole_link` encodes the run with all its commands, including those after the current moment.
             let Ok(link) = session.run.timeline.whole_link() else { return };
             post(session, "run", vec![link]);
             *sent = Sent { commands, position: None, view: None };
@@ -135,12 +143,13 @@ impl Feature for SecondWindow {
     }
 }
 
+/// Sends a message of this kind to the other window.
 fn post(session: &mut Session, kind: &str, mut texts: Vec<String>) {
     texts.insert(0, kind.to_owned());
     session.emit(Effect::PostToWindow(texts));
 }
 
-/// Returns the caption for the second window: a question, the caption of the story, or what the ring shows.
+/// Returns the text for the second window: a lesson's question, else the story's caption, else the ring's caption.
 fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     if let Some(slide) = &session.slide {
         return slide.clone();
@@ -152,15 +161,17 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     })
 }
 
-/// Moves the run of the second window to a position of the first one.
+/// Moves the run of the second window to a position that the first window has sent.
 fn go_to(session: &mut Session, position: Position) {
     if position.at < session.run.timeline.now() {
         session.seek(Goal::Moment(position.at), Arrival::Silent);
     }
+    // Finish the seek, and pause.
     session.stand_still();
     let timeline = &mut session.run.timeline;
     timeline.advance_to(position.at);
-    // Several steps can share one instant.
+    // Several events can happen at the same instant, and `advance_to` runs all of them. If the first window stopped
+    // between two of them, go to that exact journal entry.
     if timeline.lab().entries_written() != position.entry_count {
         timeline.restore(position.at, position.entry_count);
     }

@@ -1,4 +1,8 @@
-//! The Twins view: a second run that advances in step with the run that is shown.
+//! The Twins view, which compares the *shown run* with an *other run* that advances in step with it.
+//!
+//! The other run is usually a *twin*: the same run with one setting changed. It can also be another branch, or a run
+//! with the N, R and W that the advisor suggests. A `Companion` holds the other run, and compares the operations of the
+//! two.
 
 use std::rc::Rc;
 
@@ -19,8 +23,8 @@ use crate::{
     Change, Deadline, Feature, Message, Session, Snapshot, TimeMessage, ViewFrame, Viewer, format,
 };
 
-/// The minimum real time between two frames while time runs, in milliseconds. Frames are costly, because each holds the
-/// metrics of two runs.
+/// The minimum real time between two `TwinsFrame`s while time runs, in milliseconds. They are costly to build, because
+/// each holds the metrics of two runs.
 const FRAME_INTERVAL_MS: f64 = 200.0;
 
 /// The real time that the other run may use to catch up before a snapshot, in milliseconds.
@@ -38,11 +42,12 @@ pub enum CompareWith {
     Setting(TwinSetting),
     /// The run or branch with this number.
     Run(u32),
-    /// The run of the advisor's choice of N, R and W.
+    /// A run with the N, R and W that the advisor suggests.
     Advised(Quorum),
 }
 
 impl CompareWith {
+    /// Whether this choice stays valid when the user opens another run.
     pub(crate) const fn exists_in_every_run(self) -> bool {
         matches!(self, Self::Setting(_))
     }
@@ -53,7 +58,7 @@ impl CompareWith {
 pub enum TwinsMessage {
     /// Chooses the run to compare with.
     Compare(CompareWith),
-    /// Compares with a new run of the advisor's choice of N, R and W.
+    /// Compares with this new run, which uses the N, R and W that the advisor suggests.
     CompareAdvised(Quorum, Rc<Timeline>),
     /// Goes to the next operation whose answers differ, or to the first such operation if there is no later one.
     ToNextDifference,
@@ -76,28 +81,28 @@ pub struct Side {
     pub is_partitioned: bool,
 }
 
-/// Two runs at one moment. Two frames are compared by number, because their contents are too large to compare on every
-/// render.
+/// The data that the Twins view draws: two runs at one moment. `PartialEq` compares only `number`, because the contents
+/// are too large to compare on every render.
 #[derive(Clone, Debug, Default)]
 pub struct TwinsFrame {
-    /// A number unique to this frame.
+    /// A serial number, which increases with each new `TwinsFrame`.
     pub number: u64,
     /// The run to compare with, or `None` until the comparison has begun.
     pub versus: Option<CompareWith>,
-    /// The shown run's value of the compared setting. It is `None` if the other run is not a twin, or if the shown run
-    /// has a custom value.
+    /// The shown run's value of the setting in which the twin differs. It is `None` if the other run is not a twin, or
+    /// if the value is not among those that a `TwinSetting` can express.
     pub shown_setting: Option<TwinSetting>,
     /// The reason why there is nothing to compare with.
     pub problem: Option<String>,
     /// The other run's progress in catching up, from 0 to 1, or `None` if it is not behind.
     pub catch_up_progress: Option<f64>,
-    /// The settings that a twin can change, each as a list of the values that the shown run does not have.
+    /// The possible twins. There is one inner list for each setting, with all values except the shown run's own.
     pub settings: Vec<Vec<TwinSetting>>,
     /// The shown run and the other run, as of the last time that both were at the same moment.
     pub sides: Option<[Side; 2]>,
-    /// The earliest-invoked operation whose outcome or duration differs.
+    /// The first operation, by start time, whose answer or latency differs between the runs.
     pub first_difference: Option<Difference>,
-    /// The earliest-invoked operation whose clients received different answers.
+    /// The first operation, by start time, whose answer differs between the runs.
     pub first_answer_difference: Option<Difference>,
     /// The number of operations that ended in both runs, and how many of them differ.
     pub compared_counts: (u64, u64),
@@ -137,9 +142,10 @@ impl PartialEq for TwinsFrame {
 /// The feature that builds the Twins view.
 #[derive(Debug, Default)]
 pub struct Twins {
-    /// The run of the advisor's choice, at its beginning.
+    /// The run with the advisor's N, R and W, at time zero.
     advised_run: Option<Rc<Timeline>>,
-    /// The comparison. It begins when the view is first open with the current choice of the other run.
+    /// The comparison in progress. It is created when the view is open, and discarded when the user chooses a different
+    /// run to compare with.
     comparison: Option<Comparison>,
     frame: Rc<TwinsFrame>,
     /// The real time at which `frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
@@ -148,7 +154,7 @@ pub struct Twins {
 
 #[derive(Debug)]
 struct Comparison {
-    /// The user's choice at the time the comparison began.
+    /// The value of `Session::twin` when the comparison began. If that value changes, the comparison starts again.
     user_choice: Option<CompareWith>,
     /// The run to compare with: the user's choice, or a default.
     versus: CompareWith,
@@ -181,7 +187,8 @@ impl Twins {
     fn begin_comparison(&self, session: &Session) -> Comparison {
         let timeline = &session.run.timeline;
         let branches = &session.run.branches;
-        // The user may have switched to the branch that she chose earlier. A run is not compared with itself.
+        // The user may have switched to the very branch that she chose to compare with. Ignore the choice then, so that
+        // a run is not compared with itself.
         let user_choice =
             session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
         let versus = user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
@@ -247,11 +254,15 @@ impl Twins {
         }
     }
 
+    /// Seeks to the next operation whose answers differ. It searches ahead on clones of both runs, and falls back to
+    /// the first difference so far.
     fn go_to_next_difference(&mut self, session: &mut Session) {
         session.complete_seek();
         let Some(Comparison { other_run: Ok(companion), .. }) = &mut self.comparison else {
             return;
         };
+        // Let the other run catch up. Each call of `follow` does a bounded amount of work, and returns `true` when it
+        // is done.
         while !companion.follow(&session.run.timeline) {}
         let mut pair = Pair::of(session.run.timeline.snapshot(), companion.snapshot());
         let until = session.lab().now() + MAX_SEARCHED_TIME;
@@ -378,6 +389,8 @@ fn caption(frame: &TwinsFrame) -> Caption {
     };
     let setting = twin_setting.title();
     let same_inputs_text = text!("Both runs get the same requests and the same delays.");
+    // Collect the values that the selected operation returned in each run. `verb` is set once the client has its
+    // answer.
     let answers = frame.sides.iter().flatten().filter_map(|side| side.ring.answer.as_ref());
     let answers: Vec<_> =
         answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();

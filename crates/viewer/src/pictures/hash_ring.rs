@@ -1,4 +1,8 @@
-//! The picture of the Hash ring view: the ranges as a circular band, with a key's walk or the ranges that move.
+//! The picture of the Hash ring view. The ranges form a circular band, with the nodes inside it.
+//!
+//! The picture highlights either the *walk* clockwise from a key to its replicas, or the *handover*: the ranges that
+//! change owner when a node joins or leaves. Methods named `try_*` add a label only if there is room for it, and
+//! `Scene::describe` adds a sentence for screen readers.
 
 use std::f64::consts::TAU;
 use std::fmt::Write as _;
@@ -16,11 +20,11 @@ use crate::features::hash_ring::{HashRingFrame, Range};
 use crate::{Snapshot, format};
 
 const BAND_WIDTH: f64 = 28.0;
-/// The maximum number of ranges for which the band has gaps between the ranges.
+/// With more ranges than this, the band is drawn without gaps between the ranges.
 const MAX_SEPARATED_RANGES: usize = 300;
 /// The maximum number of moved ranges that are labelled with their previous owner.
 const MAX_SOURCE_LABELS: usize = 16;
-/// The minimum arc length of a range that is labelled with its owner.
+/// A range is labelled with its owner only if its arc is at least this long.
 const MIN_LABELLED_LENGTH: f64 = 13.0;
 
 /// The circular band that shows the ranges. Angles on it are in turns: fractions of the full circle, clockwise from the
@@ -42,6 +46,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     let ranges = count!(frame.ranges.len() as u64, "# range", "# ranges");
     scene.describe(&text!("A hash ring of {nodes} with {ranges}."));
     let key = snapshot.frame.key.as_ref();
+    // The ranges to highlight, and the nodes to draw large: the node that joins or leaves, or else the key's replicas.
     let (marked_ranges, large_nodes): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key) {
         (Some(handover), _) => {
             let transfers = handover.transfers.iter();
@@ -67,6 +72,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
         (None, Some(key)) => draw_walk(&mut scene, frame, key, band),
         (None, None) => {}
     }
+    // If the scenario places the tokens explicitly, label each token with its position.
     for (_, turn) in &frame.single_tokens {
         if let Some(position) = frame.position(*turn) {
             band.try_label(&mut scene, *turn, Text::note(centre, position.to_string()));
@@ -77,13 +83,15 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
 }
 
 impl RangeBand {
-    /// Returns the point at the angle `turn`, `outwards` from the middle of the band.
+    /// Returns the point at the angle `turn`. `outwards` is its distance from the band's centre line, away from the
+    /// ring's centre.
     fn point(self, turn: f64, outwards: f64) -> Point {
         let offset = Point::polar(turn, self.radius + outwards);
         self.centre.moved(offset.x, offset.y)
     }
 
-    /// Returns the SVG path of the clockwise arc from `start` to `end`.
+    /// Returns the SVG path of the clockwise arc from `start` to `end`. It is drawn in two halves, because one SVG arc
+    /// cannot form a full circle.
     fn arc(self, start: f64, end: f64, outwards: f64) -> String {
         let [from, half, to] = [start, f64::midpoint(start, end), end]
             .map(|turn| svg_point(self.point(turn, outwards)));
@@ -91,8 +99,9 @@ impl RangeBand {
         format!("M{from}A{radius:.1} {radius:.1} 0 0 1 {half}A{radius:.1} {radius:.1} 0 0 1 {to}")
     }
 
+    /// Draws the highlighted ranges, the gaps between ranges, a dot for each key, and the owners' names.
     fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, marked_ranges: &[Range]) {
-        // A range that is too short to see still gets a thin mark.
+        // A range that is too short to see is still drawn 2 units long.
         let min_length = 2.0 / (TAU * self.radius);
         let arcs = marked_ranges
             .iter()
@@ -138,13 +147,14 @@ impl RangeBand {
             turn,
             BAND_WIDTH / 2.0 + if label.style == TextStyle::Word { 22.0 } else { 12.0 },
         );
+        // At the left and right of the ring, shift the label by half its width, so that it stays clear of the band.
         let across = (2.0 * outwards.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
         scene.try_text(Text { at: edge.moved(across, outwards.y * 8.0), ..label })
     }
 }
 
-/// Lays out the nodes inside the band. If each node has one token and there is room, the nodes are drawn at their
-/// tokens.
+/// Lays out the nodes inside the band. Each node is placed at the angle of its token if every node has one token, there
+/// is no partition, and the nodes would not overlap. Otherwise they are spaced evenly.
 fn inner_ring(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
@@ -189,10 +199,12 @@ fn draw_nodes(
 ) {
     let is_partitioned = !snapshot.sides.is_empty();
     ring.draw_track(scene, is_partitioned);
+    // A spot is the position and size of one node.
     for spot in &ring.arrangement.spots {
         let node = &snapshot.frame.nodes[spot.node.index()];
         let at = ring.to_scene(spot.centre);
         if let Some((_, turn)) = frame.single_tokens.iter().find(|(other, _)| *other == node.id) {
+            // Join the node to its token on the band, if the token is near.
             let token = ring.to_scene(Point::polar(*turn, 250.0));
             if token.distance(at) < 80.0 {
                 scene.line(Paint::Line, at, token);
@@ -209,6 +221,7 @@ fn draw_nodes(
             (true, false) => Paint::Plain,
         };
         scene.disc(paint, at, radius);
+        // In a walk, each replica is labelled with its position in the preference list: 1st, 2nd and so on.
         let rank = large_nodes.iter().position(|other| *other == node.id);
         match rank.filter(|_| spot.is_large && frame.handover.is_none()) {
             Some(rank) => {
@@ -224,6 +237,8 @@ fn draw_nodes(
             }
         }
     }
+    // Draw the clients. A seat is the position of one client: a single one normally, and Ann and Ben during a
+    // partition.
     let seats = ring.arrangement.seats.iter().zip(Person::PLAYED);
     for (seat, person) in seats.filter(|_| frame.handover.is_none()) {
         let at = ring.to_scene(seat.centre);
@@ -240,12 +255,15 @@ fn draw_nodes(
                 Text::note(ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
             };
             let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
+            // Put the note above or below the node: towards the ring's centre if there is room, and otherwise away from
+            // it.
             _ = scene.try_text(note_at(inwards)) || scene.try_text(note_at(-inwards));
         }
     }
 }
 
-/// Returns the note beside a node: that it is down, or its rack, or its share of the ring if N is 1.
+/// Returns the note beside a node. It says "down" for a crashed node, and otherwise names the node's rack. Without
+/// racks and with N = 1, it gives the node's share of the ring.
 fn node_note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<String> {
     match node.rack {
         _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
@@ -282,6 +300,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
     let point = band.point(key.position, OUTWARDS);
     scene.disc(Paint::Ink, point, 7.0);
     if !band.try_label(scene, key.position, Text::word(point, &name)) {
+        // The label does not fit beside the band. Put it in the nearest corner, with a dashed line to the key.
         let is_left = point.x < band.centre.x;
         let x = if is_left { 2.0 } else { scene.size.width - 2.0 };
         let y = if point.y < band.centre.y { 10.0 } else { 2.0 * band.centre.y - 10.0 };
@@ -293,6 +312,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
         scene.line(Paint::Dashed, point, label.area().centre.towards(point, 0.15));
         scene.text(label);
     }
+    // Label the first range that the walk skips, for example because its owner is already a replica.
     if let Some(index) = frame.walk.iter().position(|(_, is_replica)| !is_replica) {
         let (range, _) = frame.walk[index];
         let node = range.owner;
@@ -309,6 +329,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
 /// Draws the share of the ring that moves, the number of keys that have arrived, and each range's previous owner.
 fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, band: RangeBand) {
     let Size { width, height } = scene.size;
+    // The third element is the side on which the figure is drawn: 0 for left, and 1 for right.
     let figures = [
         (handover.share(), text!("move on this ring"), 0.0),
         (handover.modulo_share, text!("with hash mod N"), 1.0),
@@ -325,6 +346,7 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         scene.text(Text::new(TextStyle::Huge, at, figure));
         scene.text(Text::note(at.moved(0.0, 30.0), label));
     }
+    // `taken` is the number of keys that the joining node has to fetch.
     if let Some(join) = frame.join.filter(|join| join.taken > 0) {
         let label = text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.taken);
         scene.describe(&format!("{}: {label}.", join.node));

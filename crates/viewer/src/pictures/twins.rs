@@ -1,4 +1,7 @@
-//! The picture of Twins: the ring of each run with the selected operation, and its count of stale reads.
+//! The picture of the Twins view, which compares two runs side by side. For each run (a `Side`), it draws the ring with
+//! the selected operation, and the number of stale reads.
+//!
+//! `ValueMarks` gives each value a colour and a shape, and `Scene::describe` adds a sentence for screen readers.
 
 use ringside_lab::NodeId;
 use ringside_lab::ring::{AnswerFrame, HolderFrame};
@@ -11,15 +14,17 @@ use super::values::ValueMarks;
 use crate::features::twins::{Side, TwinsFrame};
 use crate::format;
 
-/// The height of a run's name above its ring, and of its count below.
+/// The height reserved above each ring, for the run's name.
 const NAME_HEIGHT: f64 = 30.0;
+/// The height reserved below each ring, for the number of stale reads.
 const COUNT_HEIGHT: f64 = 62.0;
-/// The smallest radius of a client that has room for its answer.
+/// The minimum radius of the client's circle, so that the answer fits into it.
 const MIN_CLIENT_RADIUS: f64 = 33.0;
 
 pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
     let Some(sides) = &frame.sides else {
+        // The other run is not ready yet, so draw two placeholders.
         for share in [0.25, 0.75] {
             scene.disc(
                 Paint::Absent,
@@ -52,6 +57,7 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
     scene
 }
 
+/// Draws one run's ring, with its nodes and its client, within `outer_radius` of `centre`.
 fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, reach: f64) {
     let holder_frames = &side.ring.holders;
     let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
@@ -62,7 +68,8 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         drawn_line: None,
     };
     let mut ring = InnerRing::new(plan, centre, reach);
-    // During a partition a client may stand outside the ring, which then shrinks to make room.
+    // A seat is the position of a client. During a partition, a seat may lie outside the ring. Shrink the ring until
+    // every seat fits within `outer_radius`.
     for seat in &ring.arrangement.seats {
         let offset = seat.centre.x.abs().max(seat.centre.y.abs()).max(1.0);
         let largest_scale =
@@ -76,11 +83,13 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat];
     let client = ring.to_scene(seat.centre);
+    // Join the client to each replica whose answer counted towards the read's quorum.
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
         if let Some(replica) = ring.node(holder.node) {
             scene.line(Paint::Line, client, replica);
         }
     }
+    // A spot is the position and size of one node.
     for spot in &ring.arrangement.spots {
         let at = ring.to_scene(spot.centre);
         let radius = spot.radius * ring.scale;
@@ -100,6 +109,8 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
     draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS));
 }
 
+/// Draws the values that a replica holds. A half circle on its left shows that it has the write, and a half circle on
+/// its right shows that it answered the read.
 fn draw_replica(
     scene: &mut Scene,
     holder: &HolderFrame,
@@ -127,6 +138,7 @@ fn draw_replica(
     scene.describe(&text!("{node} has {value}.", node = holder.node, value = names(&values)));
 }
 
+/// Draws the client's circle. It shows the operation's result, or the quorum votes while the operation is in progress.
 fn draw_answer(
     scene: &mut Scene,
     answer: Option<&AnswerFrame>,
@@ -137,6 +149,7 @@ fn draw_answer(
     let is_warning = answer.is_some_and(|answer| answer.is_warning);
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
     let word = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
+    // `verb` is the outcome in a word or two, such as "Ann read". It is `None` while the client waits.
     match answer {
         Some(AnswerFrame { values: Some(values), verb: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
@@ -157,6 +170,7 @@ fn draw_answer(
     }
 }
 
+/// Describes a list of values in a word or two. `None` is a tombstone.
 fn names(values: &[Option<&str>]) -> String {
     match values {
         [] => text!("nothing").to_owned(),

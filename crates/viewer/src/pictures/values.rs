@@ -1,8 +1,10 @@
-//! Marks of values: a colour and a shape for each text, the same in every part of the app.
+//! Value marks. A *mark* is the colour and the shape with which a stored value is drawn in every part of the app.
 //!
-//! Each text has a default mark, so that a value looks the same in every view and in every run. [`ValueMarks`] picks
-//! another mark if two values of one key would have the same shape. Shapes distinguish values for people who cannot
-//! tell the colours apart.
+//! Each value has a default mark that depends only on its text, so that it looks the same in every view and in every
+//! run. [`ValueMarks`] picks another mark if two values of one key would have the same shape. Shapes distinguish values
+//! for people who cannot tell the colours apart.
+//!
+//! `VALUES` are the values that the request form proposes in turn: "blue", "yellow" and "green".
 
 use ringside_lab::story::opening::VALUES;
 
@@ -36,7 +38,8 @@ pub enum Outline {
     House,
 }
 
-/// The names of colours, each with its mark. No two names begin with the same letter.
+/// The values that name a colour, each with its fixed mark. Every outline appears exactly once, so this table also
+/// serves as the list of all outlines.
 const NAMED_COLOURS: [(&str, Hue, Outline); 8] = [
     ("blue", Blue, Outline::Circle),
     ("red", Red, Outline::Diamond),
@@ -48,7 +51,8 @@ const NAMED_COLOURS: [(&str, Hue, Outline); 8] = [
     ("teal", Teal, Outline::House),
 ];
 
-/// Other names for these colours. Their outlines come from a hash, as for any other text.
+/// Other words for those colours. Such a value gets the colour that it names, but its outline comes from a hash of its
+/// text.
 const SYNONYMS: [(&str, Hue); 12] = [
     ("azure", Blue),
     ("navy", Blue),
@@ -109,7 +113,8 @@ impl Outline {
 }
 
 impl ValueMark {
-    /// Returns the default mark of a value.
+    /// Returns the default mark of a value. A colour's name gets that colour, even with a number as in "blue2". Any
+    /// other value gets its mark from a hash.
     pub fn default_for(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
         let word = without_number(&lower);
@@ -120,6 +125,7 @@ impl ValueMark {
         // Red signals a warning, so a value is red only if its text names that colour.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
         let hue = named_hue(word).unwrap_or(hues[hash % hues.len()]);
+        // Use higher bits of the hash to pick one of the eight outlines.
         Self { hue, outline: NAMED_COLOURS[hash / 8 % 8].2 }
     }
 }
@@ -150,8 +156,9 @@ impl ValueMarks {
         self.key == key && values.iter().all(|value| self.find(value).is_some())
     }
 
-    /// Assigns a mark to each value that is shown now. A value keeps its mark until its shape is needed for a newer
-    /// value. If more values are shown than there are shapes, the remaining values use their default marks.
+    /// Assigns a mark to each of `shown_values` that has none. When all shapes are taken, the oldest value that is no
+    /// longer shown gives up its mark. If more values are shown than there are shapes, the rest use their default
+    /// marks.
     pub(crate) fn assign(&mut self, key: &str, shown_values: &[&str]) {
         if self.key != key {
             *self = Self { key: key.to_owned(), assigned_marks: Vec::new() };
@@ -173,13 +180,15 @@ impl ValueMarks {
         }
     }
 
-    /// Returns the default mark of a value, with its shape or colour changed if an assigned mark already uses it.
+    /// Returns the default mark of a value, but with another shape or colour if an assigned mark already uses that
+    /// shape or colour. A value that names a colour always keeps that colour.
     fn free_mark(&self, value: &str) -> ValueMark {
         let mut mark = ValueMark::default_for(value);
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let word = value.trim().to_lowercase();
         let is_colour = NAMED_COLOURS.iter().any(|named| named.0 == word);
-        // The values that the form proposes can be written at any time, so other values take their shapes last.
+        // The user may write one of `VALUES` at any time, and it should then get its usual shape. So a value that is
+        // not a colour's name takes one of those shapes only if no other shape is free.
         let is_reserved = |outline| {
             !is_colour
                 && VALUES.iter().any(|value| ValueMark::default_for(value).outline == outline)

@@ -1,5 +1,12 @@
 //! The picture of the Versions view: a card with a vector clock for each version, from the ancestors to the current
 //! versions.
+//!
+//! A `Lineage` holds all known versions of the key, and a `usize` version is an index into it. A clock has one *entry*
+//! for each *actor*, a node that has numbered writes. The cards are grouped into *generations*, each of which replaces
+//! the one before. The last generation has the *newest* versions: the current ones, and any *lost* ones that the store
+//! dropped although no later writer had seen them.
+//!
+//! `ValueMarks` gives each value a colour and a shape. Methods named `try_*` draw only if there is room.
 
 use ringside_lab::format::list;
 use ringside_lab::settings::Order;
@@ -22,13 +29,13 @@ const MAX_ENTRIES: usize = 4;
 /// The minimum gap between two generations.
 const GAP: f64 = 44.0;
 const BUTTON_WIDTH: f64 = 210.0;
-/// The maximum number of rows, for cards and the button together, in a narrow picture.
+/// The maximum number of rows in a narrow picture. Each card takes one row, and so does the merge button.
 const MAX_ROWS: usize = 4;
 
 /// The versions that fit into the picture, with their positions.
 struct Cards<'frame> {
     frame: &'frame VersionsFrame,
-    /// The indices of the clock entries that are drawn.
+    /// The clock entries that are drawn, as indices into `Lineage::actors`.
     entries: Vec<usize>,
     /// The width of the part of a card that shows the value.
     value_width: f64,
@@ -36,6 +43,7 @@ struct Cards<'frame> {
     clock_width: f64,
     /// The index of each version in the lineage, and the centre of its card.
     positions: Vec<(usize, Point)>,
+    /// The centre of the button that merges siblings, if it is shown.
     button: Option<Point>,
 }
 
@@ -90,6 +98,8 @@ impl<'frame> Cards<'frame> {
     /// Places each generation in a column, oldest on the left. The oldest generations are left out if there is no room.
     fn place_in_columns(&mut self, size: Size) {
         let button_room = if self.frame.can_merge { BUTTON_WIDTH + GAP } else { 0.0 };
+        // Each column is counted with one gap after it. The last column needs none, so add one gap to the available
+        // width.
         let room = size.width - 16.0 - button_room + GAP;
         let value_room = |columns: usize| room / columns as f64 - GAP - self.clock_width;
         let mut generations = &self.frame.generations[..];
@@ -109,6 +119,7 @@ impl<'frame> Cards<'frame> {
             let max_offset = if versions.len() == 2 { 115.0 } else { 180.0 };
             let max_offset = f64::min(max_offset, middle - 66.0);
             for (row, version) in versions.iter().enumerate() {
+                // From -1 for the top card to 1 for the bottom card.
                 let from_middle = 2.0 * row as f64 / (versions.len() - 1).max(1) as f64 - 1.0;
                 let y =
                     if versions.len() == 1 { middle } else { middle + from_middle * max_offset };
@@ -138,11 +149,14 @@ impl<'frame> Cards<'frame> {
         self.positions.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
     }
 
-    /// Returns the horizontal distance from the centre of a card to the centre of a drawn clock entry.
+    /// Returns the horizontal distance from the centre of a card to the centre of the clock entry at `index` in
+    /// `entries`.
     fn entry_offset(&self, index: usize) -> f64 {
         self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY_WIDTH
     }
 
+    /// Draws a curve from each version to the versions that replace it, and dashed curves from the newest versions to
+    /// the merge button.
     fn draw_edges(&self, scene: &mut Scene) {
         let half_width = self.width() / 2.0;
         let is_narrow = scene.size.is_narrow();
@@ -195,10 +209,13 @@ impl<'frame> Cards<'frame> {
         } else {
             self.draw_clock(scene, index)
         };
+        // Strike out a lost version.
         if is_lost {
             let corner = Point::new(self.width() / 2.0 - 8.0, 8.0 - CARD_HEIGHT / 2.0);
             scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
         }
+        // Note which nodes hold the version. The note goes below a card in the lower half of a wide picture, and
+        // otherwise above it.
         let holders = holders(lineage, index);
         let is_lower_of_two = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
         let y = if is_lower_of_two { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
@@ -218,7 +235,8 @@ impl<'frame> Cards<'frame> {
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }
 
-    /// Draws the entries of a clock, and returns their description. A sibling's own entry is highlighted.
+    /// Draws the entries of a version's clock, and returns their description for screen readers. If the version is a
+    /// sibling, the entry of the actor that wrote it is highlighted.
     fn draw_clock(&self, scene: &mut Scene, index: usize) -> String {
         let lineage = &self.frame.lineage;
         let version = &lineage.versions[index];
@@ -233,6 +251,7 @@ impl<'frame> Cards<'frame> {
             scene.rect(paint, Rect::new(centre, ENTRY_WIDTH - 6.0, 54.0), 8.0);
             scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_ahead));
             let count = version.cells[*entry].to_string();
+            // Use the largest text style in which the count fits.
             let sizes = [TextStyle::Big, TextStyle::Word];
             let letters =
                 sizes.into_iter().find(|letters| letters.width(&count) < ENTRY_WIDTH - 6.0);
@@ -244,7 +263,7 @@ impl<'frame> Cards<'frame> {
         text!("vector clock {entries}", entries = descriptions.join(", "))
     }
 
-    /// Draws the timestamp of a version, and returns its description.
+    /// Draws the timestamp of a version, and returns its description for screen readers.
     fn draw_timestamp(&self, scene: &mut Scene, index: usize) -> String {
         let written = self.frame.lineage.versions[index].written;
         let at = written.map_or_else(|| "?".to_owned(), format::moment);
@@ -255,7 +274,8 @@ impl<'frame> Cards<'frame> {
         text!("timestamp {at}")
     }
 
-    /// Draws the numbers of newest versions and of earlier versions that did not fit into the picture.
+    /// Draws labels for the versions that did not fit into the picture: "+2 more" for newest versions, and "3 earlier"
+    /// for their ancestors.
     fn draw_counts(&self, scene: &mut Scene) {
         let VersionsFrame { lineage, hidden_newest, .. } = self.frame;
         if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest > 0) {
@@ -264,10 +284,13 @@ impl<'frame> Cards<'frame> {
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
         }
+        // A version without `past` is known only by its dot, and is not counted.
         let known_count = lineage.versions.iter().filter(|version| version.past.is_some()).count();
         let earlier =
             (known_count + lineage.left_out).saturating_sub(self.positions.len() + hidden_newest);
         if earlier > 0 {
+            // If `since` is set, the lineage does not reach back to the start of the run, so the count is a lower
+            // bound.
             let label = if lineage.since.is_some() {
                 text!("{earlier} or more earlier")
             } else {
@@ -341,14 +364,17 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
         (wrote_newest_version, differs)
     };
     while entries.len() > MAX_ENTRIES {
+        // Drop the entry with the lowest priority. `rev` makes that the last entry if several tie.
         let least_important = entries.iter().copied().rev().min_by_key(rank);
         entries.retain(|entry| Some(*entry) != least_important);
     }
     entries
 }
 
-/// Returns the comparison sign for two clock entries, according to the writes that each entry covers.
+/// Compares two clock entries as sets of writes: `>` means that `one` includes all writes of `other` and more, and `≠`
+/// means that neither includes the other.
 fn comparison_sign(one: &ClockCell, other: &ClockCell) -> &'static str {
+    // An entry includes all of its actor's writes up to the counter `upto`, and the single later writes in `beyond`.
     let covers = |high: &ClockCell, low: &ClockCell| {
         let has_counter = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
         low.upto <= high.upto && low.beyond.iter().all(has_counter)

@@ -1,4 +1,9 @@
-//! The work of one frame: how far the run advances in each state of the playback.
+//! Advances the run in each animation frame. `Playback` says how: by playing, seeking, replaying a link or measuring.
+//!
+//! Time plays at a fixed speed or at the *automatic pace*, which shows interesting messages in slow motion and skips
+//! the time between them. The automatic pace divides the run into *stretches*: intervals that each have one speed. A
+//! *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise of
+//! a lesson, and it has a time limit.
 
 use ringside_lab::pace::{Course, ExchangeWatcher, Follower, Preview, Selection, Stretch, Watcher};
 use ringside_lab::scenario::Workload;
@@ -25,10 +30,11 @@ const MEASURED_READS: u64 = 1_000;
 /// The minimum real time for which an operation stays selected at a fixed speed, in milliseconds.
 const MIN_SELECTED_MS: f64 = 3_000.0;
 
-/// Messages are too fast to follow if their mean real time in flight is below this, in milliseconds.
+/// Messages are too fast to follow if their mean flight takes less real time than this, in milliseconds.
 const TOO_FAST_MS: f64 = 60.0;
 
-/// Messages are shown again only once they are slower than that limit by this factor, so that they do not flicker.
+/// Once messages count as too fast, `TOO_FAST_MS` is multiplied by this factor. Otherwise a speed near the limit would
+/// make the messages flicker on and off.
 const HYSTERESIS_FACTOR: f64 = 1.3;
 
 /// The state of the conversion from real time to virtual time.
@@ -36,18 +42,21 @@ const HYSTERESIS_FACTOR: f64 = 1.3;
 pub(super) struct Pacing {
     pub(super) fixed: FixedSpeed,
     pub(super) automatic: AutomaticPace,
+    /// Chooses the operations to show, and the stretches, in a run that changes without the user.
     follower: Follower,
+    /// Chooses the stretches in a run in which only the user acts.
     key_watcher: Watcher,
+    /// Chooses the stretches in the Merkle trees view.
     exchange_watcher: ExchangeWatcher,
     /// Whether the automatic pace is fast-forwarding, so that no message can be seen.
     is_fast_forwarding: bool,
-    /// Whether time stops once the last action has had all its effects.
+    /// Whether time stops as soon as the user's last action has had all its effects on the selected key.
     pub(super) stops_at_rest: bool,
     /// The unfinished search for the next operation to follow.
     preview: Option<Box<Preview>>,
     /// The position of the run at the end of the last frame that was played at the automatic pace.
     last_position: Option<Position>,
-    /// The virtual and the real time at which an operation was last selected at a fixed speed.
+    /// When an operation was last selected at a fixed speed: the virtual time, and the real time in milliseconds.
     selected_at: Option<(Instant, f64)>,
     /// Whether messages are too fast to be shown one by one.
     is_too_fast: bool,
@@ -70,6 +79,7 @@ impl Pacing {
         self.is_fast_forwarding = false;
     }
 
+    /// Resets the pacing after the run has changed or jumped, because its progress referred to the old position.
     pub(super) fn forget_progress(&mut self) {
         self.fixed.restart();
         self.automatic = AutomaticPace::default();
@@ -78,7 +88,8 @@ impl Pacing {
 }
 
 impl Session {
-    /// Advances the run for the frame at `now_ms`. While `is_waiting` is set, playback lets no virtual time pass.
+    /// Advances the run for the animation frame at `now_ms`. `is_feature_busy` says that a feature has unfinished work.
+    /// Playing then lets no virtual time pass, so that the feature can catch up.
     pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_waiting: bool) {
         let is_animated = matches!(self.playback, Playback::Playing);
         let deadline =
@@ -97,15 +108,18 @@ impl Session {
         }
     }
 
+    /// Plays one frame, at the pace that the open view and the chosen speed call for.
     fn play(&mut self, now_ms: f64, is_waiting: bool, deadline: &Deadline) {
         // The editor of a typed example plays its lines itself.
         if self.example.is_some() {
             return;
         }
+        // `frame` records this frame, and returns the real time since the previous frame.
         let elapsed_ms = self.pacing.automatic.frame(now_ms);
         let elapsed_ms = if is_waiting { 0.0 } else { elapsed_ms };
         let paced_ms = elapsed_ms * self.speed.tempo.factor();
         self.pacing.is_fast_forwarding = false;
+        // The opening is the scripted write and read that the app plays on a first visit.
         if self.opening_stage().is_some() {
             self.play_opening(paced_ms, deadline);
         } else if self.is_story_in_control() {
@@ -116,6 +130,7 @@ impl Session {
             if !is_waiting {
                 self.run_until(start + Duration::from_us(due_us), deadline);
             }
+            // Report how much virtual time was actually run, so that the app can say when it falls behind the speed.
             self.pacing.fixed.ran(self.run.timeline.now().since(start).as_us(), speed.ratio());
             self.follow_latest(now_ms);
         } else if self.layout.view == ViewKind::Merkle {
@@ -139,14 +154,15 @@ impl Session {
         deadline.repeat(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
     }
 
-    /// Runs one stretch of the automatic pace, and subtracts its real duration from `remaining_ms`. Returns whether the
-    /// frame has time for another stretch.
+    /// Plays a stretch for at most `remaining_ms` of real time, and subtracts the time used from `remaining_ms`.
+    /// Returns whether the frame has time for another stretch.
     pub(super) fn run_stretch(
         &mut self,
         stretch: Stretch,
         remaining_ms: &mut f64,
         deadline: &Deadline,
     ) -> bool {
+        // `take` returns the moment that the run should reach, and does the subtraction.
         let until = self.pacing.automatic.take(self.run.timeline.now(), stretch, remaining_ms);
         self.run_until(until, deadline)
             && *remaining_ms > 0.0
@@ -154,7 +170,8 @@ impl Session {
             && !deadline.has_passed()
     }
 
-    /// Whether the automatic pace may skip idle time. It may if only the user acts and the view shows a single key.
+    /// Whether the automatic pace may skip idle time. It may if only the user acts, the view shows a single key, and
+    /// the run is not rewound.
     pub(super) fn can_skip_idle_time(&self) -> bool {
         self.speed.is_automatic
             && matches!(
@@ -184,6 +201,7 @@ impl Session {
         let request = self.shown_operation();
         let mut has_time = true;
         while has_time {
+            // `next_step_to_rest` returns `None` once nothing more will happen to the key or the request.
             if self.pacing.stops_at_rest && self.lab().next_step_to_rest(&key, request).is_none() {
                 return self.set_playback(Playback::Paused);
             }
@@ -191,11 +209,13 @@ impl Session {
             self.pacing.is_fast_forwarding = stretch.is_too_fast_for_messages();
             let before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
+            // `pass` tells the watcher how much real time has passed.
             self.pacing.key_watcher.pass(before_ms - remaining_ms);
         }
     }
 
-    /// Plays for `remaining_ms` at the automatic pace of the Merkle trees view.
+    /// Plays for `remaining_ms` at the automatic pace of the Merkle trees view, which slows down for anti-entropy
+    /// exchanges that repair a key.
     fn watch_exchanges(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
@@ -224,7 +244,8 @@ impl Session {
     /// Plays for `remaining_ms` at the automatic pace, which follows one operation after the other.
     fn play_automatically(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         if self.pacing.last_position != Some(self.run.position()) {
-            // The user has acted, or has gone to another moment.
+            // The user has acted, or has gone to another moment. `turn` makes the follower forget the operation that it
+            // planned to show next.
             self.pacing.follower.turn();
             self.pacing.preview = None;
         }
@@ -233,6 +254,8 @@ impl Session {
             let selection = if self.follows() {
                 Selection::Following
             } else {
+                // The user has fixed the selection. Slow down only for the shown request, or else for a repair of the
+                // shown key.
                 let shown_request =
                     self.shown_operation().filter(|request| self.lab().is_under_way(*request));
                 let key = self.selection.shown_key();
@@ -267,10 +290,11 @@ impl Session {
         is_done
     }
 
-    /// At a fixed speed, selects the latest interesting operation once the previous operation has been shown long
-    /// enough.
+    /// At a fixed speed, selects the latest operation (see `latest_operation`). It waits until the previously selected
+    /// operation has ended and has been shown for `MIN_SELECTED_MS`.
     fn follow_latest(&mut self, now_ms: f64) {
         let now = self.run.timeline.now();
+        // Ignore a selection that lies in the future because the user has rewound.
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
         let is_early = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
         let is_under_way =
@@ -285,12 +309,14 @@ impl Session {
         self.pacing.selected_at = Some((now, now_ms));
     }
 
-    /// Returns the latest interesting operation with its key, or `None` if there was no recent operation.
+    /// Returns the operation of the latest notable event after `since`, such as a stale read, or else the latest client
+    /// operation. The result includes the operation's key. It is `None` if there was no recent operation.
     pub(super) fn latest_operation(&self, since: Instant) -> Option<(RequestId, String)> {
         let request = self.run.timeline.latest_operation(since)?;
         Some((request, self.run.key_of(request)?))
     }
 
+    /// Continues to replay the run of a link. At the end, it goes back to the position that the link names, if any.
     pub(super) fn continue_replay(&mut self, deadline: &Deadline) {
         let Playback::Replaying(replay) = self.playback else {
             unreachable!("only a replay is continued");
@@ -302,13 +328,15 @@ impl Session {
             }
             self.set_playback(Playback::playing_if(replay.then_play));
         }
-        // The tasks that the link's author has done do not count for this user's checklist.
+        // The checklist lists things for the user to try. `open_run` excludes the tasks that were done in the replay,
+        // because the link's author did them.
         self.checklist.open_run(self.run.timeline.lab().tasks_done());
     }
 
     /// Begins a measurement at the furthest moment of the run. Outside a challenge, it starts a workload with reads if
     /// none is running.
     pub(crate) fn start_measurement(&mut self) {
+        // Pause, and suspend any story.
         self.stand_still();
         self.run.timeline.seek(self.run.timeline.furthest());
         self.run.undo.push(self.undo_point());
@@ -374,13 +402,14 @@ impl Session {
             && matches!(self.layout.view, ViewKind::Ring | ViewKind::HashRing)
     }
 
-    /// Whether the open view's automatic pace is real time. Charts and slowly growing suspicion are easiest to read at
-    /// that speed.
+    /// Whether the automatic pace simply means real time in the open view. Charts, and the slowly growing suspicion in
+    /// the Gossip view, are easiest to read at that speed.
     const fn has_real_time_pace(&self) -> bool {
         matches!(self.layout.view, ViewKind::Staleness | ViewKind::Gossip)
     }
 
-    /// Updates whether messages are too fast to follow. They never are in the slow motion of the automatic pace.
+    /// Updates `Pacing::is_too_fast`. Messages can be too fast only at a fixed speed or in real time, because the
+    /// automatic pace otherwise shows them in slow motion.
     pub(super) fn update_message_speed(&mut self) {
         let real_time = (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
         self.pacing.is_too_fast = match self.speed.fixed_speed().map(Speed::ratio).or(real_time) {
@@ -404,8 +433,8 @@ impl Session {
     }
 }
 
-/// Whether messages with this mean real time in flight are too fast to follow. Without messages, it returns
-/// `was_too_fast`.
+/// Whether messages are too fast to follow, given the mean real time of their flights. If no message is in flight,
+/// `mean_ms` is `None` and the result stays `was_too_fast`.
 fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
     let limit_ms = if was_too_fast { TOO_FAST_MS * HYSTERESIS_FACTOR } else { TOO_FAST_MS };
     mean_ms.map_or(was_too_fast, |mean_ms| mean_ms < limit_ms)

@@ -1,4 +1,8 @@
 //! The user's commands and requests: how they are checked, prepared and executed.
+//!
+//! The user acts as one of two *people*, Ann and Ben. During a partition they are on different sides. The *opening* is
+//! the scripted write and read that the app plays on a first visit. A *challenge* is the graded exercise of a lesson:
+//! it allows only some commands, and it has a time limit.
 
 use ringside_lab::story::opening;
 use ringside_lab::{
@@ -18,6 +22,7 @@ use crate::{Change, FormMessage};
 pub(super) struct Form {
     pub(super) value: ValueField,
     person: Person,
+    /// The coordinator that the user has chosen, if any.
     pub(super) through: Option<NodeId>,
     ttl: Option<Duration>,
 }
@@ -53,7 +58,7 @@ impl Session {
 
     /// Sends the request in the form. `through` overrides the form's coordinator.
     pub(super) fn request(&mut self, verb: Verb, through: Option<NodeId>) {
-        // A request without a key is refused, so it must not advance the run.
+        // `command` returns `None` if the form has no key. Such a request is refused, so it must not advance the run.
         if self.request_form().command(verb).is_some() {
             self.complete_instant();
         }
@@ -83,6 +88,7 @@ impl Session {
         self.run.timeline.advance_to(self.run.timeline.now());
     }
 
+    /// Schedules a command to be executed after `delay`.
     pub(super) fn plan(&mut self, command: Command, delay: Duration) {
         self.complete_seek();
         let at = (self.run.timeline.now() + delay).since_start();
@@ -97,6 +103,7 @@ impl Session {
     /// Returns the notice that tells the user why the command was refused. The run has not changed then.
     pub(crate) fn act(&mut self, mut command: Command) -> Result<Option<RequestId>, Notice> {
         self.complete_instant();
+        // A command closes the menu of a node, and deselects the node.
         if self.selection.node_menu.is_some() {
             self.selection.clear_nodes();
         }
@@ -115,11 +122,13 @@ impl Session {
         self.drop_notice_of_action();
         self.prepare_for_command(&mut command);
         let overlap = self.overlap_with_own_write(&command);
-        // The value of an add stays in the form, so that the user can remove it again.
+        // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
+        // the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
         let value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_time = self.starts_time(&command);
-        // A story can be replayed at any time, so its future does not need to be kept as a branch.
+        // A command in a rewound run starts a branch, so that the old future is kept. An unchanged story needs no
+        // branch, because it can be replayed at any time.
         let result = if self.run.timeline.is_in_the_past() && !self.is_story_run_unchanged() {
             self.execute_on_branch(command)
         } else {
@@ -162,6 +171,8 @@ impl Session {
         Ok(request)
     }
 
+    /// If the form's proposed value has just been written, proposes the next value. It avoids a value that a replica
+    /// already holds.
     fn propose_value_after(&mut self, written_value: &str) {
         let is_proposed = self.form.value.text == written_value;
         self.form.value.on_written(written_value);
@@ -173,11 +184,14 @@ impl Session {
         }
     }
 
-    /// Brings the run into the state that a command expects, and gives a request a coordinator on its person's side.
+    /// Brings the run into the state that a command expects. During a partition, it also gives a request a coordinator
+    /// that the requesting person can reach.
     fn prepare_for_command(&mut self, command: &mut Command) {
+        // If the command ends the opening, let the opening's requests finish first.
         self.take_over_from_opening(command);
-        // Deliver the messages that fast-forwarding has hidden. Otherwise a retried hint would seem to arrive out of
-        // nowhere after a restart.
+        // No messages are drawn while time is fast-forwarded, so deliver the messages that are in flight now. Otherwise
+        // a message that the user never saw leave, such as a retried hint, would arrive at a node that she has just
+        // restarted.
         if self.is_fast_forwarding() {
             let hidden_messages = self.lab().shown_messages(self.selection.shown_key(), None);
             let moving_messages = hidden_messages
@@ -189,8 +203,8 @@ impl Session {
             }
         }
         if let Command::Ask { person, key, through, .. } = command {
-            // A fallback can vote only once its replica is suspected. The automatic pace would skip to that time
-            // anyway.
+            // In a sloppy quorum, a fallback replaces a failed replica only once that replica is suspected. Skip to
+            // that time before sending the request. The automatic pace would skip there anyway.
             let is_sloppy = self.lab().cluster().settings().quorum.sloppy;
             if is_sloppy && self.can_skip_idle_time() && self.lab().is_fault_unnoticed() {
                 self.skip_to_suspicion();
@@ -208,6 +222,7 @@ impl Session {
         );
         let stays_paused = (is_setting && self.challenge.is_some())
             || (self.is_lesson_shown() && command.request().is_none());
+        // The opening pauses at the answer of its first read. Any command resumes it from there.
         self.is_at_first_answer()
             || (self.speed.is_automatic && !stays_paused && !is_about_one_message(command))
     }
@@ -251,10 +266,11 @@ impl Session {
         self.challenge_end().is_some_and(|end| self.run.timeline.now() >= end)
     }
 
-    /// Returns the cause for a notice if a command writes a key while the same person's previous write is still in
-    /// progress.
+    /// Detects a command that writes a key while the same client's previous write of that key is still in progress. It
+    /// returns the `Cause` of the warning, which keeps the warning visible until the writes have ended.
     fn overlap_with_own_write(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
+            // Updates of a counter or a set are merged, so they may overlap.
             write_of(command).filter(|write| !write.operation.is_update())?;
         let command_index = self.lab().commands().len();
         self.lab().is_writing(key, client).then(|| Cause::Write {
@@ -315,16 +331,18 @@ impl Session {
         Ok(request)
     }
 
-    /// Gives the people the causal context that the user expects them to have.
+    /// Before `command`, gives Ann and Ben the causal context that the user expects them to have.
     ///
-    /// Before a write, Ann learns what the scheduled clients have seen. Before a partition, both people learn the value
-    /// of the selected key, so that their writes on the two sides have a common parent.
+    /// Ann has a separate client for each coordinator. Before she writes, the writing client learns the versions that
+    /// her other clients have seen, so that the write replaces them. Before a partition, both people learn the value of
+    /// the selected key, so that their writes on the two sides have a common parent.
     fn share_context(&mut self, command: &Command) {
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
         let key = &self.selection.key;
         let inform = if is_partition && self.lab().cluster().cuts().is_empty() && !key.is_empty() {
             Command::InformPeople { key: key.clone() }
         } else if let Some(UserRequest { client, key, .. }) = write_of(command)
+            // `ClientId::OTHER` is Ben.
             && client != ClientId::OTHER
             && self.lab().can_be_informed(key, client)
         {
@@ -332,7 +350,7 @@ impl Session {
         } else {
             return;
         };
-        // This fails only if the command itself is invalid, and the command then reports the error.
+        // `inform` fails only if `command` is invalid too. The caller executes `command` next, and reports that error.
         _ = self.run.timeline.command(inform);
     }
 }
@@ -354,8 +372,8 @@ const fn is_about_one_message(command: &Command) -> bool {
     )
 }
 
-/// Whether the scripted clients of a first visit continue after a command. They continue after a change of N, R or W to
-/// show its effect.
+/// Whether the opening continues after a command. It continues after a change of N, R or W, so that its next reads show
+/// the effect, and after a command about one message.
 pub(super) const fn continues_opening(command: &Command) -> bool {
     matches!(command, Command::Quorum { .. }) || is_about_one_message(command)
 }

@@ -1,4 +1,6 @@
-//! Changes of what is open, and the parts of the app that it needs.
+//! Opens and closes views, panels and dialogs, and loads the code that they need.
+//!
+//! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section.
 
 use std::rc::Rc;
 
@@ -38,11 +40,12 @@ impl Session {
         }
     }
 
-    /// Opens a view, and stores it for the next visit. The run goes on, and a story waits.
+    /// Opens a view that the user has chosen, and stores the choice for the next visit. A story that is being told is
+    /// suspended. Time keeps running, except in a lesson.
     pub(crate) fn show_view(&mut self, view: ViewKind) {
         if view != self.layout.view && self.is_story_in_control() {
             if self.lesson.is_some() {
-                // The run must not pass the moment of the next question.
+                // Stop time too, so that the run does not pass the moment of the lesson's next question.
                 self.interrupt_story();
             } else {
                 self.complete_seek();
@@ -54,7 +57,7 @@ impl Session {
         self.store(StorageKey::View, view.name());
     }
 
-    /// Opens a view, and closes the details of the view before.
+    /// Opens a view without storing it as the user's choice. It closes a panel that shows details of the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
         let has_details =
             matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
@@ -70,17 +73,19 @@ impl Session {
         self.layout.panel == Some(SidePanel::Details)
     }
 
-    /// Whether the zoomable diagram is shown, which comes with the details of Messages.
+    /// Whether the zoomable diagram of all messages is shown. It appears when the Messages view has its Details panel
+    /// open.
     pub(crate) fn shows_diagram(&self) -> bool {
         self.layout.view == ViewKind::Messages && self.shows_details()
     }
 
     /// Opens a panel in place of the open one, or closes it.
     pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
+        // `time.why` is the explanation of an operation's outcome. Only the Operation panel shows it.
         if panel != Some(SidePanel::Operation) && self.time.why.is_some() {
             self.close_explanation();
         }
-        // The panel of mechanisms is open again at the next visit.
+        // Disclosures are stored, so mirror the Mechanisms panel in one. The panel then reopens at the next visit.
         let shows_mechanisms = panel == Some(SidePanel::Mechanisms);
         if self.layout.disclosures.is_open(Disclosure::Mechanisms) != shows_mechanisms {
             self.toggle_disclosure(Disclosure::Mechanisms);
@@ -94,6 +99,7 @@ impl Session {
         self.store(StorageKey::Disclosures, &self.layout.disclosures.written());
     }
 
+    /// Closes the explanation of an operation's outcome, and clears the nodes that it highlighted.
     pub(crate) fn close_explanation(&mut self) {
         self.time.why = None;
         self.selection.highlighted = Rc::default();
@@ -101,18 +107,23 @@ impl Session {
 
     /// Goes to a position in a lesson, or ends the lesson for `None`.
     pub(crate) fn set_lesson(&mut self, position: Option<LessonPosition>) {
+        // A lesson closes the editor of a typed example.
         self.example.take_if(|_| position.is_some());
         self.lesson = position;
-        // The lessons feature sets the challenge and the slide for the new position.
+        // Clear the lesson's graded exercise and its open question. The lessons feature sets both again if the new
+        // position has them.
         self.challenge = None;
         self.slide = None;
     }
 
-    /// Whether a lesson fills the side column. A challenge leaves it to the controls.
+    /// Whether a lesson fills the side column. During the lesson's challenge, that column shows the usual controls
+    /// instead.
     pub(crate) fn is_lesson_shown(&self) -> bool {
         self.lesson.as_ref().is_some_and(LessonPosition::fills_side_column)
     }
 
+    /// Returns the kind of display to lay the app out for. Stage is the mode for projectors, which the second window
+    /// (`Embedding::Screen`) always uses.
     pub(crate) fn presentation(&self) -> Presentation {
         match self.embedding() {
             Some(Embedding::Acting | Embedding::ReadOnly) => Presentation::Embedded,
@@ -121,7 +132,8 @@ impl Session {
         }
     }
 
-    /// Asks for the parts that the view needs. A part that did not arrive is asked for again only by the user.
+    /// Requests each required part that has never been requested. A failed download is not retried here, but only when
+    /// the user asks for it.
     pub(crate) fn load_required_parts(&mut self) {
         for part in self.required_parts() {
             for part in part.needs().iter().chain([&part]) {
@@ -132,6 +144,7 @@ impl Session {
         }
     }
 
+    /// Lists the parts that the open view, panel and dialog need, and the parts to preload.
     fn required_parts(&self) -> Vec<Part> {
         let layout = &self.layout;
         let mut parts = Vec::new();
@@ -141,9 +154,11 @@ impl Session {
         if layout.view == ViewKind::Compare && layout.is_advisor_open {
             parts.push(Part::Advisor);
         }
+        // An embedded app shows only the view.
         if self.embedding().is_some() {
             return parts;
         }
+        // Once the user has moved the pointer or pressed a key, preload the parts that she is likely to need soon.
         if self.has_input {
             parts.extend([Part::Url, Part::Overlays, Part::Proofs]);
         }
@@ -158,7 +173,7 @@ impl Session {
     /// Whether the open view or panel shows the detailed measurements of staleness.
     pub(crate) fn shows_measurements(&self) -> bool {
         match (self.layout.view, self.layout.panel) {
-            // The runbook of an alert quotes the measurements.
+            // The instructions for responding to an SLO alert quote the measurements, so the SLOs panel needs them too.
             (ViewKind::Compare, _)
             | (_, Some(SidePanel::Measurements))
             | (ViewKind::Staleness, Some(SidePanel::Slos)) => true,

@@ -1,6 +1,7 @@
 //! The session: the run and the user's choices. The first screen needs this state, and all features share it.
 //!
-//! Each file of this folder adds the methods for one subject.
+//! Each file of this folder adds the methods for one subject. A *part* is a piece of the app's code that is downloaded
+//! on demand.
 
 mod advance;
 mod automatic_pace;
@@ -65,7 +66,8 @@ use commands::Form;
 use sides::DrawnLine;
 use snapshot::LastShown;
 
-/// The maximum virtual time that one click skips while it waits for the cluster.
+/// The maximum virtual time that a skip button jumps over, for example to the moment at which the nodes suspect a
+/// failed node.
 const MAX_SKIP: Duration = Duration::from_ms(60_000);
 
 /// The state that the viewer shares with its features. Each piece of the app's state is stored once, either here or in
@@ -79,11 +81,13 @@ pub struct Session {
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
     pub(crate) time: TimeState,
-    /// The frame from before a jump or a scrub. The summary of the jump lists the changes since this frame.
+    /// The state of the cluster before the user moved to another time. The app compares it with the state after that
+    /// move, to summarise what has changed.
     jump_start: Option<Frame>,
 
     pub(crate) selection: Selection,
     form: Form,
+    /// The line that the user drew across the ring to partition it.
     drawn_line: Option<DrawnLine>,
     pub(crate) layout: Layout,
     /// The run that the Twins view compares with, or `None` for the view's default.
@@ -91,26 +95,32 @@ pub struct Session {
     pub(crate) story: Option<StoryState>,
     pub(crate) tour: Option<TourPosition>,
     pub(crate) lesson: Option<LessonPosition>,
-    /// The challenge that limits the commands and the length of the run, if any.
+    /// The lesson's graded exercise, while it is open. It limits the allowed commands and the length of the run.
     pub(crate) challenge: Option<Rc<Challenge>>,
     /// The position in the typed example, while its editor is open.
     pub(crate) example: Option<ExamplePosition>,
-    /// The question that replaces the caption, if any.
+    /// A text that is shown in place of the caption, such as a lesson's question.
     pub(crate) slide: Option<Slide>,
+    /// The list of things to try, with those that the user has done.
     checklist: Checklist,
+    /// The notice that is shown, with its cause. The notice is removed when the cause ends.
     notice: Option<(Notice, Cause)>,
     pub(crate) url_state: UrlState,
     last_shown: LastShown,
-    /// The first action that the open view offered in the last snapshot.
+    /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
+    /// triggers this action.
     offered_by_view: Option<Offer>,
 
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_input: bool,
     pub(crate) parts: Parts,
+    /// For each kind of `Timer`, whether it is running.
     running_timers: [bool; Timer::COUNT],
     /// Whether the current frame has to build a new view model.
     pub(crate) is_model_outdated: bool,
+    /// The messages that have been posted but not handled yet.
     pub(crate) inbox: VecDeque<Message>,
+    /// The changes of the run that the features have not been told about yet.
     pub(crate) changes: VecDeque<Change>,
     pub(crate) effects: VecDeque<Effect>,
 }
@@ -151,18 +161,23 @@ impl Session {
             clock,
             environment,
         };
+        // `display` makes all later formatting of node IDs use this scenario's node names.
         session.run.scenario.names.display();
         session.select_first_key();
+        // Start the scripted write and read that a first visit shows. If the URL holds a run, that run replaces it.
         session.begin_opening();
         if let Some(fragment) = session.environment.first_fragment() {
             session.post(RunMessage::Start(fragment.to_owned()));
         } else {
+            // The tag lets the app recognise this run after the browser's Back or a reload.
             session.mark_entry();
+            // Warn about URL parameters or a language that could not be used.
             session.report_start();
         }
         if session.embedding() == Some(Embedding::Screen) {
             session.post(WindowMessage::Follow);
         }
+        // Initialise the state that is derived from the run, such as the checklist.
         session.observe_run();
         session.load_required_parts();
         session
@@ -210,7 +225,8 @@ impl Session {
             BrowserMessage::PartMissing(part) => {
                 self.parts.set(part, Loading::Missing);
                 if part == Part::Url {
-                    // Retry at the next change, and not each time the timer expires.
+                    // The code that writes the URL could not be downloaded. Pretend that the URL is saved, so that the
+                    // download is retried at the next change and not each time the timer expires.
                     self.mark_url_saved();
                 }
             }
@@ -268,6 +284,7 @@ impl Session {
     /// Requests the code of a part, unless it is already installed or requested.
     pub(crate) fn load_part(&mut self, part: Part) {
         let state = self.parts.state(part);
+        // A failed download marked the URL as saved (see `handle_browser`). Undo that before retrying.
         if part == Part::Url && state == Some(Loading::Missing) {
             self.url_state.mark_outdated();
         }

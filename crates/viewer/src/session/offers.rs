@@ -1,4 +1,7 @@
-//! The actions that the caption offers, which depend on the state of the run or on the tour.
+//! Offers: the buttons below the caption that suggest the user's next action, such as "Heal" or "Read".
+//!
+//! The offers depend on the state of the run. During the tour, which is a fixed list of offers in several parts, the
+//! only offer is the tour's next step.
 
 use ringside_lab::frame::Frame;
 use ringside_lab::ring::{AnswerFrame, RingFrame, Topic};
@@ -18,7 +21,7 @@ use crate::state::request_form::Verb;
 use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 
-/// The separator between the parts of a merged value.
+/// The separator in a value that combines siblings: `blue` and `green` merge to `blue+green`.
 const MERGE_SEPARATOR: &str = "+";
 
 impl Session {
@@ -30,6 +33,7 @@ impl Session {
         if let Some(tour) = self.tour.filter(|tour| !tour.has_user_deviated) {
             return vec![if self.is_at_rest(frame) { tour.next() } else { Offer::SkipAhead }];
         }
+        // A rewound run gets no offers.
         if self.run.timeline.is_in_the_past() {
             return Vec::new();
         }
@@ -38,6 +42,7 @@ impl Session {
             ViewKind::Staleness => return Vec::from_iter(self.offer_in_staleness()),
             _ => return Vec::new(),
         }
+        // The opening is the scripted write and read of a first visit. If its first read is stale, offer a larger R.
         if let Some(stage) = self.opening_stage() {
             let is_stale = ring.answer.as_ref().is_some_and(|answer| answer.is_warning);
             let r = frame.quorum.r();
@@ -48,7 +53,8 @@ impl Session {
             return vec![Offer::SkipToSuspicion];
         }
         match ring.topic {
-            // The selection would move to another key before the user could click.
+            // The selection is following a workload or a schedule, so it would move to another key before the user
+            // could click. Offer nothing.
             _ if self.follows() && self.lab().has_own_activity() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
@@ -75,6 +81,7 @@ impl Session {
         }
     }
 
+    /// Returns the offer of the Staleness view: start a workload, and then alternately partition and heal.
     fn offer_in_staleness(&self) -> Option<Offer> {
         if !has_reads(self.lab().workload()) {
             Some(Offer::StartTraffic)
@@ -87,7 +94,8 @@ impl Session {
         }
     }
 
-    /// Whether the shown request has ended, and nothing more will happen to the key without the user.
+    /// Whether the run is at rest: the shown request has ended, and nothing more will happen to the key unless the user
+    /// acts.
     fn is_at_rest(&self, frame: &Frame) -> bool {
         let request = frame.operation.as_ref().map(|operation| operation.request);
         self.lab()
@@ -95,6 +103,8 @@ impl Session {
             .is_none()
     }
 
+    /// Lists the offers for a run at rest. Each offer leads a step further towards creating or resolving a conflict or
+    /// a stale replica.
     fn offers_at_rest(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
         let user_answer = ring.answer.as_ref().filter(|answer| answer.person.is_some());
         let is_read =
@@ -102,6 +112,8 @@ impl Session {
         if user_answer.is_some_and(has_siblings) {
             return vec![Offer::Merge];
         }
+        // During a partition, the sequence is: Ann (`Person::FIRST`) writes, Ben writes on the other side, and the user
+        // heals.
         if !self.lab().sides().is_empty() {
             return match user_answer.and_then(|answer| answer.person) {
                 Some(Person::FIRST) if !is_read => vec![Offer::WriteAcross],
@@ -112,6 +124,8 @@ impl Session {
         if let Some(down_node) = ring.stale.iter().find(|node| !frame.nodes[node.index()].up) {
             return vec![Offer::Restart(*down_node)];
         }
+        // The replicas hold conflicting versions. Offer a read, and then R = N if that read did not return the
+        // siblings.
         if ring.has_conflict {
             let n = frame.quorum.n();
             let r = frame.quorum.r();
@@ -174,7 +188,7 @@ impl Session {
         }
     }
 
-    /// Goes back by one step of the tour. At the beginning of a part, it goes to the previous part.
+    /// Goes back by one step of the tour. At the beginning of a part of the tour, it goes to the previous part.
     pub(super) fn step_back_in_tour(&mut self, tour: TourPosition) {
         if tour.steps_done > 0 {
             self.undo();
@@ -201,6 +215,7 @@ impl Session {
         });
     }
 
+    /// Opens the Merkle trees view. If the caption is about an anti-entropy exchange, the view follows that exchange.
     fn compare_trees(&mut self) {
         if let Topic::Repair(repair) = self.snapshot().ring.topic
             && repair.kind.is_anti_entropy()
@@ -210,6 +225,7 @@ impl Session {
         self.show_view(ViewKind::Merkle);
     }
 
+    /// Advances the run until it is at rest, but by at most `MAX_SKIP`.
     fn skip_ahead(&mut self) {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.selected_operation().map(|operation| operation.request);
@@ -222,7 +238,7 @@ impl Session {
     }
 }
 
-/// Joins the values of siblings into one value that has each of their parts once.
+/// Joins the values of siblings into one value, without repeating a component: `a+b` and `b+c` give `a+b+c`.
 pub(crate) fn merge_values<'value>(values: impl Iterator<Item = &'value str>) -> String {
     let mut parts: Vec<&str> = Vec::new();
     for part in values.flat_map(|value| value.split(MERGE_SEPARATOR)) {

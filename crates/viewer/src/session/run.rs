@@ -17,7 +17,8 @@ use crate::state::history::Origin;
 use crate::state::selection::{FIRST_KEY, Selection};
 use crate::state::view_params::Position;
 
-/// The real time for replaying a link before its run is first shown, in milliseconds. It is enough for most links.
+/// The real time that the replay of a link may use before the run is first drawn, in milliseconds. Most links finish
+/// replaying within this time.
 const FIRST_REPLAY_MS: f64 = 250.0;
 
 /// A run with its branches.
@@ -26,8 +27,10 @@ pub(crate) struct Run {
     pub(crate) timeline: Timeline,
     pub(crate) branches: Branches,
     pub(crate) scenario: Rc<Scenario>,
+    /// Where the run came from: a built-in scenario, a link, or the user.
     pub(crate) origin: Origin,
-    /// The script of a first visit, until the user takes over.
+    /// The progress of the scripted write and read that a first visit shows. It is `None` in other runs, and once the
+    /// user has taken over.
     pub(super) opening: Option<Opening>,
     /// The state before each action of the user on the shown branch, oldest first.
     pub(super) undo: Vec<UndoPoint>,
@@ -61,14 +64,16 @@ impl Run {
         Position { at: self.timeline.now(), entry_count: self.timeline.lab().entries_written() }
     }
 
-    /// Returns an operation, or `None` if its steps are no longer kept or lie in the future.
+    /// Returns the details of an operation. Returns `None` if the operation is so old that its details were discarded,
+    /// or if it has not begun at the current moment.
     pub(crate) fn operation(&self, request: RequestId) -> Option<OperationFrame> {
         let focus = Focus { key: None, operation: Some(request) };
         let operation = self.timeline.lab().frame(&focus).operation;
         operation.filter(|operation| operation.request == request)
     }
 
-    /// Returns the key of a client's operation, or `None` if its steps are not known.
+    /// Returns the key of a client's operation. Returns `None` for a background task, or if `operation` finds no
+    /// details.
     pub(crate) fn key_of(&self, request: RequestId) -> Option<String> {
         if ClientId::of(request).is_background() {
             return None;
@@ -100,6 +105,7 @@ impl Session {
         self.set_playback(Playback::Paused);
         let mut previous = std::mem::replace(&mut self.run, run);
         previous.opening = None;
+        // `display` makes all later formatting of node IDs use this scenario's node names.
         self.run.scenario.names.display();
         if let Some(replay) = replay {
             self.set_playback(Playback::Replaying(replay));
@@ -111,9 +117,10 @@ impl Session {
         (previous, unfinished_replay)
     }
 
-    /// Adapts the user's choices to a run that has replaced `previous`.
+    /// Adapts the user's choices, such as the selection and the form, to the run that has just replaced `previous`.
     fn reset_choices(&mut self, previous: &Run) {
-        // A challenge stays open when its run is reset. In all other cases, replacing the run ends the lesson.
+        // Replacing the run ends the lesson, with one exception: the lesson's challenge (its graded exercise) stays
+        // open if the same scenario is restarted. `is_lesson_shown` is false during a challenge.
         let is_same_scenario = previous.scenario == self.run.scenario;
         if self.is_lesson_shown() || !is_same_scenario {
             self.set_lesson(None);
@@ -122,13 +129,15 @@ impl Session {
         self.selection.reset(node_count);
         self.form.through.take_if(|node| node.index() >= node_count);
         self.twin.take_if(|twin| !twin.exists_in_every_run());
+        // Tasks that are already done in the new run must not count for the user's checklist of things to try.
         self.checklist.open_run(self.run.timeline.lab().tasks_done());
         self.last_shown.forget_run(self.run.timeline.lab());
 
         if previous.origin != self.run.origin {
             FIRST_KEY.clone_into(&mut self.selection.key);
         }
-        // Another seed of a built-in scenario keeps the key that the user has typed.
+        // Select the new run's key, unless the same built-in scenario was opened again, for example with another seed.
+        // In that case, the key that the user has typed stays.
         if previous.origin != self.run.origin || !matches!(self.run.origin, Origin::BuiltIn(_)) {
             self.selection.is_following = true;
             self.select_first_key();
@@ -144,8 +153,8 @@ impl Session {
         self.select_first_key();
     }
 
-    /// Selects the key of the user's last operation if the run came from a link, and otherwise the first key in the
-    /// scenario's schedule.
+    /// Selects the key to show first. If the run came from a link, that is the key of the user's last operation.
+    /// Otherwise it is the key of the scenario's first scheduled request.
     pub(super) fn select_first_key(&mut self) {
         let linked_operation =
             if self.run.origin == Origin::Link { self.last_user_operation() } else { None };
@@ -165,6 +174,7 @@ impl Session {
     /// Discards the state that a change to the run has invalidated, and queues the change for the features.
     pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
+            // The summary of the last jump in time describes the run as it was before the change.
             self.jump_start = None;
             self.time.jump = None;
             self.close_explanation();

@@ -1,4 +1,8 @@
 //! Seeking to another time in the run. A seek works for a few milliseconds at a time, so that the app stays responsive.
+//!
+//! A *landmark* is a kind of event that a seek can search for, such as the end of an operation. A *mark* is one notable
+//! event on the timeline, such as a stale read. The *scrubber* is the slider that moves through time. After a jump, the
+//! app can show a summary of what differs between the two moments.
 
 use std::rc::Rc;
 
@@ -10,7 +14,8 @@ use super::{Playback, Session};
 use crate::state::time::{JumpSummary, Seeking};
 use crate::{Change, Deadline, Message, format};
 
-/// The real time that a seek may use before the first frame, in milliseconds. Most seeks finish within it.
+/// The real time that a seek may use at once, before it waits for the next animation frame, in milliseconds. Most seeks
+/// finish within this time.
 const FIRST_BUDGET_MS: f64 = 24.0;
 
 /// The real time after which the progress of a seek is shown, in milliseconds.
@@ -34,6 +39,7 @@ pub(crate) enum Goal {
 /// The action to take when a seek reaches its goal.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Arrival {
+    /// Do nothing.
     Silent,
     /// Do nothing yet, because the user may still be holding the scrubber.
     Scrubbing,
@@ -59,14 +65,15 @@ pub(crate) struct Seek {
     goal: Goal,
     arrival: Arrival,
     began_ms: f64,
-    /// The run's time after the first step of the seek. Progress is measured from this time.
+    /// The run's time after the first step of the seek. Progress is measured from this time, because the first step may
+    /// jump back to a checkpoint.
     progress_origin: Option<Instant>,
-    /// The operation that the seek leads to.
+    /// The operation to select or explain on arrival. A search sets it when it finds its landmark.
     request: Option<RequestId>,
     /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
     /// extend the run.
     saved_timeline: Option<Timeline>,
-    /// The landmark that was not found.
+    /// The landmark that was searched for, if the search has failed.
     missed_landmark: Option<Landmark>,
 }
 
@@ -173,6 +180,7 @@ impl Session {
         }
     }
 
+    /// Performs the `arrival` action of a seek that has ended. `request` is the operation that the seek led to.
     fn arrive(&mut self, arrival: Arrival, request: Option<RequestId>) {
         let mut jump = match arrival {
             Arrival::Summary | Arrival::Operation(_) => self.summarise_jump(None),
@@ -188,6 +196,7 @@ impl Session {
             (_, Some(request)) => {
                 let old_key = self.selection.shown_key().map(str::to_owned);
                 let new_key = self.select_operation(request);
+                // If selecting the operation has changed the selected key, the summary says so.
                 if let (Some(jump), Some(old_key), Some(new_key)) = (&mut jump, old_key, new_key)
                     && old_key != new_key
                 {

@@ -1,4 +1,7 @@
 //! Building snapshots and view models, which present the session as plain data.
+//!
+//! "Mark" has two uses here. A *value mark* (`ValueMarks`) is the colour and shape with which a value is drawn. A
+//! *timeline mark* is a notable event of the run, such as a stale read or an alert.
 
 use std::cmp::Reverse;
 use std::rc::Rc;
@@ -28,14 +31,16 @@ pub(super) struct LastShown {
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
     marks: Rc<ValueMarks>,
+    /// The timeline marks, counted by position for drawing on the time slider.
     ticks: Rc<Ticks>,
-    /// The inputs that `ticks` was computed from: the furthest moment, the number of marks, and the number of the last
-    /// mark.
+    /// The inputs that `ticks` was computed from: the furthest moment, how many timeline marks there were, and the
+    /// journal entry number of the last mark.
     ticks_inputs: Option<(Instant, usize, Option<u64>)>,
 }
 
 impl LastShown {
-    /// Forgets the previous run. Scheduled commands that `lab` has already refused will not be reported.
+    /// Forgets the previous run. It records the last refusal in the new run `lab`, so that only later refusals of
+    /// scheduled commands are reported to the user.
     pub(super) fn forget_run(&mut self, lab: &Lab) {
         self.operation = None;
         self.refusal = lab.refusals().last().cloned();
@@ -49,8 +54,8 @@ impl Session {
         self.last_shown.operation
     }
 
-    /// Assigns marks to the selected key's values in a view, so that their shapes differ from each other and from the
-    /// values on the ring.
+    /// Assigns value marks to `values`, which are the values of the selected key that the open view shows. Their shapes
+    /// will differ from each other and from the shapes of the values on the ring.
     pub(crate) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         let Some(key) = &snapshot.frame.key else { return };
         if !self.last_shown.marks.has_all(&key.key, values) {
@@ -61,7 +66,8 @@ impl Session {
         }
     }
 
-    /// Updates the checklist, the notice and the message speed for the events since the last snapshot.
+    /// Reacts to the events since the last snapshot. It ticks off tasks in the checklist of things to try, reports a
+    /// scheduled command that was refused, and updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
         let done_before = self.checklist.count();
@@ -83,6 +89,7 @@ impl Session {
     pub(crate) fn snapshot(&mut self) -> Snapshot {
         self.offered_by_view = None;
         let frame = self.selected_frame();
+        // The opening is the scripted write and read that the app plays on a first visit.
         let opening = self.opening_stage();
         let ring = self.ring_frame(&frame);
         self.record_shown(&frame, &ring);
@@ -121,6 +128,7 @@ impl Session {
                 }
                 _ => None,
             },
+            // The remaining fields are placeholders, which the features fill in.
             log: Rc::default(),
             slo_status: Rc::default(),
             verdict: KeyVerdict::before_any(self.selection.shown_key()),
@@ -140,7 +148,7 @@ impl Session {
         }
     }
 
-    /// Builds the frame of the Ring view: the holders of the selected key, and the caption.
+    /// Builds the data of the Ring view: the nodes that hold the selected key, and the caption.
     fn ring_frame(&self, frame: &Frame) -> RingFrame {
         let is_scripted = self.opening_stage().is_some();
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
@@ -184,6 +192,7 @@ impl Session {
         }
     }
 
+    /// Remembers which operation is shown, and assigns value marks to the values on the ring.
     fn record_shown(&mut self, frame: &Frame, ring: &RingFrame) {
         if let Some(key) = &frame.key {
             let values = shown_values(frame, ring);
@@ -205,11 +214,14 @@ impl Session {
         self.last_shown.operation = request;
     }
 
+    /// Returns the data for drawing the timeline. The timeline is a row of columns, each of which stands for one or
+    /// more consecutive operations or changes of the cluster.
     fn timeline_position(&mut self) -> TimelinePosition {
         let timeline = &self.run.timeline;
         let furthest = timeline.furthest();
         let last_mark = timeline.marks().next_back().map(|mark| mark.number);
         let ticks_inputs = Some((furthest, timeline.marks().len(), last_mark));
+        // Only the Time panel shows the ticks, so recompute them only while it is open.
         if self.last_shown.ticks_inputs != ticks_inputs
             && self.layout.panel == Some(SidePanel::Time)
         {
@@ -217,11 +229,13 @@ impl Session {
             self.last_shown.ticks = Rc::new(Ticks::new(timeline.marks(), furthest));
         }
         let columns = timeline.columns();
+        // For each alert, find the index of the last column at or before it.
         let alerts = timeline.marks().filter(|mark| mark.kind == MarkKind::Alert).map(|mark| {
             columns.partition_point(|column| column.entry <= mark.number).saturating_sub(1)
         });
         TimelinePosition {
             alerts: alerts.collect(),
+            // The number of columns that lie before the current moment.
             behind: columns
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             line: Rc::new(columns.to_vec()),
@@ -249,6 +263,7 @@ impl Session {
         listed
     }
 
+    /// Lists the messages to draw on the ring. While time runs too fast to follow them, only held messages are listed.
     pub(crate) fn moving_messages(&self) -> Vec<ShownMessage> {
         let mut messages =
             self.lab().shown_messages(self.selection.shown_key(), self.last_shown.operation);

@@ -1,4 +1,7 @@
 //! Playing a story: its pace, its steps, and what happens when the user leaves it.
+//!
+//! A story is a list of steps, each of which shows a caption at one moment of the run. A story is *prepared* once a
+//! trial run has found the times of its steps. It is *in control* while it sets the pace and chooses what is shown.
 
 use std::rc::Rc;
 
@@ -11,7 +14,7 @@ use crate::state::layout::StalenessChart;
 use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
-/// While a workload runs, a step's operation stays selected at later steps for at most this virtual time.
+/// While a workload runs, an operation stays selected in later steps only until it is this old, in virtual time.
 const MAX_ANSWER_AGE: Duration = Duration::from_ms(2_000);
 
 impl Session {
@@ -24,8 +27,8 @@ impl Session {
         self.story.as_ref().is_some_and(|story| story.prepared.is_some() && !story.is_run_changed)
     }
 
-    /// Whether a built-in scenario tells its story when it is opened, which it does if the user has chosen the
-    /// automatic pace.
+    /// Whether opening a built-in scenario also starts its story. It does if the user has chosen the automatic pace and
+    /// not a fixed speed.
     pub(crate) fn tells_stories(&self) -> bool {
         let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before);
         speed_before_story.unwrap_or(self.speed).is_automatic
@@ -33,6 +36,8 @@ impl Session {
 
     /// Begins a story at the automatic pace. `prepared_story` is `None` until the times of the story's steps are known.
     pub(crate) fn begin_story(&mut self, prepared_story: Option<Rc<PreparedStory>>) {
+        // Remember a fixed speed, so that `end_story` can restore it. If a story is already open, keep the speed that
+        // it remembered.
         let speed_before = if let Some(story) = &self.story {
             story.speed_before
         } else {
@@ -58,7 +63,8 @@ impl Session {
         }
     }
 
-    /// Closes the story and stops time. The run stays where it is, and the selection follows the run again.
+    /// Closes the story and stops time. The run stays where it is, and the selection goes back to following the run's
+    /// latest operations.
     pub(crate) fn close_story(&mut self) {
         self.complete_seek();
         self.end_story();
@@ -71,15 +77,17 @@ impl Session {
     pub(super) fn suspend_story(&mut self) {
         let Some(story) = &mut self.story else { return };
         if story.prepared.is_none() {
-            // The step times that are being computed would not match the changed run.
+            // The times of the steps are still being computed, and would not match the changed run. Give up on the
+            // story.
             self.close_story();
         } else if story.phase == Phase::Followed || self.lesson.is_none() {
-            // In a lesson, a finished story keeps its phase, because the lesson continues from the story's end.
+            // This condition leaves out a finished story in a lesson. That story must stay in `Phase::Over`, because
+            // the lesson continues from the story's end.
             story.phase = Phase::Suspended;
         }
     }
 
-    /// Stops time and suspends the story, because the user has turned to something else.
+    /// Stops time and suspends the story, for example because the user has selected another key or operation.
     pub(crate) fn interrupt_story(&mut self) {
         if !self.is_story_in_control() {
             return;
@@ -99,6 +107,7 @@ impl Session {
             else {
                 unreachable!("only a story with moments leads");
             };
+            // A stretch is an interval of the run that is played at one speed.
             let stretch = match narrator.cue(&prepared_story.timed_story, self.run.timeline.lab()) {
                 Cue::Run(stretch) => stretch,
                 Cue::Show(index) => return self.show_story_step(index),
@@ -165,15 +174,18 @@ impl Session {
         }
         self.selection.followed_key = None;
         self.selection.operation = request.or(self.selection.operation);
+        // Close the explanation of an operation, and the summary of the last jump in time.
         self.time.why = None;
         self.time.jump = None;
         self.selection.highlighted = Rc::new(step.step.look.nodes.clone());
         self.is_model_outdated = true;
     }
 
-    /// Returns the operation to show for a step that has no operation: the latest answered operation, on the step's key
-    /// if the step has a key. Returns `None` to keep a selected operation that belongs to the user or to an earlier
-    /// step.
+    /// Chooses the operation to show in a step that names none, and returns it with its key.
+    ///
+    /// It returns `None` if the selected operation should stay: that operation is the user's own or comes from an
+    /// earlier step, and it is not outdated. Otherwise it returns the latest answered operation, on the step's key if
+    /// there is one.
     fn fallback_operation(
         &self,
         step: &TimedStep,
@@ -182,7 +194,7 @@ impl Session {
         if let Some(selected) = self.lab().frame(&self.selection.focus()).operation {
             let is_of_earlier_step =
                 earlier_steps.iter().any(|step| step.request == Some(selected.request));
-            // Under a workload, the value in an answer from seconds ago has long been overwritten.
+            // Under a workload, a value that was read seconds ago has long been overwritten, so do not keep showing it.
             let is_outdated =
                 self.lab().workload().on && step.at.since(selected.invoked) > MAX_ANSWER_AGE;
             if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_outdated {

@@ -1,4 +1,8 @@
 //! The time controls: steps, jumps to marks, and the choice of a branch.
+//!
+//! A *mark* is one notable event on the timeline, such as a stale read. A *landmark* is a kind of event that a step
+//! searches for, such as the end of an operation. In each seek, the `Goal` says where to go, and the `Arrival` says
+//! what to do there.
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
@@ -61,7 +65,8 @@ impl Session {
         }
     }
 
-    /// Sets the speed that the user has chosen. The choice persists after a story ends, and in later visits.
+    /// Sets the speed that the user has chosen, and stores it for later visits. An open story will no longer restore
+    /// the earlier speed when it ends.
     pub(super) fn set_speed(&mut self, speed: SpeedChoice) {
         self.speed = speed;
         self.pacing.restart();
@@ -71,11 +76,13 @@ impl Session {
         self.store(StorageKey::Speed, &speed.encode());
     }
 
+    /// Steps forward or back by one `stride`: one event, one message of the selected operation, or one operation.
     pub(super) fn step(&mut self, stride: Stride, forward: bool) {
         self.complete_seek();
         let selected = self.selected_operation().map(|operation| operation.request);
         let landmark = match (stride, selected) {
             (Stride::Event, _) => return self.step_by_event(forward),
+            // An operation has a deadline only while it is in progress. In that case, step to its own end.
             (Stride::Operation, Some(request))
                 if forward && self.lab().cluster().deadline(request).is_some() =>
             {
@@ -95,14 +102,17 @@ impl Session {
         let goal = match landmark {
             _ if !forward => Goal::Behind(landmark, timeline.current_entry()),
             Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(search_limit)),
-            // All messages of an operation follow soon after its timeouts, so a short search is enough.
+            // An operation's last messages are sent soon after it times out, so there is no need to search beyond
+            // `search_limit`.
             _ => Goal::Ahead(landmark, search_limit),
         };
         self.seek_for_user(goal, Arrival::Silent);
     }
 
     fn step_by_event(&mut self, forward: bool) {
+        // Pause, and suspend any story.
         self.stand_still();
+        // Remove a notice about an earlier action that was refused or had no effect.
         self.drop_refusal();
         if forward && !self.run.timeline.step() {
             self.notify_of_moment(text!("Nothing is left to happen: no message is in flight."));
@@ -124,6 +134,7 @@ impl Session {
     }
 
     fn seek_mark(&mut self, mark: Mark, arrival: Arrival) {
+        // Some marks lie at the end of a second and not at a journal entry, so they can only be reached by time.
         let goal = if mark.is_between_entries() {
             Goal::Moment(mark.at)
         } else {
@@ -132,9 +143,10 @@ impl Session {
         self.seek_for_user(goal, arrival);
     }
 
-    /// Seeks to the event that broke an invariant, and explains it. If the invariant is about the key's versions, it
-    /// also opens the Versions view.
+    /// Seeks to the event that broke an invariant, and explains that event. If the invariant is about the key's
+    /// versions, this also opens the Versions view.
     fn seek_evidence(&mut self, invariant: Invariant, evidence: &Violation) {
+        // `Arrival::Explain` takes a mark, so build one of the kind that is closest to the invariant.
         let kind = match invariant {
             Invariant::Durable => MarkKind::LostUpdate,
             Invariant::Overlap | Invariant::Agreement => MarkKind::StaleRead,
@@ -156,6 +168,7 @@ impl Session {
         self.seek_mark(mark, Arrival::Explain(mark));
     }
 
+    /// Pauses, and shows the branch with this index. The undo stack is cleared, because it belongs to the old branch.
     fn switch_branch(&mut self, index: usize) {
         self.stand_still();
         self.run.timeline = self.run.branches.switch(index, self.run.timeline.clone());

@@ -1,4 +1,7 @@
-//! The contents of the URL, and when it has to be written again. `UrlWriter` does the writing.
+//! Tracks what the URL holds, and decides when it has to be written again. The `UrlWriter` feature does the writing.
+//!
+//! The URL's fragment holds the run and the view. Each run has its own entry in the tab's history, so the browser's
+//! Back button leads to the previous run.
 
 use ringside_lab::Instant;
 
@@ -23,27 +26,34 @@ pub(crate) struct UrlState {
     pub(crate) fragment: Option<String>,
     /// The language that the app is about to be reloaded in, if any.
     pub(crate) next_language: Option<Language>,
-    /// The view and the furthest moment that the URL holds, or `None` if it lacks a command or has another run.
+    /// The view parameters and the run's furthest moment as they were last saved in the URL. It is `None` if the URL is
+    /// outdated for another reason, such as a new command or another run.
     saved: Option<(ViewParams, Instant)>,
-    /// The real times of the latest URLs in milliseconds, oldest first.
+    /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
+    /// the browser's rate limit.
     pub(crate) written_ms: Vec<f64>,
     /// The run that was shown before this one.
     pub(crate) previous: Option<Box<PreviousRun>>,
     /// Whether the user has been told that the run is too long for a URL.
     pub(crate) is_too_long: bool,
-    /// Whether the browser has moved to another entry, and the code that follows it has not arrived yet.
+    /// Whether the browser has moved to another history entry, but the code that opens that entry's run is still being
+    /// downloaded.
     pub(crate) is_changing: bool,
 }
 
-/// A run that was left, as it was. Undo and the browser's Back restore it with its branches.
+/// The previous run, in the state in which the user left it. Undo and the browser's Back button restore it with its
+/// branches.
 pub(crate) struct PreviousRun {
     pub(crate) entry: HistoryEntry,
     pub(crate) run: Run,
+    /// The replay of the run's link, if it had not finished.
     pub(crate) replay: Option<Replay>,
     pub(crate) view_params: ViewParams,
-    /// Whether the browser's Back leads to it. It does not if the browser refused a new entry.
+    /// Whether the browser's Back button leads to this run. It is false if the browser refused to add a history entry
+    /// for the next run.
     pub(crate) is_reachable_by_back: bool,
-    /// Whether an action of the user has replaced it, and not the browser's history. Undo then returns to it.
+    /// Whether Undo returns to this run. It is true if the user left the run by an action in the app, and false if she
+    /// used the browser's Back or Forward button.
     pub(crate) is_undoable: bool,
 }
 
@@ -67,6 +77,7 @@ impl UrlState {
         self.saved = None;
     }
 
+    /// Records that a URL could not be written. The previous run may then have no history entry to go back to.
     pub(crate) fn on_refused(&mut self) {
         self.mark_outdated();
         if let Some(previous) = &mut self.previous {
@@ -76,7 +87,7 @@ impl UrlState {
 }
 
 impl Session {
-    /// Returns the parameters that describe the view in a URL, without the position.
+    /// Returns the parameters that describe the view in a URL. The position in time is left out.
     pub(crate) fn view_params(&self) -> ViewParams {
         let language = self.environment.language;
         ViewParams {
@@ -87,7 +98,7 @@ impl Session {
             operation: self.selection.operation,
             twin: match self.twin {
                 Some(CompareWith::Setting(setting)) => Some(setting),
-                // A URL holds only one run.
+                // The other choices compare with a second run, which a URL cannot hold.
                 _ => None,
             },
             speed: Some(self.speed),
@@ -112,6 +123,7 @@ impl Session {
         self.selection.operation = params.operation.or(self.selection.operation);
         self.twin = params.twin.map(CompareWith::Setting).or(self.twin);
         if let Some(speed) = params.speed {
+            // `adopt` switches to the URL's speed, and keeps the user's value for the other mode (fixed or automatic).
             self.speed = self.speed.adopt(speed);
         }
         if self.lesson != params.lesson {
@@ -124,12 +136,14 @@ impl Session {
         }
     }
 
+    /// Stores the identity of the run in the browser's current history entry, without changing the URL. The app can
+    /// then recognise the run after Back, Forward or a reload.
     pub(crate) fn mark_entry(&mut self) {
         self.emit(Effect::History(HistoryEffect::Mark(self.url_state.entry)));
     }
 
-    /// Returns the entry for a run that is about to be shown. Its number is the date, so it differs from the numbers
-    /// that the tab gave out before a reload.
+    /// Returns the history entry for a run that is about to be shown. The entry identifies the run by the wall-clock
+    /// time in milliseconds, so it differs from all entries that this tab created before a reload.
     pub(crate) fn next_entry(&self, origin: Origin) -> HistoryEntry {
         let date_ms = self.environment.started_ms + self.now_ms() as u64;
         HistoryEntry { run: date_ms.max(self.url_state.entry.run + 1), origin }
@@ -141,13 +155,15 @@ impl Session {
         self.url_state.saved = Some((view_params, self.run.timeline.furthest()));
     }
 
-    /// Whether the URL is empty, and opens this run as it is.
+    /// Whether the URL has no fragment and needs none: the run is still the scripted demo that an empty URL opens.
     pub(crate) fn matches_empty_url(&self) -> bool {
         self.url_state.fragment.is_none() && self.is_untouched_opening()
     }
 
-    /// Whether the URL has to be written again. The passing of time counts only once time has stopped.
+    /// Whether the URL has to be written again. A change of the position in time counts only while the run is paused,
+    /// so that the URL is not rewritten constantly during playback.
     pub(crate) fn is_url_outdated(&self) -> bool {
+        // The second window (`Embedding::Screen`) only mirrors the first, so it saves nothing.
         if self.matches_empty_url() || self.embedding() == Some(Embedding::Screen) {
             return false;
         }
@@ -158,7 +174,7 @@ impl Session {
             || (has_moved && self.playback.is_paused())
     }
 
-    /// Starts the timer for the next URL, if the URL is outdated.
+    /// Starts the timer that saves the URL, if the URL is outdated.
     pub(crate) fn schedule_url_save(&mut self) {
         if self.is_url_outdated() {
             self.start_timer(Timer::SaveUrl, SAVE_AFTER_MS);

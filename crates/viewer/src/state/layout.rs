@@ -10,7 +10,7 @@ use super::theme::Theme;
 use super::view::ViewKind;
 use crate::pictures::kinds::FamilySet;
 
-/// The default time at which the staleness curve is read out, in milliseconds.
+/// The default for `Layout::read_out_ms`.
 const DEFAULT_READ_OUT_MS: f64 = 5.0;
 
 /// The parts of the app that are open, and the display preferences.
@@ -26,13 +26,13 @@ pub struct Layout {
     pub dialog: Option<Dialog>,
     /// The list that the log panel shows.
     pub tab: Tab,
-    /// The open disclosures.
+    /// The collapsible sections that are open.
     pub disclosures: Disclosures,
-    /// The families of messages that are hidden.
+    /// The groups of messages that are hidden, such as gossip or read repair.
     pub hidden_families: FamilySet,
-    /// The windows on which the SLOs are evaluated.
+    /// Whether SLOs are evaluated over their full time windows, or over shortened windows that suit a class.
     pub timescale: Timescale,
-    /// The time at which the staleness curve is read out, in milliseconds.
+    /// The time after a write for which the staleness curve shows its exact value, in milliseconds.
     pub read_out_ms: f64,
     /// The chart that the Staleness view shows.
     pub staleness_chart: StalenessChart,
@@ -82,7 +82,7 @@ pub enum Presentation {
     Window,
     /// Stage: large text for a projector.
     Stage,
-    /// A frame in another page.
+    /// An iframe in another web page.
     Embedded,
 }
 
@@ -102,9 +102,9 @@ impl Presentation {
 pub enum StalenessChart {
     /// Stale reads, failed requests, latency and stale replicas in the last minute.
     OverTime,
-    /// Stale reads by the time since a write, predicted and measured.
+    /// The share of stale reads against the time since a write, both predicted and measured.
     AfterWrite,
-    /// The indicators of the SLOs in the last minute.
+    /// The quantity that each SLO measures, over the last minute.
     Slos,
 }
 
@@ -127,7 +127,7 @@ impl StalenessChart {
 pub enum Dialog {
     /// The list of lessons and scenarios.
     Runs,
-    /// The search for a run.
+    /// The dialog that searches for a run with a given outcome.
     Find,
     /// The list of keyboard shortcuts.
     Help,
@@ -145,15 +145,15 @@ pub enum Tab {
 /// The contents of the panel beside the picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SidePanel {
-    /// The whole request form.
+    /// The request form with all its fields.
     Request,
-    /// The votes of the selected operation, and its explanation.
+    /// The quorum votes of the selected operation, and the explanation of its outcome.
     Operation,
-    /// The guarantees.
+    /// The consistency guarantees, and whether the run has kept them.
     Guarantees,
     /// The SLOs and their alerts.
     Slos,
-    /// The figures of the staleness curve, and the charts of the whole run.
+    /// The numbers behind the staleness curve, and the charts of the whole run.
     Measurements,
     /// Further details of the open view.
     Details,
@@ -167,7 +167,7 @@ pub enum SidePanel {
     Network,
     /// The settings of all mechanisms.
     Mechanisms,
-    /// The speed, steps and marks.
+    /// The time controls: the speed, single steps, and jumps to notable events.
     Time,
     /// The scenario, its seed and its files.
     Run,

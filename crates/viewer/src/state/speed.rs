@@ -1,13 +1,14 @@
-//! The speed of virtual time: the automatic pace, or a fixed ratio to real time.
+//! The speed of virtual time. It is either a fixed ratio to real time, or the *automatic pace*, which shows interesting
+//! messages in slow motion and skips the time between them.
 
 use ringside_language::text;
 
-/// A fixed speed, as an index into the notches of the speed slider: 1, 2, 3 and 5 in each decade, from a thousandth of
-/// real time to a thousand times real time.
+/// A fixed speed, as an index into `SPEEDS`. Each speed is one position of the speed slider, from a thousandth of real
+/// time to a thousand times real time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Speed(u8);
 
-/// The fixed speeds as (numerator, denominator), slowest first.
+/// The fixed speeds, slowest first. Each is the ratio of virtual time to real time, as (numerator, denominator).
 const SPEEDS: [(u32, u32); 25] = [
     (1, 1000),
     (1, 500),
@@ -109,11 +110,11 @@ impl Speed {
     }
 }
 
-/// The factor by which the automatic pace is sped up or slowed down.
+/// The factor by which the automatic pace is sped up or slowed down, as an index into `TEMPO_FACTORS`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tempo(u8);
 
-/// Each factor as its label, its text in a URL, and its value, slowest first.
+/// The factors, slowest first, each as (label on the screen, text in a URL, value).
 const TEMPO_FACTORS: [(&str, &str, f64); 5] = [
     ("1/4×", "1-4", 0.25),
     ("1/2×", "1-2", 0.5),
@@ -124,6 +125,7 @@ const TEMPO_FACTORS: [(&str, &str, f64); 5] = [
 
 impl Default for Tempo {
     fn default() -> Self {
+        // The index of 1×.
         Self(2)
     }
 }
@@ -142,7 +144,8 @@ impl Tempo {
         self.0
     }
 
-    /// Returns the next higher or lower factor, or `self` if there is none.
+    /// Returns the next higher factor if `faster` is set, and otherwise the next lower factor. At either end of the
+    /// range, it returns `self`.
     #[must_use]
     pub fn neighbour(self, faster: bool) -> Self {
         Self::from_index(if faster { self.0 + 1 } else { self.0.saturating_sub(1) })
@@ -159,7 +162,8 @@ impl Tempo {
     }
 }
 
-/// The chosen speed: the automatic pace or a fixed speed. Each keeps its value while the other is chosen.
+/// The chosen speed, in one of two modes: the automatic pace or a fixed speed. Both `tempo` and `fixed` are always
+/// stored, so switching the mode back restores the earlier value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SpeedChoice {
     /// Whether the automatic pace is chosen.
@@ -181,7 +185,7 @@ const AUTOMATIC: &str = "auto";
 const FACTOR_SEPARATOR: char = '~';
 
 impl SpeedChoice {
-    /// Returns the next faster or slower speed of the same kind, or `self` if there is none.
+    /// Returns the next faster or slower speed in the current mode, or `self` if there is none.
     #[must_use]
     pub fn neighbour(self, faster: bool) -> Self {
         if self.is_automatic {
@@ -198,7 +202,7 @@ impl SpeedChoice {
         Self { is_automatic, ..self }
     }
 
-    /// Returns the speed of the same kind at this index.
+    /// Sets the speed of the current mode by its index: `tempo` at the automatic pace, and `fixed` otherwise.
     #[must_use]
     pub fn with_index(self, index: u8) -> Self {
         if self.is_automatic {
@@ -250,7 +254,8 @@ impl SpeedChoice {
         Some(Self { tempo: Tempo(index as u8), ..choice })
     }
 
-    /// Switches to the speed that `other` has chosen, and keeps the value of `self` for the kind that is not chosen.
+    /// Takes the mode of `other`, and its speed in that mode. The speed of the unused mode stays as it is in `self`.
+    /// For example, adopting `auto~2` sets `tempo` to 2× and leaves `fixed` unchanged.
     #[must_use]
     pub const fn adopt(self, other: Self) -> Self {
         if other.is_automatic {

@@ -10,6 +10,9 @@
 //!
 //! The run is encoded as a link, which the lab writes and reads. Instead of a link, a parameter can name a built-in
 //! scenario. A URL without parameters is valid, and an unknown parameter is ignored.
+//!
+//! The `lens` parameter names the open view. `at` is the position in the run: the virtual time in microseconds, and the
+//! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed.
 
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};
@@ -24,7 +27,7 @@ use crate::state::view::ViewKind;
 pub struct ViewParams {
     /// The name of the built-in scenario, in a URL that has no run.
     pub scenario: Option<String>,
-    /// The number of a part of the tour, from 1, in a URL that has no run.
+    /// The part of the guided tour to open, counting from 1, in a URL that has no run.
     pub tour: Option<usize>,
     /// The open view.
     pub view: Option<ViewKind>,
@@ -40,13 +43,14 @@ pub struct ViewParams {
     pub position: Option<Position>,
     /// The open lesson, if any.
     pub lesson: Option<LessonPosition>,
-    /// The line of the typed example, if its editor is open.
+    /// The current line of the typed example, if its editor is open.
     pub example: Option<u32>,
     /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,
 }
 
-/// A position within a run. Several steps can share one instant, so the number of entries is part of it.
+/// A position within a run. Several events can happen at the same instant, so the time alone is not exact. The position
+/// therefore also counts the journal entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Position {
     /// The virtual time.
@@ -59,15 +63,15 @@ pub struct Position {
 const SEPARATOR: char = '~';
 
 impl ViewParams {
-    /// Reads the parameters after the run in a fragment.
+    /// Parses the parameters that follow the `?` in a URL's fragment.
     pub fn parse(fragment: &str) -> Self {
         let mut params = Self::default();
         let Some((run, query)) = fragment.split_once('?') else { return params };
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
             if !matches!(name, "key" | "twin") {
-                // Only keys and settings can contain spaces. Any other space comes from a mail program that wrapped the
-                // link.
+                // Only the values of `key` and `twin` can contain spaces. In any other value, a space comes from a mail
+                // program that wrapped the link, so remove it.
                 value.retain(|letter| !letter.is_whitespace());
             }
             match name {
@@ -112,7 +116,7 @@ impl ViewParams {
             .find(|name| !KNOWN_NAMES.contains(name))
     }
 
-    /// Returns the link of a run with the parameters appended.
+    /// Appends the parameters to `run`, which is a run encoded as a link, and returns the resulting fragment.
     pub fn append_to(&self, run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
         let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
@@ -141,7 +145,8 @@ impl ViewParams {
             query.replace_range(query.len() - 1.., "%2E");
         }
         if ["%20", "%09", "%0A", "%0D"].iter().any(|space| query.ends_with(space)) {
-            // Protect a final encoded space, which would be taken for a space that a mail program added.
+            // When the app opens a link, it drops encoded whitespace at the end, because mail programs add some. Here
+            // the whitespace belongs to a value, so append `&` to keep it.
             query.push('&');
         }
         if query.is_empty() { run.to_owned() } else { format!("{run}?{query}") }
@@ -168,8 +173,8 @@ fn percent_encode(text: &str) -> String {
     text.bytes().map(encode_byte).collect()
 }
 
-/// Decodes a percent-encoded text, or returns `None` if it is damaged. (The crate `percent-encoding` would
-/// keep a damaged sequence as it is.)
+/// Decodes a percent-encoded text, or returns `None` if an escape is malformed or the result is not UTF-8. The crate
+/// `percent-encoding` is not used, because it would silently keep a malformed escape.
 fn percent_decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut input = text.bytes();

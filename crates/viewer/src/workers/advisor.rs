@@ -1,4 +1,5 @@
-//! The worker that reads latency files, and predicts every choice of N, R and W from the latencies.
+//! The advisor's web worker. It reads files of measured latencies, and predicts how each choice of N, R and W would
+//! perform with those latencies. A prediction is a Monte Carlo simulation, which consists of many random *trials*.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -14,9 +15,10 @@ use super::{WordedError, Worker, decode, encode};
 
 /// The number of trials of each prediction. A predicted share is then accurate to 0.3 percentage points.
 const TRIALS: u32 = 100_000;
-/// The numbers of trials after which the worker sends an answer. The first is small, so that a result appears soon.
+/// The worker sends its advice so far when it reaches each of these trial counts. The first count is small, so that a
+/// result appears soon.
 const ANSWER_AFTER_TRIALS: [u32; 3] = [4_000, 20_000, TRIALS];
-/// The number of trials of a slice. Between slices the worker handles the messages that have arrived.
+/// The number of trials that the worker runs at a time. Between two such slices, it handles newly arrived requests.
 const SLICE_TRIALS: u32 = 4_000;
 /// The seed of all predictions, so that two SLOs are checked against the same trials.
 const SEED: u64 = 1;
@@ -30,7 +32,7 @@ pub(crate) enum AdvisorRequest {
     Advise(Box<AdviceJob>),
 }
 
-/// A file to read, with the options that the file itself may not state.
+/// A file to read, with the options that the user has set for reading it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileJob {
     /// The name of the file.
@@ -41,7 +43,7 @@ pub struct FileJob {
     pub format: String,
     /// The symbol of the unit of the times; empty if the file states its unit.
     pub unit: String,
-    /// The name of the series to read; empty for all of them.
+    /// The name of the series to read, if the file has several series; empty for all of them.
     pub tag: String,
     /// The header of the column that holds the times; empty to detect the column.
     pub column: String,
@@ -52,7 +54,7 @@ pub struct FileJob {
 /// A job that predicts a range of choices of N, R and W.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AdviceJob {
-    /// The measured latencies, and how keys are written.
+    /// The cluster to predict for: its message delays, how often a key is written, and how requests are routed.
     pub deployment: Deployment,
     /// The SLO that a choice has to meet.
     pub slo: AdvisorSlo,
@@ -74,20 +76,22 @@ pub(crate) enum AdvisorAnswer {
 /// The latencies in a file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FileContent {
-    /// A description of what was found in the file.
+    /// A summary for the user of the data that the file contains.
     pub found: String,
     /// Notes on data that was skipped or is doubtful.
     pub notes: Vec<Note>,
-    /// The tags of the series that were read.
+    /// The names of the series that were read.
     pub tags: Vec<String>,
-    /// Whether the times are round trips or parts of round trips, so that it matters how they were measured.
+    /// Whether the times are measured round trips, or parts of round trips. If so, the models depend on how the times
+    /// were measured (`FileJob::setup`).
     pub has_round_trips: bool,
     /// The latency models, or the error that says which information is still missing.
     pub models: Result<Models, LatencyFileError>,
 }
 
 impl FileContent {
-    /// Returns empty content for a file that cannot be read until the user answers a question.
+    /// Returns empty content for a file that cannot be read until the user sets an option, such as the unit. `question`
+    /// is the error that asks for that option.
     pub fn with_question(question: LatencyFileError) -> Self {
         let tags = if question.setting == Some(Setting::Tag) {
             question.choices.clone()
@@ -103,7 +107,7 @@ impl FileContent {
         }
     }
 
-    /// Whether the open question or any note is about this setting.
+    /// Whether the error in `models`, or any note, asks the user to check or provide this setting.
     pub fn asks_about(&self, setting: Setting) -> bool {
         let question = self.models.as_ref().err().map(|error| error.setting);
         self.notes
@@ -129,7 +133,8 @@ impl FileJob {
                 found: latencies.summary,
                 notes: latencies.notes,
             }),
-            // If a setting may have caused the error, keep the file, so that the user can change the setting.
+            // The error may be fixable: it names a setting, or the user has set an option that could be wrong. Return
+            // it as a question, so that the app keeps the file and the user can change the option.
             Err(error) if error.setting.is_some() || options != Options::default() => {
                 Ok(FileContent::with_question(error))
             }
@@ -138,10 +143,10 @@ impl FileJob {
     }
 }
 
-/// The advisor's worker. Each request has a number, which its answers repeat.
+/// The advisor's worker. Each request has a number, and each answer carries the number of its request.
 #[derive(Debug, Default)]
 pub struct AdvisorWorker {
-    /// The requests that have not been started.
+    /// The requests that have not been started, each with its number.
     requests: VecDeque<(u32, AdvisorRequest)>,
     /// The unfinished prediction. A newer request replaces it.
     prediction: Option<Prediction>,
@@ -153,6 +158,7 @@ struct Prediction {
     /// The number of the request that started the prediction.
     number: u32,
     advisor: Advisor,
+    /// The number of trials that have been run so far.
     trials: u32,
 }
 

@@ -1,4 +1,7 @@
 //! Lessons: their runs, their questions, and the grading of their challenges.
+//!
+//! A lesson has up to four sections, in this order: its *goal*; one or more *runs*, which each play a story and ask
+//! questions; the *rules* that sum up what was shown; and a *challenge*, in which the student acts and is graded.
 
 mod progress;
 mod quiz;
@@ -27,13 +30,13 @@ use crate::state::story::{StoryPosition, StoryState};
 use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
-/// The number of journal entries that a trial or a grader examines between two deadline checks.
+/// The number of journal entries that the grader examines between two deadline checks.
 const SLICE_ENTRIES: u64 = 4_000;
 
 /// An action in a lesson.
 #[derive(Clone, Debug)]
 pub enum LessonMessage {
-    /// Opens the lesson of this name at its goal.
+    /// Opens the lesson of this name at its first section, the goal.
     Open(String),
     /// Opens the lesson in a file, given the file's name and its text.
     OpenFile(String, String),
@@ -43,13 +46,14 @@ pub enum LessonMessage {
     Next,
     /// Picks a choice of the open question.
     Pick(usize),
-    /// Sets the number of hands that are raised for a choice.
+    /// Records a vote in class, given the index of a choice and the number of hands that were raised for it.
     CountHands(usize, u32),
     /// Ends the lesson, and opens its scenario for free play.
     TryFreely,
     /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
     CheckAndShare,
-    /// Ends the lesson, and shows the result of the clock calculator in the Versions view.
+    /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
+    /// form in which the user compares two vector clocks.
     ShowCalculated(Rc<Result<Scenario, ScenarioError>>),
 }
 
@@ -77,7 +81,7 @@ pub struct LessonFrame {
 /// The reason why the run of a challenge cannot be graded.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum ChallengeError {
-    /// The run has no link.
+    /// The run could not be encoded as a link, which is the grader's input.
     #[error(transparent)]
     Link(LinkError),
     /// The grader refused the run's link.
@@ -85,22 +89,24 @@ pub enum ChallengeError {
     Grade(GradeError),
 }
 
-/// The feature that leads through lessons and grades their challenges.
+/// The feature that guides the user through lessons, and grades their challenges.
 #[derive(Default)]
 pub struct Lessons {
     /// The lessons that were opened from files, and the built-in lessons that have been parsed so far.
     loaded_lessons: Vec<Arc<Lesson>>,
+    /// The state of the questions in the lesson's current run.
     quiz: Option<Quiz>,
-    /// The grader that is still running, and whether to copy the link when it finishes.
+    /// The grader that is still running, and whether to copy the run's link to the clipboard when it finishes.
     grader: Option<(Grader, bool)>,
-    /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the link
-    /// afterwards.
+    /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the run's link
+    /// to the clipboard afterwards.
     grade_at_end: Option<bool>,
     grade: Option<Rc<Result<Grading, ChallengeError>>>,
 }
 
 impl Lessons {
-    /// Finds a lesson by name, among the opened files and the built-in lessons.
+    /// Returns the lesson of this name, from the opened files or the built-in lessons. A built-in lesson is parsed on
+    /// first use, and cached.
     fn find(&mut self, name: &str) -> Option<Arc<Lesson>> {
         if let Some(lesson) = self.loaded_lessons.iter().find(|lesson| lesson.name == name) {
             return Some(lesson.clone());
@@ -177,7 +183,7 @@ impl Lessons {
         is_open
     }
 
-    /// Begins the run with this index, or goes to the lesson's rules if there is no such run.
+    /// Begins the lesson's run with this index. If the lesson has no further run, it goes to the rules section.
     fn begin_run(
         &mut self,
         session: &mut Session,
@@ -197,6 +203,7 @@ impl Lessons {
         }
     }
 
+    /// Performs the action of the lesson's main button, which depends on the section.
     fn next(&mut self, session: &mut Session) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
@@ -231,15 +238,15 @@ impl Lessons {
         }
     }
 
-    /// Takes the next step in the run with this index. Returns the index of the run to begin, if a run has to begin
-    /// now.
+    /// Takes the next step in the lesson's run with this index. Returns the index of a run that the caller must begin:
+    /// the next run if this one is over, or this run again if its story was closed. Otherwise it returns `None`.
     fn next_in_run(
         &mut self,
         session: &mut Session,
         lesson: &Lesson,
         index: usize,
     ) -> Option<usize> {
-        // Finish any seek first, because its step may have a question that must not be skipped.
+        // Finish any seek first. The story step that it leads to may have a question, which must not be skipped.
         session.complete_seek();
         self.update(session);
         let quiz = self.quiz.as_mut()?;
@@ -252,7 +259,8 @@ impl Lessons {
                 quiz.progress.apply(Event::Reveal);
                 session.set_playing(true);
             }
-            // Jump straight to the answer, without waiting for the animation.
+            // The question has no picture, or the user has clicked again while the run plays. Jump straight to the
+            // story step that shows the answer.
             Some(QuestionStage::Choose | QuestionStage::Await) => {
                 quiz.continue_solving(&session.deadline(f64::INFINITY));
                 let position = quiz
@@ -286,6 +294,7 @@ impl Lessons {
         if session.is_challenge_over() {
             self.begin_grading(session, should_copy_link);
         } else {
+            // A measurement runs at full speed to the end of the challenge. `update` then begins the grading.
             session.start_measurement();
             self.grade_at_end = Some(should_copy_link);
         }
@@ -294,6 +303,7 @@ impl Lessons {
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
     fn begin_grading(&mut self, session: &mut Session, should_copy_link: bool) {
         let Some((lesson, _)) = self.current_lesson(session) else { return };
+        // The grader reads the lesson's name from the link's `lesson` parameter, which `challenge_mark` formats.
         let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
             let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
             Grader::new(lesson, &link).map_err(ChallengeError::Grade)
@@ -376,13 +386,16 @@ impl Feature for Lessons {
                 if session.challenge.is_none() {
                     session.challenge = lesson.challenge.clone().map(Rc::new);
                 }
+                // Once time stops, grade the run if it has reached the end of the challenge. If it stopped earlier, the
+                // user has paused, which cancels the grading.
                 if let Some(should_copy_link) = self.grade_at_end.take_if(|_| !session.is_playing())
                     && session.is_challenge_over()
                 {
                     self.begin_grading(session, should_copy_link);
                 }
             }
-            // Since this run was opened, a file may have replaced the lesson with a shorter version.
+            // The run no longer exists. That happens if the user has opened a file with a shorter version of this
+            // lesson.
             Section::Run(index) if index >= lesson.runs.len() => {
                 session.set_lesson(Some(position.at(Section::Goal)));
             }

@@ -1,4 +1,7 @@
 //! The Merkle trees view: an anti-entropy exchange that repairs a key, or the current trees of two replicas.
+//!
+//! An *exchange* is one round of anti-entropy, in which two replicas compare their Merkle trees. They have one pair of
+//! trees for each range of the ring that they share. Levels count from 0 at the root.
 
 mod caption;
 mod lost_write;
@@ -18,7 +21,8 @@ use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame};
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
 const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
-/// The real time that the new hashes of a repair take to rise from the leaf to the root, in milliseconds.
+/// After a repair, the new hashes are animated level by level from the leaf up to the root. This is the real time that
+/// the animation takes, in milliseconds.
 const HASH_RISE_MS: f64 = 1_600.0;
 
 /// An action in the Merkle trees view.
@@ -32,9 +36,10 @@ pub enum MerkleMessage {
     StepForward(RequestId),
     /// Goes to the previous step of this exchange.
     StepBack(RequestId),
-    /// Replays this exchange from the given time, at which it began.
+    /// Replays this exchange. The `Instant` is the time at which it began.
     WatchAgain(RequestId, Instant),
-    /// Drops one write on its way to a replica, and switches anti-entropy on. It first adds keys if there are few.
+    /// Creates a difference for anti-entropy to repair: drops one write on its way to a replica, and switches
+    /// anti-entropy on. If the cluster has few keys, it adds some first.
     LoseWrite,
 }
 
@@ -43,12 +48,13 @@ pub enum MerkleMessage {
 pub struct MerkleFrame {
     /// The exchange or the current trees, or `None` if no two nodes hold the same keys.
     pub exchange: Option<ExchangeFrame>,
-    /// Whether the picture marks hashes that differ. In an exchange, that begins once the root hashes have arrived.
+    /// Whether the picture highlights the hashes that differ. In an exchange, it does so once the root hashes have
+    /// arrived.
     pub is_compared: bool,
     /// The deepest level that is shown.
     pub deepest_level: u8,
-    /// At this level and below, the trees show their current hashes instead of the hashes that were compared. It is
-    /// `None` before a repair.
+    /// The level that the animation of a repair has reached, or `None` before a repair. From this level down to the
+    /// leaves, the trees show their current hashes instead of the hashes that were compared.
     pub updated_level: Option<u8>,
     /// The selected key.
     pub key: Option<String>,
@@ -84,14 +90,15 @@ impl MerkleFrame {
 pub struct Merkle {
     chosen_exchange: Option<RequestId>,
     chosen_range: Option<usize>,
-    /// The last exchange that was shown before its repair, and the real time at which it was last shown unrepaired, in
-    /// milliseconds.
+    /// The start of the repair animation: the last exchange that was shown before it had repaired anything, and the
+    /// real time at which it was last shown in that state, in milliseconds.
     unrepaired_exchange: Option<(RequestId, f64)>,
 }
 
 impl Merkle {
-    /// Chooses the trees to show. It prefers an exchange that is being followed, then an exchange that repairs a key,
-    /// and then the current trees of two replicas.
+    /// Chooses the trees to show. In order of preference, they come from: the exchange that the user, the story or the
+    /// playback has picked; an exchange that is repairing a key; the last exchange that repaired a key; and the current
+    /// state of two replicas.
     fn choose_trees(
         &self,
         session: &Session,
@@ -106,7 +113,8 @@ impl Merkle {
             [self.chosen_exchange, story_exchange, session.followed_exchange()]
                 .into_iter()
                 .flatten();
-        // Keep showing a past repair if the key differs only because a write may still be in flight.
+        // If the key's replicas disagree, show their current trees instead of a past repair. That applies only while no
+        // client is active, because otherwise the disagreement may just be a write in flight.
         let is_quiet = !lab.workload().on
             && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
         let is_stale = is_quiet && key.is_some_and(|key| !key.agreed);
@@ -131,6 +139,7 @@ impl Merkle {
                 (key.position - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
             })
         };
+        // Unless the user has chosen a range, switch to the selected key's range if the replicas differ in it.
         match exchange_frame
             .ranges
             .iter()
@@ -146,7 +155,8 @@ impl Merkle {
         }
     }
 
-    /// Returns the level that the new hashes of a repair have reached as they rise from the leaf to the root.
+    /// Advances the animation of a repair, and returns the value for `MerkleFrame::updated_level`. While the run is
+    /// paused, or if the view did not show the exchange before its repair, the animation is already complete.
     fn updated_level(&mut self, session: &Session, exchange_frame: &ExchangeFrame) -> Option<u8> {
         let line = exchange_frame.exchange.as_ref()?;
         if !line.has_repaired {
@@ -207,7 +217,8 @@ impl Feature for Merkle {
             self.chosen_exchange = None;
             self.chosen_range = None;
         }
-        // At this view's automatic pace, the pacing stops following a finished exchange. Otherwise that is done here.
+        // Stop following an exchange that has ended. If this view is open at the automatic pace (`is_paced`), the
+        // playback does that itself, after it has shown the result.
         let is_paced = session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
@@ -232,7 +243,7 @@ impl Feature for Merkle {
             .any(|range| range.differs.is_some());
         let frame = MerkleFrame {
             is_compared,
-            // Show only the roots while the trees wait for an exchange.
+            // If anti-entropy is on but no exchange is shown yet, show only the roots. Otherwise show all levels.
             deepest_level: if line.is_none() && settings.on { 0 } else { u8::MAX },
             updated_level: exchange
                 .as_ref()
@@ -248,11 +259,12 @@ impl Feature for Merkle {
     }
 }
 
-/// Lists the exchanges of the story's steps up to and including the next step, latest first.
+/// Lists the exchanges that the story's steps are about, latest first. It includes the steps so far and the next step.
 fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     let story = session.story.as_ref().filter(|story| story.is_in_control());
     let steps = story.and_then(|story| {
         let steps = &story.prepared.as_ref()?.timed_story.steps;
+        // `shown` is the index of the current step, so `+ 2` includes that step and the next.
         Some(&steps[..steps.len().min(story.shown? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();
@@ -261,10 +273,12 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     exchange_steps.filter_map(|step| step.request)
 }
 
-/// Returns the trees of an exchange. Until its root hashes have arrived, it returns the current roots instead.
+/// Returns the trees of an exchange. Until the exchange's root hashes have arrived, each tree consists only of its
+/// current root.
 fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
     let mut exchange_frame = lab.exchange(exchange, range)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
+        // `standing_trees` returns the trees that the two nodes have now.
         exchange_frame.trees =
             lab.standing_trees(exchange_frame.ends, range).and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
@@ -280,12 +294,15 @@ fn current_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Opt
         let differing = others.iter().find(|replica| replica.versions != first.versions);
         [first.node, differing.or(others.first())?.node]
     } else {
+        // No key is selected, so take the first two replicas of position 0 on the ring.
         let cluster = lab.cluster();
         *cluster.ring().preference_list(0, cluster.quorum().n()).first_chunk()?
     };
     lab.standing_trees(ends, range)
 }
 
+/// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a
+/// difference.
 fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
     let Some(exchange_frame) = &frame.exchange else { return Vec::new() };
     let is_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());

@@ -1,4 +1,8 @@
 //! Navigation: opening other runs, sharing the current run, and telling stories.
+//!
+//! A *story* plays a scenario step by step, with captions. The *opening* (module `opening`) is the scripted write and
+//! read that the app plays on a first visit. The guided tour uses the same scenario. Each run gets its own entry in the
+//! browser's history.
 
 mod links;
 mod sharing;
@@ -23,26 +27,29 @@ use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
 /// An action that opens another run, or shares the current run.
 #[derive(Clone, Debug)]
 pub enum RunMessage {
-    /// Opens the run that the URL held when the app started.
+    /// Opens the run in this fragment, which the URL had when the app started.
     Start(String),
     /// Shows the run in the new URL, after the user has entered a link or has gone back or forward.
     UrlChanged {
         /// The fragment without its `#`, or `None` if it is empty.
         fragment: Option<String>,
-        /// The history entry, or `None` if the app has not marked it.
+        /// The data that the app stored earlier in this entry of the browser's history, or `None` if the entry is new,
+        /// for example because the user has pasted a link.
         entry: Option<HistoryEntry>,
     },
-    /// Reports that a link to an anchor in the document has changed the fragment. The run continues.
+    /// Reports that the user has followed a link within the document, which has overwritten the URL's fragment. The run
+    /// continues, and the fragment is written again.
     AnchorFollowed,
-    /// Opens a built-in scenario. At the automatic pace it tells its story.
+    /// Opens a built-in scenario. Its story starts too, unless the user has chosen a fixed speed.
     OpenBuiltIn(BuiltIn),
     /// Opens a scenario that the user has edited. If time is running, it keeps running.
     OpenScenario(Rc<Scenario>),
     /// Opens the same scenario with another seed.
     SetSeed(u64),
-    /// Opens the run of a first visit again.
+    /// Plays the opening again.
     OpenFirstVisit,
-    /// Opens the shortest run that model checking found for a question, and tells its story.
+    /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and
+    /// tells the story of that run.
     OpenShortest(Question, Rc<ShortestRun>),
     /// Restarts the scenario, and resets the form to the scenario's initial person, key and value.
     Reset,
@@ -52,7 +59,7 @@ pub enum RunMessage {
     Undo,
     /// Puts the link to the run into the address bar and on the clipboard.
     CopyLink,
-    /// Puts the HTML that embeds the run in another page on the clipboard.
+    /// Puts an HTML snippet on the clipboard. The snippet embeds the run in another web page.
     CopyEmbedding(Embedding),
 }
 
@@ -124,13 +131,15 @@ impl Session {
         }
     }
 
-    /// Resets the run and the form. The run of a first visit, or of a challenge, then stays paused until the user acts.
+    /// Resets the run and the form. The opening's scenario and a lesson's challenge then stay paused until the user
+    /// acts. Any other run keeps playing if it was playing.
     fn start_over(&mut self) {
         let is_playing = self.is_playing();
         let challenge = self.challenge.clone();
         self.reset(text!("The run was reset."));
         self.reset_form();
         if opening::is_scenario(&self.run.scenario) {
+            // Advance to the moment at which all replicas have the scenario's initial value.
             self.show_first_value();
         } else if challenge.is_some() {
             self.challenge = challenge;
@@ -140,6 +149,7 @@ impl Session {
         }
     }
 
+    /// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
     fn open_tour(&mut self, part: usize) {
         self.layout.dialog = None;
         let is_open = if self.tour.is_some() {
@@ -152,7 +162,7 @@ impl Session {
         }
     }
 
-    /// Begins a part of the tour. The caller has just opened the run of a first visit.
+    /// Begins a part of the tour. The caller must have just opened the opening's scenario.
     fn begin_tour(&mut self, part: usize) {
         self.set_lesson(None);
         self.show_panel(None);
@@ -198,7 +208,7 @@ impl Session {
         }
     }
 
-    /// Reopens the run's scenario and shows this notice. It does nothing if the run has not begun.
+    /// Reopens the run's scenario, and shows `notice` with an Undo button. It does nothing if the run has not begun.
     fn reset(&mut self, notice: &str) {
         self.complete_seek();
         if self.run.has_begun() {
@@ -210,7 +220,8 @@ impl Session {
         }
     }
 
-    /// Opens a scenario, and offers Undo if the previous run had begun. Returns whether the scenario was opened.
+    /// Opens a scenario, and returns whether that succeeded. If the user loses any progress in the previous run, a
+    /// notice offers Undo.
     pub(crate) fn open_with_undo(
         &mut self,
         scenario: Scenario,
@@ -259,6 +270,7 @@ impl Session {
             previous.is_undoable = true;
         }
         match self.fragment() {
+            // `count_url_write` is a rate limiter. It returns `false` if the browser would refuse another URL now.
             Ok(fragment) if self.count_url_write() => {
                 self.url_state.fragment = Some(fragment.clone());
                 self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
@@ -284,6 +296,8 @@ impl Session {
         self.url_state.is_too_long = false;
     }
 
+    /// Undoes the opening of the current run. It uses the browser's Back if that leads to the previous run, so that the
+    /// history stays consistent. Otherwise it restores the previous run directly.
     fn return_to_previous_run(&mut self) {
         if !self.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
             return;
@@ -301,7 +315,8 @@ impl Session {
     fn restore(&mut self, previous: PreviousRun, entry: HistoryEntry) {
         self.switch_run(previous.run, previous.replay, entry);
         self.apply_view_params(previous.view_params);
-        // The URL dates from the last pause at best. Save it now, or a reload would lose everything since that pause.
+        // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or
+        // a reload would lose the difference.
         self.save_url();
     }
 }

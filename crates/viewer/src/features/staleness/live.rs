@@ -1,4 +1,8 @@
 //! The two charts of the last minute, "Over time" and "SLOs", and their captions.
+//!
+//! A chart is a stack of *strips*, each of which plots one quantity with a point for each second. A `Window` holds the
+//! measurements of one second. A *mark* is a label on the time axis for a change to the cluster. An SLO's *indicator*
+//! is the quantity that it measures.
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};
@@ -13,13 +17,15 @@ use crate::pictures::strips::{
 };
 use crate::{Mechanism, format};
 
-/// The maximum number of seconds that the caption summarises. With fewer, it would flicker when stale reads are rare.
+/// The maximum number of seconds that the caption summarises. With fewer seconds, the caption would flicker when stale
+/// reads are rare.
 const CAPTION_SECONDS: usize = 5;
 
-/// The time that requests from before a change may still take to end, in milliseconds.
+/// The caption ignores seconds that begin within this many milliseconds after a change to the cluster, because requests
+/// from before the change may still be ending.
 const SETTLING_MS: f64 = 250.0;
 
-/// Changes of N, R and W that are closer together than this share one mark, in milliseconds.
+/// Two changes of N, R or W share one mark if they are less than this many milliseconds apart.
 const MERGE_CHANGES_MS: f64 = 4_000.0;
 
 /// The maximum number of SLOs that get a strip in the chart.
@@ -29,6 +35,7 @@ const MAX_SLOS: usize = 4;
 pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
     let share_axis = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
+    // The last argument of `Strip::new` says whether any value above zero is bad, and so is drawn in red.
     let mut stale_reads = Strip::new(
         share_axis(text!("Stale reads")),
         per_second_values(&seconds, stale_share),
@@ -46,21 +53,24 @@ pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     );
 
     let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
+    // This scale is nearly linear up to the given value, and logarithmic above it.
     let scale = Scale::FromZero(timeout_ms / 50.0);
     let axis = value_axis(text!("Read latency, p99"), Unit::Ms, scale, timeout_ms);
+    // `read_ms` holds the median, p99 and p99.9.
     let latency = Strip::new(axis, per_second_values(&seconds, |second| second.read_ms[1]), false);
 
-    // With three replicas, at most two replicas of each key can be stale.
+    // Size the axis for N = 3, where at most two replicas of each key can be stale.
     let max_stale_replicas = 2.0 * lab.workload().keys as f64;
     let scale = Scale::FromZero(max_stale_replicas.min(100.0));
     let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, max_stale_replicas);
+    // `debt` is the repair backlog: the number of pairs of a key and a replica that is stale for that key.
     let stale_replicas =
         Strip::new(axis, per_second_values(&seconds, |second| Some(second.debt as f64)), false);
     chart(lab, vec![stale_reads, failed, latency, stale_replicas])
 }
 
-/// Builds the chart "SLOs". Each line shows an indicator second by second, and the current value covers the SLO's whole
-/// window.
+/// Builds the chart "SLOs", with one strip for each SLO. The line shows the indicator second by second. The large
+/// figure beside it is the indicator over the SLO's whole evaluation period.
 pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
     let now_ms = ms(lab.now());
@@ -89,10 +99,12 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
         }
         Indicator::LostWrites => return None,
     };
-    // The scale is logarithmic above the target, so that a value far above the target still fits.
+    // The scale is logarithmic above a quarter of the target, so that a value far above the target still fits. A
+    // logarithm needs a positive number, so a target of zero is raised slightly.
     let knee = target.max(1e-4);
     let top = if unit == Unit::Share { 1.0 } else { 100.0 * knee };
     let name = format::capitalised(&indicator_name(indicator));
+    // The standing says whether the target is met, and whether an alert is firing.
     let standing = status.standing();
     Some(Strip {
         present: status.value.map(|value| indicator_value(indicator, value)),
@@ -112,7 +124,8 @@ fn failed_share(second: &Window) -> Option<f64> {
     (requests > 0).then(|| second.failed as f64 / requests as f64)
 }
 
-/// Returns a second's staleness age at `quantile`, rounded up to the next quantile that is recorded.
+/// Returns how stale the reads of one second were at `quantile`, in milliseconds. Only some quantiles are recorded, so
+/// this uses the next higher one: p95 for 0.9, for example.
 fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     match quantile {
         ..=0.5 => second.age_ms.p50,
@@ -122,8 +135,9 @@ fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     }
 }
 
-/// Returns a second's convergence time at `quantile`, rounded up to a quantile that is recorded (at most p99.9). If a
-/// write has been pending for longer than that, it returns the age of that write.
+/// Returns how long the writes of one second took to reach all replicas at `quantile`, in milliseconds. It uses the
+/// next higher quantile that is recorded, up to p99.9. If a write that has not converged yet is older than that time,
+/// it returns the age of that write.
 fn convergence_time(second: &Window, quantile: f64) -> Option<f64> {
     let [median, p99, p99_9] = second.convergence_ms;
     let converged = match quantile {
@@ -134,6 +148,7 @@ fn convergence_time(second: &Window, quantile: f64) -> Option<f64> {
     converged.into_iter().chain(second.oldest_pending_ms).reduce(f64::max)
 }
 
+/// Returns the points of a strip: the end of each second in milliseconds, with the `value` of that second.
 fn per_second_values(
     seconds: &[Window],
     value: impl Fn(&Window) -> Option<f64>,
@@ -178,7 +193,7 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
         let previous_merged_from = merged_from.take();
         let label = match change {
             ClusterChange::Quorum(before, after) => {
-                // A teacher who clicks R and then W means one change.
+                // A user who changes R and then W means that as one change, so replace the previous mark.
                 let is_close =
                     marks.last().is_some_and(|last| ms(at) - last.at_ms < MERGE_CHANGES_MS);
                 let before = match previous_merged_from {
@@ -192,6 +207,7 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
                 format::quorum_label(before, after)
             }
             ClusterChange::Settings(before, after) => {
+                // If several mechanisms were switched at once, the label names the first in this order.
                 let mut mechanisms = Mechanism::MAIN.into_iter().rev().chain([Mechanism::Gossip]);
                 match mechanisms.find(|mechanism| mechanism.is_on(before) != mechanism.is_on(after))
                 {
@@ -211,8 +227,8 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
     marks
 }
 
-/// Summarises the seconds since the last change in the chart "Over time". The caption has no figures, because they
-/// would change every second.
+/// Returns the caption of the chart "Over time", which summarises the latest seconds since the last change to the
+/// cluster. The caption has no numbers, because they would change every second.
 pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
     let is_partitioned = !lab.cluster().cuts().is_empty();
     let last_mark_ms = chart.marks.last().map(|mark| mark.at_ms);
@@ -258,7 +274,7 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
     Caption::new(headline, detail)
 }
 
-/// Says which alerts are firing.
+/// Returns the caption of the chart "SLOs", which says which alerts are firing.
 pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
     let detail = text!(
         "Dashed lines are the targets. The large figures cover the last {window}.",

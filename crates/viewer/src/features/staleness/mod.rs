@@ -1,4 +1,8 @@
 //! The detailed measurements of staleness and their predictions, for the Staleness and Compare views.
+//!
+//! *Readings* are the measurements of the run at one moment. A *live chart* shows the last minute, and scrolls. The
+//! *staleness curve* shows the chance of a stale read against the time since a write. The Compare view is a table with
+//! one row for each choice of N, R and W.
 
 mod live;
 mod predictions;
@@ -33,13 +37,13 @@ const READING_INTERVAL_MS: f64 = 400.0;
 /// that time.
 const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
 
-/// The staleness metrics at one moment. Two readings are compared by number, because their contents are too large to
+/// The staleness measurements at one moment. `PartialEq` compares only `number`, because the contents are too large to
 /// compare on every render.
 #[derive(Clone, Debug, Default)]
 pub struct StalenessReadings {
-    /// A number unique to these readings.
+    /// A serial number, which increases with each new set of readings.
     pub number: u64,
-    /// The detailed readings, while a view shows them.
+    /// The measurements, or `None` until a view has needed them.
     pub details: Option<Details>,
 }
 
@@ -56,17 +60,18 @@ pub struct Details {
     pub slo_status: SloStatus,
     /// The measurements of the run so far.
     pub measured: Measured,
-    /// The measurements for each time window.
+    /// The measurements as a time series, with one entry for each interval of the run.
     pub windows: Vec<Window>,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
     /// The measurements for each N, R and W, since `by_quorum_since`.
     pub by_quorum: Vec<QuorumFigures>,
-    /// The time of the last change to the latencies, the workload or the settings.
+    /// The time of the last change to the latencies, the workload or the settings. `by_quorum` restarts at each such
+    /// change, so that its rows stay comparable.
     pub by_quorum_since: Instant,
     /// The read guarantee for each N, R and W in the Compare view.
     pub guarantees: Vec<(Quorum, ReadGuarantee)>,
-    /// The model parameters that PBS derives from the run, or the reason why it can't.
+    /// The inputs of the PBS model as derived from the run, or the reason why the model does not apply to the run.
     pub model_parameters: Result<ModelParameters, ModelError>,
 }
 
@@ -92,7 +97,8 @@ struct LiveChart {
 #[derive(Debug, Default)]
 pub struct Staleness {
     readings: Rc<StalenessReadings>,
-    /// The run's position and the timescale of the latest readings, or `None` if the readings are outdated.
+    /// The run's position and the SLOs' timescale when the latest readings were taken, or `None` if the readings are
+    /// outdated.
     read_at: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
     read_ms: f64,
@@ -208,7 +214,8 @@ impl Feature for Staleness {
 
 fn details(lab: &Lab, timescale: Timescale) -> Details {
     let current_quorum = lab.cluster().quorum();
-    // Consistency levels, if any are set, apply only to the row of the current N, R and W.
+    // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. They apply only to the row of the current N, R
+    // and W: `guarantee` takes them into account, and `guarantee_under` does not.
     let guarantees = rows(current_quorum).into_iter().map(|quorum| {
         let is_current = quorum == current_quorum;
         (quorum, if is_current { lab.guarantee() } else { lab.guarantee_under(quorum) })
@@ -237,15 +244,17 @@ fn compare_sentence(frame: &Frame) -> Caption {
     )
 }
 
-/// Describes the predicted curve, or returns `None` until it has arrived. If reads have a guarantee, it describes the
-/// guarantee instead.
+/// Returns the caption of the staleness curve, or `None` until the prediction has arrived. If the settings guarantee
+/// something about reads, for example because R + W > N, the caption states that guarantee instead.
 fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
     let guarantee = &frame.guarantee;
     if guarantee.strength() != Strength::Absent {
         return Some(Caption::new(guarantee.describe_simply(), ""));
     }
     let forecast = predictions.row(frame.quorum)?;
+    // The first entry of `fresh` is the chance of a fresh read at 0 ms after a write.
     let stale_share = 1.0 - forecast.fresh.first()?.1.value;
+    // The first entry is the time after which 99% of the reads are fresh.
     let visibility = forecast.t_visibility_ms.first()?;
     Some(Caption::new(
         text!(

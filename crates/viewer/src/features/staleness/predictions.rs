@@ -1,4 +1,8 @@
-//! The PBS predictions, which a worker computes: the staleness curve and the rows of the Compare view.
+//! The PBS predictions, which a web worker computes from many random trials.
+//!
+//! There are two kinds. The *curve* is the chance of a fresh read against the time since a write, for the run's own N,
+//! R and W. The *rows* fill the table of the Compare view, which has one row for each choice of N, R and W. `Wars` is
+//! the input of PBS: N, R and W, and the delays of the four message legs W, A, R and S.
 
 use std::rc::Rc;
 
@@ -15,23 +19,24 @@ use crate::{Effect, Session};
 /// The number of trials for the curve. Its uncertainty is then a tenth of a percentage point.
 const CURVE_TRIALS: u32 = 1_000_000;
 
-/// The number of trials for a row of Compare. Its uncertainty is then a third of a percentage point.
+/// The number of trials for one row. Its uncertainty is then a third of a percentage point.
 const ROW_TRIALS: u32 = 100_000;
 
 /// The seed of all predictions. Two settings then share their random draws, so any difference between two curves is
 /// caused by the settings.
 const SEED: u64 = 1;
 
-/// The selectable times of the staleness curve, in milliseconds: zero, and 1, 2 and 5 in each decade
-/// from a hundredth of a millisecond to ten seconds.
+/// The times after a write for which the user can display the curve's exact value, in milliseconds. They are zero, and
+/// then 1, 2 and 5 times each power of ten, from 0.01 ms to 10 s.
 pub static READ_OUT_MS: [f64; 20] = [
     0.0, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0,
     1e3, 2e3, 5e3, 1e4,
 ];
 
-/// Returns the times of the forecast in milliseconds, ascending. They are dense enough to interpolate the
-/// chance of a fresh read between them.
+/// Returns the times after a write at which the curve is predicted, in milliseconds, ascending. They are close enough
+/// together to interpolate between them.
 pub fn times_ms() -> Vec<f64> {
+    // 24 times for each power of ten, from 0.01 ms to 10 s.
     let log_spaced_times = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
     let mut times: Vec<f64> = log_spaced_times.chain(READ_OUT_MS).collect();
     sort_by(&mut times, f64::total_cmp);
@@ -45,13 +50,13 @@ pub type ForecastResult = Result<Rc<Forecast>, WordedError>;
 /// The predictions received so far.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Predictions {
-    /// The staleness curve; `None` before it is requested.
+    /// The staleness curve, or `None` until the first answer has arrived.
     pub curve: Option<ForecastResult>,
     /// The N, R and W of the curve, once the curve has arrived.
     curve_quorum: Option<Quorum>,
     /// The number of the worker request that the curve answers.
     curve_request_number: u32,
-    /// The curve before the last change of N, R or W, unless the delays have changed since.
+    /// The curve from before the last change of N, R or W, for comparison. Any other change of the model clears it.
     pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
     /// The forecast for each row of Compare.
     rows: Vec<(Quorum, ForecastResult)>,
@@ -87,7 +92,8 @@ impl Predictions {
     }
 }
 
-/// The latest requests to the worker. Each has a number, so that answers to older requests can be dropped.
+/// The latest request for the curve and the latest request for the rows, with their inputs. Each request has a number,
+/// so that answers to older requests can be dropped.
 #[derive(Debug, Default)]
 pub(super) struct WorkerRequests {
     curve_number: u32,
@@ -103,7 +109,8 @@ struct RowsInputs {
     legs: Legs,
     reads_to: ReadsTo,
     coordinator: Coordinator,
-    /// The consistency levels, with the N, R and W of the row whose R and W they replace.
+    /// The consistency levels, if any are set, with the run's own N, R and W. The levels override R and W in that row
+    /// only.
     levels: Option<(Levels, [u16; 3])>,
 }
 
@@ -155,7 +162,8 @@ impl WorkerRequests {
         match (answer.purpose, &self.curve_model, &self.rows_inputs) {
             (Purpose::Curve, Some(wars), _) if answer.request_number == self.curve_number => {
                 let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
-                // The worker answers one request several times, with more trials each time.
+                // The worker answers one request several times, with more trials each time. Only its first answer moves
+                // the old curve to `previous_curve`.
                 if predictions.curve_request_number != answer.request_number {
                     let curve = predictions.curve.take().and_then(Result::ok);
                     let previous_quorum =
@@ -182,8 +190,8 @@ fn send(session: &mut Session, request: &PredictorRequest) {
     session.emit(Effect::SendToWorker(WorkerKind::Predictor, encode(request)));
 }
 
-/// Returns the job that predicts an N, R and W with the delays of a model. The model's consistency levels apply only if
-/// the N, R and W are the model's own.
+/// Returns the job that predicts the given N, R and W with the delays in `wars`. The consistency levels in `wars` are
+/// used only if N, R and W equal those in `wars`.
 fn job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
     let is_model_quorum = (n, r, w) == (wars.n(), wars.r(), wars.w());
     Job {

@@ -1,7 +1,10 @@
 //! The Versions view: the versions of the selected key, and the merge of siblings.
 //!
-//! A merge is a real read and then a real write by Ann. A write replaces exactly what its writer has seen, so the
-//! write is made only if the read has returned every sibling.
+//! The user acts as one of two people: Ann (`Person::FIRST`, `ClientId::USER`) and Ben (`Person::SECOND`). A merge
+//! consists of an ordinary read and an ordinary write by Ann. A write replaces exactly the versions that its writer has
+//! seen, so Ann writes only once she has seen every sibling.
+//!
+//! A `Lineage` holds all known versions of a key, and says which version replaces which.
 
 mod caption;
 mod frame;
@@ -43,7 +46,8 @@ struct Merge {
     /// The siblings that are to be replaced.
     siblings: Vec<Dot>,
     stage: MergeStage,
-    /// The run's number of commands after the merge's latest request. A stopped merge is forgotten at the next command.
+    /// The number of commands in the run just after the merge's latest request. If the merge has stopped, it is
+    /// reported until this number changes.
     command_count: usize,
 }
 
@@ -61,6 +65,7 @@ enum MergeStage {
 }
 
 impl Merge {
+    /// Lists the siblings that Ann has not seen, and that her write would therefore not replace.
     fn unseen_siblings(&self, session: &Session) -> Vec<Dot> {
         session.lab().unseen(&self.key, ClientId::USER, &self.siblings)
     }
@@ -74,7 +79,8 @@ impl Merge {
             Some(_) => Operation::Put,
             None => Operation::Delete,
         };
-        // Ignore a chosen coordinator on the other side of a partition, because Ben would then make the request.
+        // If the form's coordinator is on Ben's side of a partition, Ben would make the request instead of Ann. Ignore
+        // that coordinator in this case.
         let chosen_coordinator = session.request_form().chosen_through;
         let through = chosen_coordinator.filter(|_| {
             session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
@@ -82,6 +88,8 @@ impl Merge {
         });
         let value = self.value.clone().filter(|_| !is_read);
         let command = request_command(Person::FIRST, operation, &self.key, value, through);
+        // `act` executes the command. It returns an error if the command is refused, and otherwise the request's ID as
+        // an `Option`.
         let request = session.act(command).ok()??;
         self.stage =
             if is_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
@@ -92,6 +100,7 @@ impl Merge {
     /// Moves to the next stage if the current request has ended. Returns `None` once there is nothing left to do or to
     /// report.
     fn proceed(self, session: &mut Session) -> Option<Self> {
+        // A stopped merge is kept, for its caption, until the user gives the next command.
         let (MergeStage::Reading(request) | MergeStage::Writing(request)) = self.stage else {
             return (session.lab().commands().len() == self.command_count).then_some(self);
         };
@@ -122,6 +131,7 @@ pub struct Versions {
 }
 
 impl Versions {
+    /// Starts a merge of the selected key's siblings. `value` computes the value to write, or `None` for a delete.
     fn replace_siblings(
         &mut self,
         session: &mut Session,
@@ -133,13 +143,15 @@ impl Versions {
             siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
             value: value(&lineage),
             key: lineage.key,
+            // `send_request` overwrites these two placeholders.
             stage: MergeStage::Failed,
             command_count: 0,
         };
         self.merge = if merge.siblings.is_empty() { None } else { merge.send_request(session) };
     }
 
-    /// Returns the caption and the offers for a merge of the selected key, if a merge is in progress or has stopped.
+    /// Returns the caption and the suggested actions for a merge of the selected key. Returns `None` unless such a
+    /// merge is in progress or has stopped without success.
     fn merge_caption_and_offers(
         &self,
         lineage: &Lineage,
@@ -191,6 +203,8 @@ impl Feature for Versions {
         if session.layout.view != ViewKind::Versions {
             return;
         }
+        // `Lab::merge` returns `Some` only for a counter or a set. Those have states instead of siblings, and get their
+        // own picture.
         if let Some(merge) = session.lab().merge(session.selection.shown_key().unwrap_or_default())
         {
             return states::show(session, snapshot, &merge);
@@ -200,11 +214,13 @@ impl Feature for Versions {
             !session.is_read_only() && !session.is_story_in_control() && !session.is_lesson_shown();
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
+        // While a lesson asks a question (`slide`), do not give away how the siblings are related.
         frame.shows_relation = session.slide.is_none();
         let drawn_versions =
             frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
         let values: Vec<&str> =
             drawn_versions.filter_map(|version| version.value.as_deref()).collect();
+        // Give each value in the picture its own colour and shape.
         session.assign_value_marks(snapshot, &values);
 
         let merge = self.merge_caption_and_offers(&frame.lineage, snapshot);
@@ -229,15 +245,18 @@ fn offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
     }
 }
 
-/// Lets Ann and Ben, who have both seen the current value, write through two different replicas.
+/// Creates siblings: Ann and Ben both learn the current value, and then write at the same moment through different
+/// coordinators.
 fn make_conflict(session: &mut Session) {
     session.complete_instant();
+    // Keep the selected key, so that the selection does not move on to other operations.
     session.selection.hold();
     let lineage = lineage(session);
     let key = &lineage.key;
     let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
+    // Returns the next of the form's proposed values, skipping one that the key already has.
     let next_after = |value: &str| {
         let next = proposed_after(value);
         if is_current_value(&next) { proposed_after(&next) } else { next }
@@ -246,6 +265,7 @@ fn make_conflict(session: &mut Session) {
     let ann_value =
         if is_current_value(&form_value) { next_after(&form_value) } else { form_value };
     let ben_value = next_after(&ann_value);
+    // A node has a `rank` if it is on the key's preference list.
     let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
     let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
     let is_connected = session.lab().sides().is_empty();
@@ -256,6 +276,7 @@ fn make_conflict(session: &mut Session) {
             session.person_and_coordinator(key, person, None).1
         }
     };
+    // `InformPeople` gives Ann and Ben the causal context of the key's current value.
     if session.act(Command::InformPeople { key: key.clone() }).is_err() {
         return;
     }

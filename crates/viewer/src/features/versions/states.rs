@@ -1,4 +1,8 @@
 //! The Versions view for a counter or a set: a table of its states, and the caption that explains their merge.
+//!
+//! Counters and sets are state-based CRDTs. A counter has totals for each *actor*, the node that applied the updates. A
+//! set tags each add with a *dot*, the unique name of a write such as A2, and has a clock of all dots that it has seen.
+//! `Merge` holds the differing states of one key and the result of merging them.
 
 use std::rc::Rc;
 
@@ -12,18 +16,19 @@ use ringside_language::text;
 use crate::state::offer::Offer;
 use crate::{Session, Snapshot, ViewFrame, format};
 
-/// The states of a counter or a set as a table. Its columns are the nodes of the counter or the members of the set.
+/// The states of a counter or a set as a table, with one row for each state. A counter has a column for each actor, and
+/// a set has a column for each of its members.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StatesFrame {
     /// The names of the columns.
     pub columns: Vec<String>,
-    /// The states that the result comes from.
+    /// The states that were merged or updated to give `result`.
     pub inputs: Vec<StatesRow>,
     /// The merged state, or `None` if a story or a lesson has not reached the merge yet.
     pub result: Option<StatesRow>,
     /// Whether the inputs are earlier states that no node holds any more.
     pub are_inputs_past: bool,
-    /// A sentence that gives the value implied by all confirmed updates.
+    /// A sentence that states the correct value: the value that results from all acknowledged updates.
     pub true_value_text: String,
 }
 
@@ -40,14 +45,14 @@ pub struct StatesRow {
     pub clock: Option<String>,
 }
 
-/// A state's entry for one node of a counter, or for one member of a set.
+/// One cell of the table: what a state records about one actor of a counter, or about one member of a set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cell {
-    /// The node's totals, or the member's dots.
+    /// The actor's totals, such as `+3 −1`, or the dots of the member's adds.
     Present(String),
-    /// The state has seen this dot of the member, but the member is gone.
+    /// The member was removed: the state's clock includes the add with this dot, but the set no longer has the member.
     Removed(Dot),
-    /// The state has no information about this node or member.
+    /// The state has no information about this actor or member.
     Unknown,
 }
 
@@ -62,18 +67,22 @@ impl Cell {
     }
 }
 
+/// Adds the table, its caption and a suggested action to the snapshot.
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut frame = StatesFrame::new(merge);
     snapshot.view_sentence = Some(caption(merge, &frame));
-    // A story or a lesson shows the merge only when it has happened.
+    // A story, or a lesson's question (`slide`), must not give the result away. Hide it until some node holds the
+    // merged state.
     if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {
         frame.result = None;
     }
     let values: Vec<&str> =
         frame.inputs.iter().chain(&frame.result).map(|row| row.value.as_str()).collect();
+    // Give each value in the table its own colour and shape.
     session.assign_value_marks(snapshot, &values);
     let operation = snapshot.frame.operation.as_ref();
     let offer = match merge.relation {
+        // Suggest nothing while a request of the user is in progress.
         _ if operation
             .is_some_and(|operation| operation.client.is_user() && operation.outcome.is_none()) =>
         {
@@ -101,14 +110,17 @@ impl StatesFrame {
                 }
             }
         }
-        // A set keeps no trace of a removed member, so the dots of recent adds are needed to explain why it is missing.
+        // A set forgets the dots of a member that it removes. Add the dots of recent adds, so that `set_cell` can name
+        // the add that was removed.
         let shown_members: SortedSet<&str> = adds.iter().map(|(member, _)| *member).collect();
         let recent_adds = merge.recent_adds.iter().map(|(member, dot)| (member.as_str(), *dot));
         adds.extend(recent_adds.filter(|(member, _)| shown_members.contains(member)));
         let adds: Vec<(&str, Dot)> = adds.into_iter().collect();
+        // `adds` is sorted by member, so each chunk holds all adds of one member.
         let members = || adds.chunk_by(|one, next| one.0 == next.0);
         let row = |held: &HeldState, label: String| StatesRow {
             label,
+            // A counter has no members and a set has no actors, so one of these two iterators is empty.
             cells: actors
                 .iter()
                 .map(|actor| counter_cell(held, *actor))
@@ -168,7 +180,8 @@ fn counter_cell(held: &HeldState, actor: Actor) -> Cell {
     }
 }
 
-/// Returns a set's cell for one member. `adds` lists the adds of that member in all states.
+/// Returns the cell of one member in the state `held`. `adds` lists the adds of that member in all states, and is never
+/// empty.
 fn set_cell(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
     let State::Set(set) = &held.state else { return Cell::Unknown };
     let first_index = set.adds().partition_point(|(member, _)| member.as_str() < adds[0].0);

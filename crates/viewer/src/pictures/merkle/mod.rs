@@ -1,4 +1,8 @@
 //! The picture of Merkle trees: two trees with their hashes, the keys that differ, and the bytes that were sent.
+//!
+//! An *exchange* is one round of anti-entropy between two replicas. `side` is 0 for the left replica's tree, and 1 for
+//! the right one. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour and a shape. Methods
+//! named `try_*` draw only if there is room.
 
 mod layout;
 
@@ -17,23 +21,25 @@ use layout::{BOX_HEIGHT, BOX_WIDTH, Below, Placed, Room};
 
 /// The distance from the top of the scene to the roots.
 const TOP_MARGIN: f64 = 20.0;
-/// The height reserved below the last level, for the keys and the bars of bytes.
+/// The height reserved below the last level, for the keys and for the two bars that compare byte counts.
 const BOTTOM_MARGIN: f64 = 150.0;
 /// The minimum height of a level, which fits a hash, a collapsed subtree and its key count.
 const MIN_ROW_HEIGHT: f64 = 68.0;
 /// The distance from a leaf to its key.
 const KEY_OFFSET: f64 = 40.0;
 
-/// The two trees of one range, laid out.
+/// The layout of the two replicas' trees for one range of the ring.
 struct Trees<'frame> {
     frame: &'frame MerkleFrame,
     exchange: &'frame ExchangeFrame,
-    /// The index of the range.
+    /// The index of that range among the ranges that the replicas share.
     range_index: usize,
     /// The positions of the two roots.
     roots: [Point; 2],
+    /// The nodes to draw, with positions relative to the root. Both trees use the same layout.
     nodes: Vec<Placed>,
-    /// The distance from a root down to the base of a subtree that the exchange has not reached yet.
+    /// The vertical distance from the roots to the bottom of the trees. A subtree that the exchange has not reached yet
+    /// is drawn as a triangle down to this depth.
     floor_depth: f64,
 }
 
@@ -80,6 +86,8 @@ impl Trees<'_> {
 
     /// Lists the keys below a node that are known to differ.
     fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingFrame> {
+        // Nodes are numbered as in a binary heap, so shifting a leaf's number right by one bit gives its parent's
+        // number.
         let levels = self.exchange.depth - node.level;
         self.exchange
             .keys
@@ -89,6 +97,7 @@ impl Trees<'_> {
 
     /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
     fn key_of(&self, leaf: TreeNode) -> Option<&DifferingFrame> {
+        // `false` sorts before `true`, so the selected key is the minimum.
         self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.key.as_ref())
     }
 
@@ -100,6 +109,8 @@ impl Trees<'_> {
             let at = self.position(side, placed.at);
             let hashes = self.frame.hashes(&placed.node);
             let differs = hashes[0] != hashes[1] && self.frame.is_compared;
+            // `skipped_levels` counts the levels between this node and the drawn ancestor that were left out to save
+            // room.
             if let Some((parent, folded)) = placed.parent {
                 let from = self.position(side, parent).moved(0.0, BOX_HEIGHT / 2.0);
                 let paint = match (folded, differs) {
@@ -117,6 +128,8 @@ impl Trees<'_> {
         }
     }
 
+    /// Draws what hangs below a node whose children are not drawn: a differing key, or a triangle for the whole
+    /// subtree.
     fn draw_below_node(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
         let at = self.position(side, placed.at);
         let node = placed.node;
@@ -124,6 +137,8 @@ impl Trees<'_> {
         match placed.below {
             Below::Children => {}
             Below::Keys => self.draw_key(scene, marks, side, placed),
+            // A tall triangle stands for a subtree that the exchange has not reached yet, or for a whole tree that is
+            // equal on both sides.
             Below::Ahead | Below::Equal if placed.below == Below::Ahead || node.level == 0 => {
                 let height = self.floor_depth - placed.at.y - BOX_HEIGHT / 2.0;
                 let width = if node.level == 0 {
@@ -134,6 +149,7 @@ impl Trees<'_> {
                 scene.path(Paint::Shade, triangle(at.moved(0.0, 10.0), width, height));
                 scene.try_text(Text::note(at.moved(0.0, height + 24.0), keys));
             }
+            // A small triangle stands for any other collapsed subtree.
             _ => {
                 let hashes = self.frame.hashes(&node);
                 let differs = hashes[0] != hashes[1];
@@ -145,7 +161,7 @@ impl Trees<'_> {
                 } else {
                     keys
                 };
-                // The count of an empty subtree would only be noise.
+                // Do not label an empty subtree with "0 keys", unless it differs.
                 if differs || node.keys[side] > 0 {
                     scene.try_text(Text::note(at.moved(0.0, 43.0), label));
                 }
@@ -159,6 +175,8 @@ impl Trees<'_> {
             scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
             return;
         };
+        // Show the versions as they were compared until the exchange has delivered any, and the current versions after
+        // that.
         let versions = if key.deliveries.is_empty() { &key.held } else { &key.held_now };
         scene.values(marks, &values(&versions[side]), at, 27.0);
         let name = TextStyle::Note.fit(&key.key, 80.0);
@@ -186,12 +204,13 @@ impl Trees<'_> {
         TOP_MARGIN + self.nodes.iter().map(|placed| placed.at.y).fold(0.0, f64::max)
     }
 
-    /// Draws the path of each key that was sent, and the message that is in flight.
+    /// Draws an arrow for each key that the exchange has repaired, and the exchange's message in flight.
     fn draw_flights(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
         let ends = self.exchange.ends;
         let exchange_id = self.exchange.exchange.as_ref().map(|line| line.exchange);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
         let flight_state = flight.map(|flight| {
+            // The side that sent the message.
             let sender = usize::from(flight.from != Endpoint::Node(ends[0]));
             (flight.kind, sender, flight.progress(lab.now()))
         });
@@ -209,6 +228,7 @@ impl Trees<'_> {
                 ])
             };
             for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
+                // The sender is side 1 if the receiver is side 0, and the other way round.
                 let path @ MessagePath([_, bend, to]) =
                     path_from(usize::from(*receiver == ends[0]));
                 scene.path(Paint::Strong, path.path());
@@ -225,7 +245,7 @@ impl Trees<'_> {
             }
         }
         if let Some((kind, sender, progress)) = flight_state.filter(|_| !carries_value) {
-            // The message stays in the gap between the trees, so that it covers no hash.
+            // Any other message is drawn as an icon. It stays in the gap between the trees, so that it covers no hash.
             let max_offset = if scene.size.is_narrow() { 6.0 } else { 70.0 };
             let x = (2.0 * progress - 1.0) * if sender == 0 { max_offset } else { -max_offset };
             let at = Point::new(scene.size.width / 2.0 + x, self.deepest_y() + 34.0);
@@ -235,6 +255,7 @@ impl Trees<'_> {
         }
     }
 
+    /// Describes the trees for screen readers.
     fn describe(&self, scene: &mut Scene) {
         let [a, b] = self.exchange.ends;
         let range = self.range_index + 1;
@@ -289,7 +310,7 @@ fn triangle(top: Point, width: f64, height: f64) -> String {
     format!("M{}l{:.1} {height:.1}h{:.1}z", svg_point(top), width / 2.0, -width)
 }
 
-/// Returns the first four hexadecimal digits of a hash. The hash of an empty subtree is zero.
+/// Returns the first four hexadecimal digits of a hash. An empty subtree has the hash zero, and shows as `0000`.
 fn short_hash(hash: u64) -> String {
     format!("{:04x}", hash >> 48)
 }

@@ -1,4 +1,7 @@
 //! The picture of the Messages view: a sequence diagram with a lane for each client and node that takes part.
+//!
+//! Time runs to the right, each lane is a horizontal line, and each message is an arrow between two lanes. `ValueMarks`
+//! gives each value a colour and a shape. Methods named `try_*` draw only if there is room.
 
 mod axis;
 mod state;
@@ -17,13 +20,13 @@ use crate::features::messages::MessagesFrame;
 use crate::format;
 use axis::Axis;
 
-/// The margin above the first lane and below the last lane, which holds the outcomes.
+/// The margin above the first lane and below the last lane. The operations' outcomes are written there.
 const MARGIN: f64 = 52.0;
 /// The positions at which a message's contents may be drawn, as fractions of its arrow, best first.
 const CONTENTS_POSITIONS: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
-/// The fraction of the distance to the receiver's lane at which the arrow of a lost message ends.
+/// The arrow of a lost message ends after this fraction of the distance to the receiver's lane.
 const LOST_AT: f64 = 0.72;
-/// The fraction of the distance to the receiver's lane at which the arrow of a stalled message ends.
+/// The same fraction for a stalled message: one that is held in the network, or still waits in its receiver's queue.
 const STALLED_AT: f64 = 0.5;
 /// The maximum number of messages in the description for screen readers.
 const MAX_DESCRIBED_MESSAGES: usize = 30;
@@ -36,7 +39,7 @@ struct Diagram<'frame> {
     axis: Axis,
     /// The lanes from top to bottom, each with its y coordinate.
     lanes: Vec<(Endpoint, f64)>,
-    /// The radius of a value on a lane.
+    /// The radius of the circle that shows a node's value on its lane.
     radius: f64,
 }
 
@@ -62,6 +65,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
         radius: (0.46 * lane_spacing).min(21.0),
     };
     diagram.draw_lanes(&mut scene, left, right);
+    // In a typed example, a column on the right shows the versions that each node holds now.
     if let Some((holdings, sides)) = &frame.example_state {
         state::draw(&mut scene, &diagram, holdings, sides);
     }
@@ -100,7 +104,8 @@ fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
     if nodes.is_empty() || frame.example_state.is_some() {
         nodes.extend(frame.replicas.iter().copied().map(Endpoint::Node));
     }
-    // In a typed example, people keep their order from line to line.
+    // In a typed example, sort the clients by person, so that their lanes do not swap from one line of the example to
+    // the next.
     if frame.example_state.is_some() {
         sort_by(&mut clients, |one, other| one.person().cmp(&other.person()));
     }
@@ -162,6 +167,7 @@ impl Diagram<'_> {
         }
     }
 
+    /// Draws a dashed line, labelled with a duration, wherever the time axis compresses a long wait.
     fn draw_waits(&self, scene: &mut Scene) {
         let bottom = scene.size.height - 10.0;
         for (x, wait) in self.axis.long_waits.iter().filter(|(x, _)| *x <= self.axis.x(self.now)) {
@@ -173,6 +179,8 @@ impl Diagram<'_> {
         }
     }
 
+    /// Draws the arrow of a message as far as it has travelled. It ends in an arrowhead if the message was delivered,
+    /// in a cross if it was lost, and in a pause sign if it is stalled.
     fn draw_line(&self, scene: &mut Scene, arrow: &Arrow) {
         let (from, to, progress) = self.arrow_geometry(arrow);
         let paint =
@@ -191,7 +199,8 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws the values that nodes have stored or returned, and reserves the space for future values.
+    /// Draws each value that a node has stored or returned on the node's lane. For a value that is still in the future,
+    /// it only reserves the space, so that labels do not move when the value appears.
     fn draw_accesses(&self, scene: &mut Scene) {
         for access in &self.frame.sequence.accesses {
             let at = self.position(Endpoint::Node(access.node), access.at);
@@ -217,7 +226,8 @@ impl Diagram<'_> {
         {
             let (from, to, progress) = self.arrow_geometry(arrow);
             let area = |fraction: f64| Rect::square(from.towards(to, fraction), 24.0);
-            // On a lane that the arrow only crosses, the icon would look like that node's value.
+            // Prefer positions between lanes. On a lane that the arrow only crosses, the icon would look like that
+            // node's value.
             let is_between_lanes = |fraction: &f64| {
                 let y = from.towards(to, *fraction).y;
                 self.lanes.iter().all(|(_, lane)| (lane - y).abs() > 12.0)
@@ -237,6 +247,7 @@ impl Diagram<'_> {
                 ));
             }
         }
+        // Draw the resting icons first, so that the moving icons can avoid them.
         ringside_sorted::sort_by_key(&mut icons, |(.., is_moving)| *is_moving);
         for (arrow, at, is_moving) in icons {
             // A moving icon is hidden while it passes over a text, such as the icon of another message.
@@ -247,7 +258,8 @@ impl Diagram<'_> {
         }
     }
 
-    /// Labels an operation on its client's lane: with its kind while it is in progress, and then with its outcome.
+    /// Labels an operation on its client's lane. The label says "reads" or "writes" while the operation is in progress,
+    /// and then gives the outcome.
     fn draw_outcome(&self, scene: &mut Scene, operation: &OperationFrame) {
         let outcome = operation.outcome.as_ref().filter(|outcome| outcome.at <= self.now);
         let is_read = operation.operation == Operation::Get;
@@ -296,6 +308,7 @@ impl Diagram<'_> {
     }
 }
 
+/// Describes a message in one sentence for screen readers.
 fn describe(arrow: &Arrow, now: Instant) -> String {
     let contents = match &arrow.contents {
         Contents::Value(value) => format::short_key(value.as_str()),

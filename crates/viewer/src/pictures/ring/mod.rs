@@ -1,7 +1,13 @@
-//! The layout of the Ring view: the positions of nodes, people and messages.
+//! The layout of the Ring view: the positions of nodes, clients and messages.
 //!
-//! Lengths are in the units of the picture's SVG, with the origin in the middle. A node's angle depends only on its
-//! index in the list of members, so a partition moves the pieces of the ring apart and never reorders the nodes.
+//! The nodes form *groups*: the sides of a partition, or else the data centres. Adjacent nodes of one group share a
+//! *piece* of the ring, and the pieces are drawn slightly apart. A node's angle depends only on its index in the list
+//! of members, so a partition never reorders the nodes.
+//!
+//! A *holder* is a node that holds the selected key. A *seat* is the position of a client. Normally there is one seat,
+//! and during a partition there is one for each of the two people, Ann and Ben.
+//!
+//! Lengths are in the units of the picture's SVG, with the origin in the middle. Angles are fractions of a full turn.
 
 mod boundary;
 mod seats;
@@ -47,7 +53,7 @@ pub struct Spot {
     pub is_large: bool,
     /// Whether the ring has too many nodes to leave room for labels.
     pub is_crowded: bool,
-    /// The index of the node's group: its partition side, or else its data centre.
+    /// The index of the node's group.
     pub group: usize,
 }
 
@@ -62,7 +68,7 @@ pub struct Arrangement {
     pub gaps: String,
     /// The straight line between the pieces, if there are exactly two.
     boundary: Option<Boundary>,
-    /// The client in the middle, or the seats of Ann and Ben during a partition.
+    /// The single seat in the middle, or the seats of Ann and Ben during a partition.
     pub seats: Vec<Seat>,
 }
 
@@ -75,7 +81,7 @@ pub struct Plan<'view> {
     pub holders: &'view [NodeId],
     /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
     pub is_partitioned: bool,
-    /// Two points on the line along which the user has drawn the partition, if she has.
+    /// Two points on the line that the user drew to partition the ring, or `None` if she drew no line.
     pub drawn_line: Option<[Point; 2]>,
 }
 
@@ -89,7 +95,10 @@ impl Arrangement {
             |index: &usize| grouped_nodes[*index].1 != grouped_nodes[(index + count - 1) % count].1;
         let piece_starts: Vec<usize> = (0..count).filter(begins_piece).collect();
         let mut ring = Self::default();
+        // For each node, the offset by which its piece is moved away from the other pieces.
         let mut shifts = vec![Point::default(); count];
+        // Exactly two pieces are separated by one straight line. More pieces each move outwards, with a radial line in
+        // each gap.
         if let [one, other] = piece_starts[..] {
             let boundary = Boundary::between(grouped_nodes, [one, other], plan.drawn_line);
             ring.track = boundary.track();
@@ -122,6 +131,7 @@ impl Arrangement {
         ring
     }
 
+    /// Fills `spots`. Holders are drawn large, and on a crowded ring they move to a smaller circle inside it.
     fn place_nodes(&mut self, Plan { grouped_nodes, holders, .. }: Plan<'_>, shifts: &[Point]) {
         let step = 1.0 / grouped_nodes.len().max(1) as f64;
         let is_crowded = grouped_nodes.len() > MAX_UNCROWDED_NODES;
@@ -148,7 +158,7 @@ impl Arrangement {
         self.boundary.is_some()
     }
 
-    /// Returns the index of the seat whose person sends requests to this node.
+    /// Returns the index of the seat that is on this node's side of the partition, or 0 if there is only one seat.
     pub fn seat_of(&self, node: NodeId) -> usize {
         self.spot(node).map_or(0, |spot| spot.group.min(self.seats.len() - 1))
     }
@@ -160,8 +170,11 @@ impl Arrangement {
 
     /// Returns the path of a message between the edges of two circles, or `None` if a node is not in the picture.
     pub fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<MessagePath> {
+        // In a typed example, a person can have a hidden node of her own. `shown` replaces that node with the person.
         let from = from.shown();
         let to = to.shown();
+        // Returns the centre and radius of one end of the message. For a client, that is the seat on the other end's
+        // side.
         let disc = |end, other| match (end, other) {
             (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
             (_, Endpoint::Node(node)) => {
@@ -181,12 +194,16 @@ impl Arrangement {
         if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
             return Some(path_through(middle));
         }
-        // A path between nodes bends around the people. Each direction has its own offset, so that the two do not
-        // overlap.
+        // A path between two nodes bends outwards, around the seats. The two directions bend by different amounts, so
+        // that a request and its reply do not overlap.
         let distance_from_centre = middle.distance(Point::default());
+        // The direction of the bend. For nodes on opposite sides, `middle` is the origin, so use a perpendicular
+        // instead.
         let outwards =
             if distance_from_centre < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
         let direction_offset = if from < to { 0.0 } else { 44.0 };
+        // The distance of the control point from the origin. The curve's midpoint lies halfway between `middle` and the
+        // control point, so the first term makes the curve pass 26 units outside a central seat.
         let preferred_distance =
             (2.0 * (CLIENT_RADIUS + 26.0) - distance_from_centre).max(0.7 * distance_from_centre);
         let bent_path = |distance: f64| {
@@ -211,6 +228,7 @@ impl Arrangement {
     /// Returns the nodes on the smaller side of the line through two points. The list is empty if all nodes are on one
     /// side.
     pub fn smaller_side(&self, from: Point, to: Point) -> Vec<NodeId> {
+        // The sign of the cross product tells which side of the line a point is on.
         let is_left =
             |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
         let left_count = self.spots.iter().filter(|spot| is_left(spot.anchor)).count();

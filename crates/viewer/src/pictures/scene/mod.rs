@@ -1,7 +1,11 @@
 //! Scenes: the pictures of the views, as positioned shapes and texts.
 //!
-//! A scene is laid out for the size of its pane. Its unit is a fifteenth of the smallest font size, so text stays
-//! readable on any screen, and a small pane gets a simpler picture. The origin is at the top left.
+//! A scene is laid out for the size of the area that displays it. Lengths are in *scene units*, which are chosen so
+//! that the smallest font is 15 units high. Text therefore stays readable on any screen, and a small area has fewer
+//! units and gets a simpler picture. The origin is at the top left.
+//!
+//! Texts and circles reserve the area that they cover. The `try_*` methods add an optional item only if its area is
+//! free.
 
 mod shape;
 mod text;
@@ -40,8 +44,8 @@ impl Size {
 /// Shapes that move and fade together.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ShapeGroup {
-    /// The group's identity. A group with a new key slides in, and a group with an existing key moves to its new
-    /// origin.
+    /// The group's identity across successive scenes. A group with a new key slides in, and a group with a key from the
+    /// previous scene moves to its new origin.
     pub key: String,
     /// The point that the positions of the shapes are relative to.
     pub origin: Point,
@@ -51,7 +55,8 @@ pub struct ShapeGroup {
     pub shapes: Vec<Shape>,
 }
 
-/// The position of a ring within a scene. The app draws the ring's messages over it.
+/// A small version of the Ring view's ring, placed within a scene. The app animates the messages in flight on top of
+/// it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InnerRing {
     /// The positions of the nodes, in the ring's own units.
@@ -73,9 +78,9 @@ pub struct Scene {
     pub description: String,
     /// The area of the button that merges siblings, if there is one.
     pub merge_button: Option<Rect>,
-    /// The ring whose messages are shown, if there is one.
+    /// The ring on which the app animates messages, if the scene has one.
     pub ring: Option<InnerRing>,
-    /// Whether the picture is animated between two snapshots.
+    /// Whether the picture changes continuously with time, so that it has to be rebuilt in every animation frame.
     pub is_animated: bool,
     /// The areas that optional texts must not overlap.
     reserved_areas: Vec<Rect>,
@@ -128,6 +133,7 @@ impl Scene {
         self.current_group().shapes.push(Shape::Path(paint, path));
     }
 
+    /// Adds an SVG path that has its own coordinates. `origin` is its origin in the scene, and `unit` is its scale.
     pub(crate) fn scaled_path(&mut self, paint: Paint, path: String, origin: Point, unit: f64) {
         self.current_group().shapes.push(Shape::ScaledPath(paint, path, origin, unit));
     }
@@ -138,6 +144,7 @@ impl Scene {
 
     /// Adds the head of an arrow that points from `from` to `tip`.
     pub(crate) fn arrow_head(&mut self, paint: Paint, from: Point, tip: Point) {
+        // `back` lies on the shaft, 11 units behind the tip. `across` is perpendicular to the shaft.
         let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
         let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
         let [left, right] =
@@ -155,7 +162,7 @@ impl Scene {
         self.reserve(Rect::square(centre, 1.8 * radius));
     }
 
-    /// Adds the shape of a value. `None` is a delete.
+    /// Adds the coloured shape that stands for a stored value. `marks` assigns those shapes, and `None` is a tombstone.
     pub(crate) fn value(
         &mut self,
         marks: &ValueMarks,
@@ -179,6 +186,7 @@ impl Scene {
         if shown_values.is_empty() {
             self.line(Paint::Line, centre.moved(-size / 4.0, 0.0), centre.moved(size / 4.0, 0.0));
         }
+        // Shrink the shapes as their number grows: one has the full size, two have 2/3 of it, and three have half.
         let size = size * 2.0 / (1.0 + shown_values.len() as f64).max(2.0);
         for (index, value) in shown_values.iter().enumerate() {
             let offset = (index as f64 - (shown_values.len() - 1) as f64 / 2.0) * size;
@@ -207,6 +215,7 @@ impl Scene {
                     SIZE,
                 );
             }
+            // All other contents get a circle, with a symbol in it that is added below.
             _ => self.rect(Paint::Sign, Rect::square(centre, SIZE), SIZE / 2.0),
         }
         match contents {
@@ -220,6 +229,7 @@ impl Scene {
         }
     }
 
+    /// Adds a text, and reserves its area.
     pub(crate) fn text(&mut self, text: Text) {
         self.reserve(text.area());
         self.current_group().shapes.push(Shape::Text(text));
@@ -240,7 +250,8 @@ impl Scene {
         self.reserved_areas.push(area);
     }
 
-    /// Whether an area lies within the scene and overlaps no reserved area.
+    /// Whether an area lies within the scene and overlaps no reserved area. It changes nothing, and takes `&mut self`
+    /// only because `current_group` does.
     pub(crate) fn is_free(&mut self, area: Rect) -> bool {
         let area = area.moved(self.current_group().origin);
         area.is_within(self.size)
