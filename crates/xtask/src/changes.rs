@@ -1,4 +1,6 @@
-//! The files that a change touches, and which checks they can break: `cargo xtask test --changed`.
+//! Finds the changed files, so that `cargo xtask test --changed` runs only the checks that these files can break.
+//!
+//! The path lists below hold prefixes: `tests/package` matches both `tests/package.json` and `tests/package-lock.json`.
 
 use std::fmt;
 use std::path::Path;
@@ -8,7 +10,7 @@ use anyhow::Result;
 use crate::invocation::Invocation;
 use crate::project::Project;
 
-/// The files that affect every build.
+/// The files that affect every build. If one of them has changed, every `affects_*` method returns `true`.
 const BUILD_SETTINGS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
 
 /// The store, the simulator, and the crates and tests that check them.
@@ -26,10 +28,10 @@ const CORE: [&str; 8] = [
 /// Packages that only build and check the others.
 const BUILD_TOOLS: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
 
-/// The translations.
+/// The folder with the translations.
 const LANGUAGES: &str = "static/languages/";
 
-/// The app's own files, without the libraries, and the app's tests.
+/// The app's own files and the app's tests, but not the library crates that the app depends on.
 const APP: [&str; 8] = [
     "web/",
     "crates/viewer/src/",
@@ -41,7 +43,8 @@ const APP: [&str; 8] = [
     "tests/playwright",
 ];
 
-/// The files that assemble the site. A change here may affect only one browser, or only the single-file build.
+/// The files that build the static site. A change here can break the app in just one browser, or break just the build
+/// that packs the app into one HTML file.
 const BUILDER: [&str; 6] = [
     "index.html",
     "crates/xtask/src/trunk.rs",
@@ -58,12 +61,12 @@ pub(crate) struct Changes {
 }
 
 impl Changes {
-    /// Lists the files that differ from a commit, committed or not. An empty `base` means the last commit that is
-    /// also on the upstream branch.
+    /// Lists the files that differ from the commit `base`, including uncommitted and untracked files. An empty `base`
+    /// means the last commit that is also on the upstream branch, or `HEAD` if there is no upstream branch.
     ///
     /// # Errors
     ///
-    /// Outside a git repository, and if there is no such commit.
+    /// Returns an error outside a git repository, or if the commit `base` does not exist.
     pub(crate) fn since(project: &Project, base: &str) -> Result<Self> {
         let git = |arguments: &[&str]| {
             let advice = "`--changed` compares the files with a commit of this git repository.";
@@ -82,36 +85,38 @@ impl Changes {
         Ok(Self { files: changed.lines().chain(new.lines()).map(str::to_owned).collect() })
     }
 
-    /// Whether a file has one of these paths, or is below one of these folders.
+    /// Whether the path of a changed file starts with one of `paths`, or a build setting has changed.
     fn touch(&self, paths: &[&str]) -> bool {
         self.any(|file| is_at(file, paths))
     }
 
+    /// Whether `is_relevant` accepts a changed file, or a build setting has changed.
     fn any(&self, is_relevant: impl Fn(&str) -> bool) -> bool {
         self.files.iter().any(|file| is_relevant(file) || is_at(file, &BUILD_SETTINGS))
     }
 
-    /// Whether a Rust file has changed.
+    /// Whether a Rust file or the configuration of rustfmt has changed.
     pub(crate) fn rust(&self) -> bool {
         self.any(|file| has_extension(file, "rs") || file == "rustfmt.toml")
     }
 
-    /// Whether the store, the simulator or one of their checkers has changed.
+    /// Whether a file in [`CORE`] has changed.
     pub(crate) fn core(&self) -> bool {
         self.touch(&CORE)
     }
 
-    /// Whether a package other than the app has changed.
+    /// Whether a package outside `web/` has changed.
     pub(crate) fn packages(&self) -> bool {
         self.touch(&["crates/", "tests/src/", "tests/tests/", "tests/Cargo.toml"])
     }
 
-    /// Whether a change can break the tests of a package other than the app. Some of these tests read the manual.
+    /// Whether a change can break the tests of a package outside `web/`. Some of these tests read the documentation or
+    /// the translations, so those files count too.
     pub(crate) fn package_tests(&self) -> bool {
         self.packages() || self.touch(&["docs/", "README.md", "tests/compatibility/", LANGUAGES])
     }
 
-    /// Whether something has changed that native tests read.
+    /// Whether a change can break any native test, including the tests in `web/`.
     pub(crate) fn tests(&self) -> bool {
         self.package_tests() || self.touch(&["web/"])
     }
@@ -121,31 +126,32 @@ impl Changes {
         self.packages() || self.touch(&["web/"])
     }
 
-    /// Whether a text or a translation can have changed.
+    /// Whether a change can affect the translatable texts in the code, or their translations.
     pub(crate) fn texts(&self) -> bool {
         self.code() || self.touch(&[LANGUAGES])
     }
 
-    /// Whether exported rules can have changed.
+    /// Whether a change can affect the Prometheus alert rules that Ringside exports.
     pub(crate) fn rules(&self) -> bool {
         self.any(|file| {
             file.starts_with("crates/") && (file.contains("/export") || file.contains("/rules"))
         })
     }
 
-    /// Whether the app itself has changed, and not only a library below it.
+    /// Whether a file in [`APP`] or a file that builds the site has changed. A change to a library crate does not
+    /// count.
     pub(crate) fn app(&self) -> bool {
         self.touch(&APP) || self.builder()
     }
 
-    /// Whether the site can have changed.
+    /// Whether a change can affect the built site, either directly or through a crate that is compiled into the app.
     pub(crate) fn site(&self) -> bool {
         let is_outside_site =
             |file: &str| is_at(file, &BUILD_TOOLS) || is_at(file, &["crates/cli/"]);
         self.app() || self.any(|file| file.starts_with("crates/") && !is_outside_site(file))
     }
 
-    /// Whether a file that assembles the site has changed.
+    /// Whether a file in [`SITE_BUILD_FILES`] or a script in `static/` has changed.
     pub(crate) fn builder(&self) -> bool {
         let is_script = |file: &str| file.starts_with("static/") && has_extension(file, "js");
         self.touch(&BUILDER) || self.any(is_script)

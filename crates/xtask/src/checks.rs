@@ -1,4 +1,4 @@
-//! `cargo xtask test`: the checks, in an order that fails early.
+//! `cargo xtask test`: all checks of the project. The quick checks come first, so that a failure shows early.
 
 use std::env;
 use std::path::PathBuf;
@@ -23,31 +23,32 @@ use crate::tools;
 use crate::trunk;
 use crate::wars;
 
-/// The variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
+/// The environment variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
 const PROPERTY_SEED: &str = "PROPTEST_RNG_SEED";
 
-/// The variable with which the viewer's random user makes thousands of visits, and not a few.
+/// The environment variable that makes the viewer's random tests, which simulate a user, run a thousand cases each
+/// instead of a few.
 const THOROUGH: &str = "RINGSIDE_THOROUGH";
 
-/// The profile of the native tests.
+/// The name of the cargo profile in which the tests are compiled.
 pub(crate) const CHECKED: &str = "checked";
 
 #[derive(Clone, Copy)]
 struct Check {
     /// The name for `--only` and for the report.
     name: &'static str,
-    /// The subject, in a few words.
+    /// A few words that say what is checked.
     what: &'static str,
-    /// The checks that must have passed before.
+    /// The names of the checks that must pass before this check can run.
     needs: &'static [&'static str],
-    /// The programs that it needs beside cargo and node.
+    /// The external programs that the check needs, besides cargo and Node.js.
     programs: &'static [Program],
-    /// Returns whether the changes can break the check.
+    /// Returns whether the changed files can break the check. With `--changed`, the check is skipped if they cannot.
     broken_by: fn(&Changes) -> bool,
     run: fn(&Context) -> Result<()>,
 }
 
-/// All checks, in order. A check needs only earlier ones.
+/// All checks, in the order in which they run. Each check comes after the checks that it `needs`.
 #[rustfmt::skip]
 const CHECKS: [Check; 20] = [
     Check { name: "tidy", what: "the house rules", needs: &[], programs: &[], broken_by: |_| true, run: check_tidy },
@@ -87,7 +88,7 @@ const LONG: [&str; 11] = [
     "webkit",
 ];
 
-/// Old names of checks, each with the checks that it selects.
+/// Former names of checks, which `--only` still accepts. Each comes with the current names that it stands for.
 const ALIASES: [(&str, &[&str]); 3] = [
     ("one-piece", &["trunk", "single-file"]),
     ("wars", &["prediction-accuracy"]),
@@ -96,7 +97,8 @@ const ALIASES: [(&str, &[&str]); 3] = [
 
 /// Runs the selected checks, and returns whether all of them passed.
 ///
-/// A failed check is not an error of this function, so that the report's last line is the last line printed.
+/// A failed check returns `Ok(false)` and not an error, because an error message would be printed after the summary,
+/// which should come last.
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
@@ -109,11 +111,13 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if let Some(base) = &options.changed {
         let changes = Changes::since(&context.project, base)?;
         checks = affected(checks, &changes);
+        // Some checks read the changes from the context later, to run fewer tests.
         context.narrow(changes);
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
     let has_agreed = programs::install_missing(&context.project, &programs)?;
-    // With --fail-fast, the run may stop before it needs the site.
+    // Start to build the site in the background while the earlier checks run. With --fail-fast this could be wasted
+    // work, because a failure may stop the run before the check `site`.
     if !options.fail_fast && checks.iter().any(|check| check.name == "site") {
         context.ahead.replace(Some(Ahead::start(context)?));
     }
@@ -131,9 +135,11 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             );
         } else {
             let run = || (check.run)(context);
+            // Runs the check, and records its outcome and its duration.
             report.time(check.name, check.what, &context.times, run);
         }
     }
+    // Prints the summary, and returns whether no check failed.
     Ok(report.close(&context.times))
 }
 
@@ -150,7 +156,8 @@ fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     kept
 }
 
-/// Returns the named checks and their prerequisites, in order. Without names, returns the default checks or all checks.
+/// Returns the named checks and their prerequisites, in order. If `names` is empty, returns the default checks, or
+/// every check if `all` is set.
 fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
     if names.is_empty() {
         return Ok(CHECKS.into_iter().filter(|check| all || !LONG.contains(&check.name)).collect());
@@ -169,7 +176,7 @@ fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
         let known = known.join(", ");
         bail!("There is no check {unknown}. There are: {known}.");
     }
-    // In reverse, because the checks that a check needs come before it.
+    // Add the prerequisites. They come earlier in `CHECKS`, so one pass in reverse also finds their own prerequisites.
     for check in CHECKS.iter().rev().filter(|check| !check.needs.is_empty()) {
         if wanted.contains(&check.name) {
             wanted.extend(check.needs);
@@ -178,7 +185,7 @@ fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
     Ok(CHECKS.into_iter().filter(|check| wanted.contains(&check.name)).collect())
 }
 
-/// The advice after an error that the program has already explained on the screen.
+/// The advice to print when a failed program, such as clippy, has already printed its own errors.
 const SEE_ABOVE: &str = "The places are named above.";
 
 fn check_tidy(context: &Context) -> Result<()> {
@@ -189,7 +196,8 @@ fn check_format(context: &Context) -> Result<()> {
     Invocation::cargo(&context.project)
         .args(["fmt", "--all", "--check"])
         .run("Run `cargo fmt --all` and look at what it changed.")?;
-    // The benchmarks are a separate workspace. This neither resolves nor builds their peers.
+    // The benchmarks are a separate workspace, which `--all` does not cover. Formatting them does not download or build
+    // their dependencies.
     Invocation::cargo(&context.project)
         .args(["fmt", "--check", "--manifest-path", bench::MANIFEST])
         .run("Run `cargo fmt` in benches/ and look at what it changed.")
@@ -200,6 +208,7 @@ fn check_clippy(context: &Context) -> Result<()> {
         .arg("clippy")
         .args(context.packages()?.native()?)
         .args(["--all-targets", "--", "-D", "warnings"]);
+    // Runs the command, and counts its duration as compile time in the report.
     context.times.compile(clippy, SEE_ABOVE)
 }
 
@@ -241,10 +250,12 @@ pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -
     context.times.test(tests, advice)
 }
 
-/// Returns the path of `ringside` or of a program of `tests/src/bin`, compiled with the tests.
+/// Compiles a binary in the profile of the tests, and returns its path. `name` is `ringside` or a binary in
+/// `tests/src/bin`.
 pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
-    // Cargo compiles the programs of a package with each of its tests. The same selection of packages as for all tests
-    // has the same dependencies, so that nothing is compiled twice.
+    // Cargo builds a package's binaries whenever it builds one of the package's integration tests. So build one such
+    // test: `ringside` for the command line, or `golden` for the package in `tests/`. With `--workspace`, the
+    // dependencies get the same features as in `run_native_tests`, so nothing is compiled twice.
     let test = if name == "ringside" { "ringside" } else { "golden" };
     let cargo = Invocation::cargo(&context.project).args([
         "test",
@@ -267,7 +278,7 @@ fn check_languages(context: &Context) -> Result<()> {
 
 fn check_doctests(context: &Context) -> Result<()> {
     let cargo = Invocation::cargo(&context.project)
-        // The libraries are those of the tests.
+        // Use the same packages and profile as the native tests, so that the compiled libraries are reused.
         .args(["test", "--workspace", "--doc", "--profile", CHECKED]);
     context.times.test(cargo, SEE_ABOVE)
 }
@@ -303,6 +314,7 @@ fn check_wasm(context: &Context) -> Result<()> {
     context.times.test(cargo(), SEE_ABOVE)
 }
 
+/// Waits for the background build of the site, or builds the site now if no background build was started.
 fn check_site(context: &Context) -> Result<()> {
     context.ahead.take().map_or_else(|| site::build(context), Ahead::finish)
 }
@@ -315,7 +327,7 @@ fn check_browser(context: &Context) -> Result<()> {
     })
 }
 
-/// Runs the short test that the workflow requires before it publishes the site.
+/// Runs the smoke test in Chromium. The GitHub workflow requires this test to pass before it publishes the site.
 fn check_smoke(context: &Context) -> Result<()> {
     browser::playwright(context, "chromium", |playwright| playwright.arg("engines/"))
 }
@@ -330,7 +342,7 @@ fn check_webkit(context: &Context) -> Result<()> {
 
 fn check_single_file(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("single-file");
-    // Trunk has compiled the libraries in this profile.
+    // The check `trunk` has already compiled the libraries in this profile, so using it again saves time.
     site::build_single_in(context, Profile::SERVED, &folder)?;
     let app = format!("file://{}", folder.join(site::SINGLE).display());
     browser::playwright(context, "chromium", |playwright| {

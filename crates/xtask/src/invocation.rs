@@ -1,8 +1,8 @@
-//! Starts another program, and prints its command line first.
+//! Runs other programs, and echoes (prints) each command line first.
 //!
-//! `xshell` does less: its echo has neither the variables nor the folder, so that it cannot be pasted
-//! into a shell, and it either shows a program's output or returns it, where
-//! [`Invocation::run_and_read`] does both.
+//! The `xshell` crate is not used, for two reasons. Its echo omits the environment variables and the working folder, so
+//! it cannot be pasted into a shell. It also cannot both show and return a program's output, as
+//! [`Invocation::run_and_read`] does.
 
 use std::env;
 use std::ffi::{OsStr, OsString};
@@ -22,14 +22,14 @@ pub(crate) struct Invocation {
     command: Command,
     /// The program and its arguments, as echoed.
     command_line: String,
-    /// The environment variables to echo, each with a space after it.
+    /// The environment variables to echo, each as `NAME='value'` followed by a space.
     variables: String,
-    /// The working folder from the root, or `None` for the root itself.
+    /// The working folder relative to the project's root, or `None` for the root itself.
     folder: Option<String>,
 }
 
 impl Invocation {
-    /// Creates an invocation of a program in the project's root.
+    /// Creates an invocation whose working folder is the project's root.
     pub(crate) fn new(project: &Project, program: impl AsRef<OsStr>) -> Self {
         let name = Path::new(program.as_ref()).file_stem().unwrap_or_default().to_string_lossy();
         let command_line = name.into_owned();
@@ -38,7 +38,7 @@ impl Invocation {
         Self { command, command_line, variables: String::new(), folder: None }
     }
 
-    /// Creates an invocation of the cargo that runs this program.
+    /// Creates an invocation of cargo. It uses the same cargo binary that started xtask, if there is one.
     pub(crate) fn cargo(project: &Project) -> Self {
         Self::new(project, env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo")))
     }
@@ -60,19 +60,20 @@ impl Invocation {
         arguments.into_iter().fold(self, Self::arg)
     }
 
-    /// Sets an environment variable, and echoes it.
+    /// Sets an environment variable, and includes it in the echo.
     pub(crate) fn env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
         let _ = write!(self.variables, "{name}='{}' ", value.as_ref().to_string_lossy());
         self.quiet_env(name, value)
     }
 
-    /// Sets an environment variable that is not needed to repeat the command by hand, without an echo.
+    /// Sets an environment variable, but leaves it out of the echo. Use this for variables that nobody needs in order
+    /// to repeat the command by hand.
     pub(crate) fn quiet_env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
         self.command.env(name, value);
         self
     }
 
-    /// Sets the working folder to one below the root.
+    /// Sets the working folder. `folder` is relative to the project's root.
     pub(crate) fn in_folder(mut self, project: &Project, folder: &str) -> Self {
         self.command.current_dir(project.path(folder));
         self.folder = Some(folder.to_owned());
@@ -83,7 +84,8 @@ impl Invocation {
     ///
     /// # Errors
     ///
-    /// If it can't start or reports failure; `advice` then says what to do.
+    /// Returns an error if the program cannot start or exits with a failure. The message ends with `advice`, which
+    /// tells the user what to do.
     pub(crate) fn run(mut self, advice: &str) -> Result<()> {
         self.echo();
         let status = self.command.status();
@@ -94,7 +96,7 @@ impl Invocation {
     ///
     /// # Errors
     ///
-    /// As [`Invocation::run`].
+    /// The same as for [`Invocation::run`].
     pub(crate) fn run_and_read(mut self, advice: &str) -> Result<String> {
         self.echo();
         let mut child = match self.command.stdout(Stdio::piped()).spawn() {
@@ -112,21 +114,22 @@ impl Invocation {
         self.check(status, advice).map(|()| text)
     }
 
-    /// Runs the program with its output on the screen, and calls `on_line` with each line of it, errors included.
+    /// Runs the program with its output on the screen, and calls `on_line` with each line of stdout and stderr.
     ///
     /// # Errors
     ///
-    /// As [`Invocation::run`].
+    /// The same as for [`Invocation::run`].
     pub(crate) fn run_and_watch(
         mut self,
         advice: &str,
         mut on_line: impl FnMut(&str),
     ) -> Result<()> {
         self.echo();
-        // One pipe for both outputs keeps their lines in order.
+        // Stdout and stderr share one pipe, which keeps their lines in order.
         let (output, input) = io::pipe()?;
         let child = self.command.stdout(input.try_clone()?).stderr(input).spawn();
-        // The command's own ends of the pipe would keep it open.
+        // `self.command` still holds the write ends of the pipe. Drop them, or the loop below would never reach the end
+        // of the output.
         self.command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut child = match child {
             Ok(child) => child,
@@ -141,16 +144,18 @@ impl Invocation {
         self.check(status, advice)
     }
 
-    /// Runs cargo with its progress in a bar that it shares with other builds.
+    /// Runs a cargo build, and shows its progress in the bar `progress`, which concurrent builds share. Without a
+    /// terminal, this is the same as [`Invocation::run`].
     ///
     /// # Errors
     ///
-    /// As [`Invocation::run`].
+    /// The same as for [`Invocation::run`].
     pub(crate) fn run_in_bar(mut self, advice: &str, progress: &Progress) -> Result<()> {
         if !Progress::is_visible() {
             return self.run(advice);
         }
-        // As cargo's documentation of its settings names them. The width keeps cargo from asking for that of a terminal.
+        // Make cargo print its own progress bar although stderr is a pipe, so that the bar can be parsed below. Cargo
+        // then needs an explicit width, because it has no terminal to measure.
         self.command.env("CARGO_TERM_PROGRESS_WHEN", "always");
         self.command.env("CARGO_TERM_PROGRESS_WIDTH", "120").env("CARGO_TERM_COLOR", "always");
         let build = progress.add();
@@ -161,8 +166,9 @@ impl Invocation {
         let mut text = Vec::new();
         for byte in child.stderr.take().into_iter().flat_map(|out| BufReader::new(out).bytes()) {
             match byte {
-                // Cargo ends a line of its bar with a carriage return, and any other one with a line feed.
+                // Cargo ends each update of its bar with a carriage return, and every other line with a line feed.
                 Ok(b'\r' | b'\n') => {
+                    // Advances the shared bar, or prints the line above the bar if it is a message such as a warning.
                     progress.take(build, &String::from_utf8_lossy(&text));
                     text.clear();
                 }
@@ -179,7 +185,7 @@ impl Invocation {
     ///
     /// # Errors
     ///
-    /// As [`Invocation::run`].
+    /// The same as for [`Invocation::run`].
     pub(crate) fn read(mut self, advice: &str) -> Result<String> {
         let output = self.command.stderr(Stdio::inherit()).output();
         let text = output.as_ref().map(|output| String::from_utf8_lossy(&output.stdout).into());
@@ -193,7 +199,7 @@ impl Invocation {
         println!("$ {}", self.shown());
     }
 
-    /// The command as typed in a shell in the project's root.
+    /// Returns the command as a user would type it into a shell in the project's root.
     fn shown(&self) -> String {
         let command = format!("{}{}", self.variables, self.command_line);
         match &self.folder {
@@ -202,7 +208,7 @@ impl Invocation {
         }
     }
 
-    /// Turns the way that the program ended into a result.
+    /// Returns an error that ends with `advice`, unless the program started and exited successfully.
     fn check(&self, status: io::Result<ExitStatus>, advice: &str) -> Result<()> {
         let program = self.command.get_program().to_string_lossy();
         match status {

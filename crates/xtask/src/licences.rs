@@ -1,7 +1,8 @@
-//! `cargo xtask licences`: the notices of the libraries that are a part of the app or of `ringside`.
+//! `cargo xtask licences`: collects the licence notices of all libraries in the app and in `ringside` into one file.
 //!
-//! Licences such as MIT require their notice in every copy. The file is committed, so that `ringside` contains it
-//! however it is installed. `cargo xtask tidy` fails if it does not match Cargo.lock.
+//! Licences such as MIT require their notice in every copy of the software. The generated file is committed, so that
+//! `ringside` can embed it even when it is built by a plain `cargo install`. `cargo xtask tidy` fails if the file does
+//! not match Cargo.lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -15,48 +16,48 @@ use crate::invocation::Invocation;
 use crate::packages::WASM;
 use crate::project::{self, Project};
 
-/// The file with the notices, by its path from the root.
+/// The path of the generated file, relative to the project's root.
 const FILE: &str = "static/licences.txt";
 
 /// The packages that are given to users.
 const SHIPPED: [&str; 2] = ["ringside-web", "ringside-cli"];
 
-/// The systems for which they are compiled.
+/// The targets for which the shipped packages are compiled.
 const TARGETS: [&str; 4] =
     [WASM, "x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"];
 
-/// The prefixes of file names that contain a notice.
+/// A file in a package counts as a licence notice if its name, in upper case, starts with one of these prefixes.
 const NAMES: [&str; 4] = ["LICEN", "COPYING", "COPYRIGHT", "NOTICE"];
 
-/// The first lines of the file.
+/// The first lines of the generated file.
 const HEADER: &str = "\
 Ringside is licensed under MIT or Apache-2.0, at your option. Its page and its program `ringside` contain the
 libraries below, each under the terms after its name. Where a library offers Apache-2.0 beside another
 licence, Ringside uses the other one.
 ";
 
-/// The copyright lines of the standard library, and of the libraries in it that are not in Cargo.lock.
+/// The copyright lines of Rust's standard library and of its own dependencies, which Cargo.lock does not list.
 const STANDARD: &str = "\
 Copyright (c) The Rust Project Developers
 Copyright (c) 2014 Alex Crichton
 Copyright (c) 2016 Amanieu d'Antras";
 
-/// The copyright lines of packages whose notice is in their repository only.
+/// Package names with their copyright lines, for packages that are published without their licence file.
 const HOLDERS: [(&str, &str); 1] = [("yew", "Copyright (c) 2017 Denis Kolodin")];
 
 /// The words with which the terms of the MIT licence begin, after the copyright lines.
 const GRANT: &str = "Permission is hereby granted";
 
-/// The terms of one licence, with the packages that use them.
+/// A section of the generated file: the terms of one licence, with the packages that use these terms.
 struct Section {
-    /// The terms without their line breaks.
+    /// The terms with all whitespace collapsed, so that terms that differ only in line breaks compare as equal.
     flat_terms: String,
     terms: String,
-    /// The copyright lines, each with the names of their packages.
+    /// Each distinct block of copyright lines, with the names of the packages that have this block.
     holders: Vec<(String, BTreeSet<String>)>,
 }
 
-/// Writes the file.
+/// Generates the file with the notices.
 pub(crate) fn write(project: &Project) -> Result<()> {
     fs::write(project.path(FILE), notices(project)?)
         .map_err(|error| anyhow!("{FILE} can't be written ({error})."))?;
@@ -64,7 +65,7 @@ pub(crate) fn write(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// Fails if the file is not the one that [`write()`] would write.
+/// Fails if the committed file differs from what [`write()`] would generate.
 pub(crate) fn check(project: &Project) -> Result<()> {
     if project::read(&project.path(FILE))?.replace('\r', "") != notices(project)? {
         bail!("{FILE} is not the one of Cargo.lock. Run `cargo xtask licences`.");
@@ -72,7 +73,7 @@ pub(crate) fn check(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// Makes the text of the file.
+/// Returns the content of the generated file.
 fn notices(project: &Project) -> Result<String> {
     let metadata = Invocation::cargo(project)
         .args(["metadata", "--format-version=1", "--locked", "--features=ringside-web/split"])
@@ -81,7 +82,7 @@ fn notices(project: &Project) -> Result<String> {
     let metadata = serde_json::from_str(&metadata)?;
     let packages = shipped(&metadata).context("The answer of cargo metadata lacks a field.")?;
     let own = project::read(&project.path("LICENSE-MIT"))?;
-    // The terms without Ringside's copyright line, for packages that name the licence without a file.
+    // The MIT terms without Ringside's copyright line. They are reused for libraries that come without a licence file.
     let mit = own[own.find(GRANT).unwrap_or_default()..].to_owned();
     let standard = format!("{STANDARD}\n\n{mit}");
     let mut texts =
@@ -97,8 +98,8 @@ fn notices(project: &Project) -> Result<String> {
     Ok(joined(texts))
 }
 
-/// Returns the packages from registries that are compiled into what users get, in order of their names, or `None` if the
-/// metadata lacks a field. Macros run in the compiler only.
+/// Returns the third-party packages that are linked into the app or `ringside`, sorted by name. Procedural macros are
+/// left out, because they only run in the compiler. Returns `None` if the output of `cargo metadata` lacks a field.
 fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
     let packages = metadata["packages"].as_array()?.iter();
     let packages: BTreeMap<&str, &Value> =
@@ -114,6 +115,7 @@ fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
         for dependency in nodes.get(id)?.as_array()? {
             let id = dependency["pkg"].as_str()?;
             let is_macro = packages.get(id)?["targets"][0]["kind"][0] == "proc-macro";
+            // A normal dependency has the kind `null`. The other kinds are "dev" and "build".
             let is_linked =
                 dependency["dep_kinds"].as_array()?.iter().any(|kind| kind["kind"].is_null());
             if is_linked && !is_macro && found.insert(id) {
@@ -122,12 +124,14 @@ fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
         }
     }
     let mut shipped: Vec<&Value> = found.into_iter().map(|id| packages[id]).collect();
+    // The packages of this workspace have no source, so this removes them.
     shipped.retain(|package| package["source"].is_string());
     shipped.sort_by_key(|package| (package["name"].as_str(), package["version"].as_str()));
     Some(shipped)
 }
 
-/// Returns the notices in a package's folder, without Apache-2.0 if there is another licence.
+/// Returns the texts of the licence files in a package's folder. The Apache-2.0 text is left out if the package has
+/// another licence file.
 fn files(package: &Value) -> Result<Vec<String>> {
     let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());
     let folder = manifest.parent().context("A package has no folder.")?;
@@ -147,8 +151,9 @@ fn files(package: &Value) -> Result<Vec<String>> {
     Ok(if others.is_empty() { apache } else { others })
 }
 
-/// Returns the notice of a package without a file: that of the package at the root of its repository, or the MIT licence
-/// with its authors.
+/// Returns a notice for a package that has no licence file. If the package lives in a subfolder of another package's
+/// repository, this is the other package's notice. Otherwise it is the MIT terms in `mit`, after a copyright line from
+/// [`COPYRIGHT_OVERRIDES`] or from the package's authors.
 fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
     let name = package["name"].as_str().unwrap_or_default();
     let repository = package["repository"].as_str().unwrap_or_default();
@@ -168,16 +173,18 @@ fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<Strin
         return Ok(format!("{holder}\n\n{mit}"));
     }
     let authors = package["authors"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    // Remove the email address from each `Name <address>`.
     let authors: Vec<&str> =
         authors.map(|author| author.split(" <").next().unwrap_or(author)).collect();
     Ok(format!("Copyright (c) {}\n\n{mit}", authors.join(", ")))
 }
 
-/// Joins notices, each with the name of its package, to one text. Equal terms appear once, after their packages and
-/// copyright lines.
+/// Joins pairs of package name and notice into one text. Licence terms that several packages share appear only once,
+/// after the names and copyright lines of those packages.
 fn joined(texts: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
     for (name, text) in texts {
+        // A licence other than MIT is not split: `holders` is empty, and `terms` is the whole text.
         let (holders, terms) = text.split_at(text.find(GRANT).unwrap_or_default());
         let flat = without_line_breaks(terms);
         let index =
@@ -213,12 +220,12 @@ fn joined(texts: Vec<(String, String)>) -> String {
     joined.replace("\n\n\n", "\n\n")
 }
 
-/// Returns a text without its line breaks.
+/// Replaces each run of whitespace, including line breaks, by one space.
 fn without_line_breaks(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Returns a text without the spaces at the ends of its lines, and without blank lines around it.
+/// Removes the spaces at the ends of a text's lines, and the blank lines before and after the text.
 fn trimmed(text: &str) -> String {
     text.trim().lines().map(str::trim_end).collect::<Vec<_>>().join("\n")
 }

@@ -1,6 +1,7 @@
-//! Programs that some checks need besides cargo and node: browsers, and promtool.
+//! Finds and installs the external programs that some checks need besides cargo and Node.js: browsers and promtool.
 //!
-//! On Debian, missing programs are installed together before the first check. On a terminal, xtask asks first.
+//! On Debian, all missing programs are installed at once, before the first check. If a terminal is attached, xtask asks
+//! the user first.
 
 use std::env;
 use std::io::{self, IsTerminal, Write};
@@ -12,27 +13,29 @@ use crate::debian;
 use crate::program;
 use crate::project::Project;
 
-/// A program, and how it is found.
+/// An external program, with the places to look for it and the packages that install it.
 #[derive(Debug)]
 pub(crate) struct Program {
-    /// The name in messages.
+    /// The program's name in messages to the user.
     pub(crate) title: &'static str,
-    /// The environment variable with its path.
+    /// The environment variable that the user can set to the program's path.
     pub(crate) variable: &'static str,
-    /// Its names on the PATH.
+    /// The executable names to look for on the PATH, in order of preference.
     names: &'static [&'static str],
-    /// Its paths where it is not on the PATH. A leading `%NAME%` stands for an environment variable.
+    /// The usual install locations, which are tried if the program is not on the PATH. A leading `%NAME%` stands for
+    /// the environment variable `NAME`.
     paths: &'static [&'static str],
-    /// The programs without which it does not run.
+    /// Other executables that must be on the PATH for this program to run.
     companions: &'static [&'static str],
-    /// The Debian packages that provide the program and its companions.
+    /// The Debian packages that provide the program and its `required_executables`.
     packages: &'static [&'static str],
-    /// Its path in its one package, if that is unpacked below `.tools/` and not installed.
+    /// The path of the executable inside the Debian package, if xtask only unpacks that package into `.tools/`.
+    /// `packages` then has exactly one entry. `None` if the packages are installed normally.
     unpacked: Option<&'static str>,
 }
 
-/// Chrome or Chromium; the headless shell is preferred, because it is faster. On Debian, it shows no text unless
-/// a font is installed.
+/// Chrome or Chromium. The headless shell is preferred, because it is faster. On Debian it renders no text without a
+/// font, so a font package is installed too.
 pub(crate) const CHROMIUM: Program = Program {
     title: "Chromium",
     variable: "RINGSIDE_CHROMIUM",
@@ -56,7 +59,7 @@ pub(crate) const CHROMIUM: Program = Program {
     unpacked: None,
 };
 
-/// Firefox, which is driven by the `WebDriver` `BiDi` protocol without a separate driver.
+/// Firefox. The tests control it directly through the `WebDriver` `BiDi` protocol, so no separate driver is needed.
 pub(crate) const FIREFOX: Program = Program {
     title: "Firefox",
     variable: "RINGSIDE_FIREFOX",
@@ -67,7 +70,8 @@ pub(crate) const FIREFOX: Program = Program {
     unpacked: None,
 };
 
-/// The driver of `WebKitGTK` with its small browser, which has no mode without a display.
+/// The `WebDriver` server of `WebKitGTK`, which comes with a minimal browser. That browser has no headless mode, so it
+/// needs the virtual display Xvfb.
 pub(crate) const WEBKIT: Program = Program {
     title: "WebKit",
     variable: "RINGSIDE_WEBKIT",
@@ -78,7 +82,8 @@ pub(crate) const WEBKIT: Program = Program {
     unpacked: None,
 };
 
-/// The test tool of Prometheus. It is only unpacked, because installing its package would start a server.
+/// The tool that tests Prometheus rules. Its Debian package is only unpacked, because installing the package would
+/// start a Prometheus server.
 pub(crate) const PROMTOOL: Program = Program {
     title: "promtool",
     variable: "RINGSIDE_PROMTOOL",
@@ -90,11 +95,12 @@ pub(crate) const PROMTOOL: Program = Program {
 };
 
 impl Program {
-    /// Finds the program with its companions: the one that its variable names, one on the PATH, or one at its usual path.
+    /// Returns the program's path. It tries the environment variable first, then the PATH, then the usual install
+    /// locations and `.tools/`. Returns `None` if the program or one of its `required_executables` is missing.
     ///
     /// # Errors
     ///
-    /// If the variable is set but names no file. A missing program is not an error.
+    /// Returns an error if the environment variable is set to a path that is not a file.
     pub(crate) fn find(&self, project: &Project) -> Result<Option<PathBuf>> {
         let named = env::var_os(self.variable).filter(|value| !value.is_empty()).map(PathBuf::from);
         if let Some(named) = named.as_ref().filter(|named| !named.is_file()) {
@@ -122,13 +128,13 @@ impl Program {
     ///
     /// # Errors
     ///
-    /// If the program is still missing afterwards.
+    /// Returns an error if the program is still missing afterwards.
     pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {
         install_missing(project, &[self])?;
         self.find(project)?.ok_or_else(|| anyhow!(self.missing()))
     }
 
-    /// The sentences that name what is missing, and what to do.
+    /// Returns an error message that says which executables are missing, and how to install them.
     pub(crate) fn missing(&self) -> String {
         let programs = self.names[..1].iter().chain(self.companions);
         let missing: Vec<&str> =
@@ -144,7 +150,9 @@ impl Program {
     }
 }
 
-/// Installs those programs that are missing, if this is a Debian system on which xtask may. On a terminal, it asks first.
+/// Installs each of `programs` that is missing. If a terminal is attached, it asks the user first. It installs nothing
+/// unless this is a Debian system and xtask runs as root or can use sudo without a password.
+///
 /// Returns `false` only if the user declined.
 pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Result<bool> {
     let mut missing = Vec::new();
@@ -175,20 +183,21 @@ pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Resul
     let packages = |programs: &[&Program]| -> Vec<&str> {
         programs.iter().flat_map(|program| program.packages.iter().copied()).collect()
     };
-    // Checks whose program is still missing say so themselves.
+    // A failed installation is only printed, because each check reports its own missing program later.
     if let Err(error) = installer.install(project, &packages(&to_install), &packages(&to_unpack)) {
         println!("{error}");
     }
     Ok(true)
 }
 
-/// Whether an answer means yes. Enter alone means yes, and the end of the input means no.
+/// Whether the line that the user typed means yes. A bare newline means yes. An empty string is the end of the input,
+/// and means no.
 fn agrees(answer: &str) -> bool {
     !answer.is_empty() && matches!(answer.trim().to_lowercase().as_str(), "" | "y" | "yes")
 }
 
-/// Replaces a leading `%NAME%` by the value of that environment variable, or returns `None` if it is
-/// unset.
+/// Replaces a leading `%NAME%` in a path by the value of the environment variable `NAME`. Returns `None` if that
+/// variable is unset.
 fn expand(path: &str) -> Option<PathBuf> {
     let Some((name, rest)) = path.strip_prefix('%').and_then(|rest| rest.split_once('%')) else {
         return Some(Path::new(path).to_owned());

@@ -1,4 +1,6 @@
-//! The static site: the app, compiled, split into parts and written into dist/.
+//! Builds the static site: compiles the app to WebAssembly, splits it into lazily loaded parts, and writes it to dist/.
+//!
+//! In this module, the *program* is the bundler's output: the app's WebAssembly and JavaScript files.
 
 mod ahead;
 mod document;
@@ -23,7 +25,7 @@ use crate::tools;
 pub(crate) use ahead::Ahead;
 use document::{Document, START};
 
-/// The package that splits the app into parts.
+/// The package with the bundler, the tool that turns the compiled app into the files that a browser loads.
 const BUNDLER: &str = "ringside-bundler";
 
 /// The file name of the single-file build.
@@ -32,23 +34,24 @@ pub(crate) const SINGLE: &str = "ringside.html";
 /// The settings with which the app is compiled.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Profile {
-    /// The name of cargo's profile.
+    /// The name of the cargo profile.
     name: &'static str,
     /// Whether the app is split into parts, most of which are loaded when they are first needed.
     is_split: bool,
 }
 
 impl Profile {
-    /// Small, for the network.
+    /// The profile of the published site: optimised for download size, and split into parts.
     pub(crate) const SHIPPED: Self = Self { name: "page", is_split: true };
-    /// Small, but in one piece.
+    /// Optimised for download size, but not split into parts.
     pub(crate) const WHOLE: Self = Self { name: "page", is_split: false };
-    /// As fast as the shipped app and faster to compile, but large, for a browser on the same machine.
+    /// The profile for a browser on the same machine. The app runs as fast as with `SHIPPED` and compiles faster, but
+    /// it is larger.
     pub(crate) const SERVED: Self = Self { name: "served", is_split: false };
     /// Fast to recompile after a change, but slow to run.
     pub(crate) const DEV: Self = Self { name: "dev", is_split: false };
 
-    /// The folder of cargo's output.
+    /// Returns the name of the folder in which cargo puts the output of this profile.
     fn folder(self) -> &'static str {
         if self.name == "dev" { "debug" } else { self.name }
     }
@@ -76,13 +79,13 @@ pub(crate) fn build_single_in(context: &Context, profile: Profile, folder: &Path
     write_file(&folder.join(SINGLE), &single::single(context, &program)?)
 }
 
-/// Builds the site in a profile, into a folder.
+/// Builds the site with the settings of `profile`, and writes it to `folder`.
 pub(crate) fn build_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
     let program = compiled(context, profile)?;
     write(context, &program, folder)
 }
 
-/// Compiles the app, and returns the folder with its program.
+/// Compiles the app, runs the bundler on it, and returns the folder with the bundler's output.
 fn compiled(context: &Context, profile: Profile) -> Result<PathBuf> {
     tools::ensure_wasm_target(&context.project)?;
     compile(context, profile)?;
@@ -98,7 +101,8 @@ fn compiled(context: &Context, profile: Profile) -> Result<PathBuf> {
     Ok(program)
 }
 
-/// Compiles the app and the bundler at the same time, because the app's last compilation step uses only one core.
+/// Compiles the app and the bundler. The two builds run at the same time, because the app's last compilation step uses
+/// only one core and would leave the others idle.
 fn compile(context: &Context, profile: Profile) -> Result<()> {
     let advice = "It did not compile, and cargo's message above says why. If cargo could not download, check \
                   the network and run the command again.";
@@ -106,7 +110,7 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     let page = Invocation::cargo(&context.project)
         .args(["rustc", "--target", WASM, "-p", name, "--bin", name])
         .args(["--profile", profile.name]);
-    // Splitting needs the names and the relocations, and removes them.
+    // To split the app, the bundler needs its symbol names and relocations. The bundler removes both afterwards.
     let split = ["--features=split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"];
     let page = page.args(split.iter().filter(|_| profile.is_split));
     let bundler = Invocation::cargo(&context.project).args(["build", "-p", BUNDLER]);
@@ -118,8 +122,8 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     })
 }
 
-/// Writes the site: index.html, the files that it names, and the program in a folder whose name changes with it, so
-/// that browsers can keep it for ever.
+/// Writes the site to `dist`: index.html, the files that index.html refers to, the service worker, and the program. The
+/// name of the program's folder contains a hash of its content, so browsers can cache that folder forever.
 fn write(context: &Context, program: &Path, dist: &Path) -> Result<()> {
     clear(dist)?;
     let mut hasher = DefaultHasher::new();
@@ -134,12 +138,14 @@ fn write(context: &Context, program: &Path, dist: &Path) -> Result<()> {
     for (from, name) in &document.copied {
         copy(&context.project.path(from), &dist.join(name))?;
     }
+    // Adds the content security policy.
     document.secure(policy::of_site);
     let page = dist.join("index.html");
     write_file(&page, &document.text)?;
     let worker = project::read(&context.project.path("static").join(offline::NAME))?;
     write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker)?)?;
-    // The service worker gets index.html without the commit, so browsers download the site again only if its content has changed.
+    // Add the version only now, after the service worker has hashed the site. Otherwise every commit would change that
+    // hash, and browsers would download an unchanged site again.
     document.name_version(&version(context.project.root()));
     write_file(&page, &document.text)
 }
@@ -148,15 +154,15 @@ fn write_file(file: &Path, text: &str) -> Result<()> {
     fs::write(file, text).map_err(|error| anyhow!("{} can't be written ({error}).", file.display()))
 }
 
-/// Makes a folder empty.
+/// Replaces a folder by an empty folder, or creates the folder if it does not exist.
 fn clear(folder: &Path) -> Result<()> {
-    // It fails if there is none; a folder that can't be removed is reported by the next step.
+    // The error is ignored, because removal also fails if the folder does not exist yet.
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder)
         .map_err(|error| anyhow!("{} can't be made ({error}).", folder.display()))
 }
 
-/// The files of a folder, in order of their names.
+/// Lists the files and subfolders of a folder, sorted by name.
 fn files(folder: &Path) -> Result<Vec<PathBuf>> {
     let unreadable = |error| anyhow!("{} can't be read ({error}).", folder.display());
     let entries = fs::read_dir(folder).map_err(unreadable)?;
@@ -186,7 +192,7 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
     copied.map_err(|error| anyhow!("{} can't be copied ({error}).", from.display()))
 }
 
-/// The folder with the site.
+/// Returns the path of dist/, where the site is built.
 pub(crate) fn dist(context: &Context) -> PathBuf {
     context.project.path("dist")
 }

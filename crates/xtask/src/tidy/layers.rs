@@ -1,9 +1,9 @@
-//! The layers within a crate: which folder of `web/src` and of `crates/lab/src` may use which.
+//! Checks the dependencies between the top-level modules of `web/src`, and between those of `crates/lab/src`.
 //!
-//! The compiler lets the modules of a crate use each other in circles. Here every path that begins with
-//! `crate`, `super` or `self` is resolved by the file's place in the tree, and a path up to a higher
-//! layer is a finding. Paths are read from tokens and not from a syntax tree, because inside a macro
-//! call, such as `html! { ... }`, there are only tokens.
+//! The compiler allows cycles between the modules of a crate. This check prevents them: each top-level module is a
+//! *layer*, and may use only lower layers. The check resolves every path that begins with `crate`, `super` or `self`,
+//! and reports each path into a layer that is not lower. Paths are read from tokens and not from a syntax tree, because
+//! a macro call such as `html! { ... }` contains only tokens.
 
 use std::iter::Peekable;
 
@@ -12,16 +12,16 @@ use proc_macro2::{Delimiter, Ident, TokenStream, TokenTree, token_stream};
 use super::Finding;
 use crate::project::TextFile;
 
-/// A crate with layers.
+/// A crate whose top-level modules are ordered into layers.
 struct Layered {
-    /// The folder of its modules.
+    /// The crate's source folder.
     folder: &'static str,
-    /// The module of the root's file, with all items that are not in a file of their own.
+    /// The name of the crate's root file without `.rs`. The items in that file form a layer of this name.
     root: &'static str,
-    /// The layers, from the lowest to the highest. A module may use those of lower rows and itself; modules
-    /// of one row may not use each other.
+    /// The layers in rows, from the lowest row to the highest. A layer may use itself and the layers of lower rows.
+    /// Layers in the same row may not use each other.
     layers: &'static [&'static [&'static str]],
-    /// The paths that lead up all the same.
+    /// Pairs `[from, to]` where the layer `from` may use the layer `to`, although the rows forbid it.
     exceptions: &'static [[&'static str; 2]],
 }
 
@@ -57,14 +57,14 @@ const LAB: Layered = Layered {
         &["model_checking"],
         &["lib"],
     ],
-    // A scenario's file can hold its story.
+    // `scenario` uses `story`, because a scenario file can contain a story.
     exceptions: &[["scenario", "story"]],
 };
 
-/// The folder of components that every other folder of components may use, and that uses none of them.
+/// The path of the module `components::widgets`. Other components may use the widgets, but not the reverse.
 const WIDGETS: [&str; 2] = ["components", "widgets"];
 
-/// Finds the paths of the app's modules that lead up.
+/// Reports each path in `file` that breaks the layering. Files outside the two layered crates are ignored.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     let layered = [&APP, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
     let Some((layered, module)) =
@@ -87,13 +87,14 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
         Some(Finding::new(file, path.line, message))
     };
     let mut findings: Vec<_> = paths.into_iter().filter_map(finding).collect();
-    // A brace group on one line is one place.
+    // A line such as `use crate::a::{b, c}` gives the same finding for each of its paths, so keep only one.
     findings.dedup();
     findings
 }
 
 impl Layered {
-    /// The path of a file's module, such as `["browser", "history"]`, or `None` if it is no module of the crate.
+    /// Returns the module path of a file, such as `["browser", "history"]`, or `None` if the file is not a Rust file of
+    /// this crate. The path of the root file is empty.
     fn module(&self, file: &TextFile) -> Option<Vec<String>> {
         let path = file.path.strip_prefix(self.folder)?.strip_suffix(".rs")?;
         let mut module: Vec<String> = path.split('/').map(str::to_owned).collect();
@@ -103,22 +104,23 @@ impl Layered {
         Some(module)
     }
 
-    /// The layer of a module or an item, by its path: the first name, or that of the root's file.
+    /// Returns the layer of a module or an item, which is the first segment of its path. An empty path belongs to the
+    /// root file's layer.
     fn layer_of<'path>(&'path self, path: &'path [String]) -> &'path str {
         path.first().map_or(self.root, String::as_str)
     }
 
-    /// The row of a layer in the table, from the lowest up, or `None` for other names.
+    /// Returns the index of a layer's row, where 0 is the lowest row, or `None` if `layer` is not in the table.
     fn height(&self, layer: &str) -> Option<usize> {
         self.layers.iter().position(|row| row.contains(&layer))
     }
 
-    /// The message about a path that a module may not use, or `None` if it may.
+    /// Returns an error message if the code in `module` may not use `path`, or `None` if it may.
     fn forbidden(&self, module: &[String], path: &[String]) -> Option<String> {
         let from = self.layer_of(module);
         let to = self.layer_of(path);
         let is_layer = self.height(to).is_some();
-        // A name in no layer is an item of the root's file.
+        // If the first segment is not a layer, the path names an item in the root file, such as `crate::Config`.
         let layer = if is_layer { to } else { self.root };
         let is_excepted = self.exceptions.contains(&[from, to]);
         if from != layer && !is_excepted && self.height(from) <= self.height(layer) {
@@ -139,18 +141,20 @@ impl Layered {
     }
 }
 
-/// A path in a file, from the root of the crate, with the line of its beginning.
+/// A path that a file uses, resolved to start at the crate's root, with the line on which it begins.
 ///
-/// It ends where a brace group begins: each branch of the group is a path of its own.
+/// A brace group gives one `UsedPath` for each branch: `crate::a::{b, c}` gives `a::b` and `a::c`.
 #[derive(Debug)]
 struct UsedPath {
     segments: Vec<String>,
     line: usize,
 }
 
-/// Adds the paths in some tokens of a module, and in all groups of them.
+/// Adds to `paths` every path in `tokens` that begins with `crate`, `self` or `super`, including the paths in nested
+/// groups. `module` is the module that contains the tokens.
 fn collect(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
     let mut tokens = tokens.into_iter().peekable();
+    // The name after a `mod` keyword. If a group follows, the paths in that group are relative to this inline module.
     let mut inline_module = None;
     while let Some(token) = tokens.next() {
         match token {
@@ -172,7 +176,7 @@ fn collect(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
     }
 }
 
-/// The module that a path with this first word begins at, or `None` if the word is an ordinary name.
+/// Returns the module that `crate`, `self` or `super` means inside `module`, or `None` if `word` is any other word.
 fn start(word: &Ident, module: &[String]) -> Option<Vec<String>> {
     match word.to_string().as_str() {
         "crate" => Some(Vec::new()),
@@ -182,18 +186,20 @@ fn start(word: &Ident, module: &[String]) -> Option<Vec<String>> {
     }
 }
 
-/// The module above a module.
+/// Returns the path of a module's parent.
 fn parent(module: &[String]) -> Vec<String> {
     module[..module.len().saturating_sub(1)].to_vec()
 }
 
-/// Adds the path that goes on from a module, or its branches if a brace group follows.
+/// Reads the rest of a path from `tokens`, and adds the whole path to `paths`. `segments` is the part that has already
+/// been read. If the path ends in a brace group, each branch of the group is added instead.
 fn follow(
     tokens: &mut Peekable<token_stream::IntoIter>,
     mut segments: Vec<String>,
     line: usize,
     paths: &mut Vec<UsedPath>,
 ) {
+    // This stays false for a keyword that begins no path, as in `self.field` or `pub(crate)`.
     let mut is_path = false;
     while skip_colons(tokens) {
         match tokens.next() {
@@ -218,7 +224,7 @@ fn follow(
     }
 }
 
-/// Adds the paths of a brace group after a prefix.
+/// Adds one path for each branch of a brace group. For `a::{b, c}`, `prefix` is `a` and `tokens` is `b, c`.
 fn branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
     let mut tokens = tokens.into_iter().peekable();
     while let Some(token) = tokens.next() {
@@ -237,14 +243,14 @@ fn branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
         } else {
             paths.push(UsedPath { segments, line });
         }
-        // What is left of the branch, such as `as Name`.
+        // Skip the rest of the branch, such as `as Name`.
         while tokens.next_if(|token| !is_comma(token)).is_some() {}
     }
 }
 
 /// Skips a `::`, and returns whether there was one.
 fn skip_colons(tokens: &mut Peekable<token_stream::IntoIter>) -> bool {
-    // A single colon, as in `self: &Self`, stays.
+    // Look ahead on a clone, so that a single colon, as in `self: &Self`, is not consumed.
     let mut ahead = tokens.clone();
     let is_there = ahead.next().is_some_and(|token| is_colon(&token))
         && ahead.next().is_some_and(|token| is_colon(&token));
