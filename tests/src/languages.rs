@@ -1,6 +1,6 @@
-//! Compares the program's texts with their translations.
+//! Finds Ringside's translatable texts, and compares them with the language files in `static/languages`.
 //!
-//! A text without a translation is shown in English, so only a release needs every translation.
+//! A text without a translation is shown in English. Translations therefore need to be complete only for a release.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -12,13 +12,15 @@ use ringside_lab::{BUILT_IN, Scenario};
 use ringside_teaching::{gallery, lesson};
 use syn::LitStr;
 
-/// The macros that mark translatable texts, each with the index of the text among the macro's string literals.
+/// The macros that mark translatable texts. Each name comes with the index of the string literal that is the key in the
+/// language files. In `count!(n, "# key", "# keys")`, that is the second literal.
 const MACROS: [(&str, usize); 3] = [("text", 0), ("label", 0), ("count", 1)];
 
-/// The plural categories that a language may define in addition to its general plural.
+/// The plural categories of Unicode CLDR. Besides the general plural `# keys`, a language file may translate variants
+/// such as `# keys [few]`.
 const CATEGORIES: [&str; 5] = ["zero", "one", "two", "few", "many"];
 
-/// The translatable texts of the program, spelled as the keys of the language files.
+/// All translatable English texts, spelled exactly like the keys of the language files.
 #[derive(Debug, Default)]
 pub struct Texts(BTreeSet<String>);
 
@@ -27,9 +29,9 @@ pub struct Texts(BTreeSet<String>);
 pub struct Gaps {
     /// The texts that have no translation.
     pub missing: Vec<String>,
-    /// The translations that no text needs any more.
+    /// The keys in the language file that match no text any more.
     pub unused: Vec<String>,
-    /// The texts whose translations have mismatched placeholders.
+    /// The texts whose translation has an unknown placeholder, or a different number of `{}` placeholders.
     pub damaged: Vec<String>,
 }
 
@@ -73,6 +75,8 @@ impl Texts {
             translations.keys().filter(|text| !self.0.contains(*text) && !is_plural_variant(text));
         let damaged = translations.iter().filter(|(text, translation)| {
             let expected = placeholders(text);
+            // An empty name is a positional placeholder, `{}`. A translation must keep all of these, but it may leave
+            // out named placeholders.
             expected.iter().filter(|name| name.is_empty()).count()
                 != placeholders(translation).iter().filter(|name| name.is_empty()).count()
                 || placeholders(translation).iter().any(|name| !expected.contains(name))
@@ -100,7 +104,7 @@ pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, Str
     files(&root.join("static/languages")).into_iter().map(read).collect()
 }
 
-/// Returns the names of the placeholders in a text, without their format specifiers.
+/// Returns the names of the placeholders in a text. For example, `{time:.1} {}` gives `["time", ""]`.
 fn placeholders(text: &str) -> Vec<&str> {
     let placeholder_name =
         |after_brace| str::split(after_brace, ['}', ':']).next().unwrap_or_default();
@@ -132,6 +136,7 @@ fn texts_of_data() -> BTreeSet<String> {
             texts.extend(texts_of(&challenge.scenario().expect("a scenario")));
         }
     }
+    // The entries of the list that says how Ringside differs from real stores.
     for difference in lesson::simplified().expect("differences") {
         texts.extend([difference.about, difference.here, difference.there]);
     }
@@ -147,6 +152,7 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (position, token) in tokens.iter().enumerate() {
         let TokenTree::Group(group) = token else { continue };
+        // A macro call is three tokens: the name, a `!`, and the group with the arguments.
         let name = position.checked_sub(2).map(|name_position| tokens[name_position].to_string());
         let is_macro = position > 0 && tokens[position - 1].to_string() == "!";
         let text_macro = MACROS
@@ -159,7 +165,8 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     }
 }
 
-/// Extracts the text from a macro's input. A context after `in` is appended in square brackets.
+/// Returns the translation key in a macro's arguments, which is the string literal number `index`, counted from 0. A
+/// text can have a context that distinguishes its meanings: `text!("Link" in "address")` has the key `Link [address]`.
 fn macro_text(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
@@ -188,6 +195,7 @@ fn sources(folder: &Path) -> Vec<PathBuf> {
     files.into_iter().filter(is_source).chain(nested_sources).collect()
 }
 
+/// Lists the files and subfolders of a folder, or nothing if the folder cannot be read.
 fn files(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten();
     entries.filter_map(|entry| Some(entry.ok()?.path())).collect()

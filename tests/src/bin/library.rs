@@ -1,8 +1,8 @@
-//! Does the work of some `ringside` commands in process and without output. `cargo xtask bench` compares it with the
-//! commands.
+//! Does the same work as some `ringside` commands, but calls the libraries directly and prints no results.
+//! `cargo xtask bench` times both, to measure the overhead of the command line.
 //!
-//! `library list FOLDER` prints the commands as JSON; their files are in that folder. `library NAME FOLDER` does the work
-//! of one of them and prints the milliseconds that it took.
+//! `library list FOLDER` prints the name and the `ringside` arguments of each benchmark as JSON. `library NAME FOLDER`
+//! does the work of the benchmark `NAME`, and prints how many milliseconds it took. `FOLDER` holds the input files.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {
@@ -31,8 +31,9 @@ mod work {
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 
-    /// The scenario that all runs use, and its overrides. The keys are registers, so that the history is linearizable
-    /// and the check does only the minimum of work.
+    /// The built-in scenario that all runs use. `SETTINGS` overrides some of its fields, and makes every key a
+    /// linearizable register. The history (the log of client operations) then has no violation, which is the cheapest
+    /// case for `check`.
     const SCENARIO: &str = "healthy";
     const SETTINGS: [&str; 5] = [
         "load.rate=10000",
@@ -41,22 +42,27 @@ mod work {
         "store.quorum.register=true",
         "store.versions.order=last_write_wins",
     ];
-    /// The virtual duration in seconds of a measured run, of the run with a million operations, and of each run in the
-    /// sweep.
+    /// The virtual duration of the two `run` benchmarks, in seconds.
     const RUN_S: u64 = 10;
+    /// The virtual duration of the run that generates `HISTORY_FILE`, in seconds.
     const HISTORY_RUN_S: u64 = 100;
+    /// The virtual duration of each run in the sweep, in seconds.
     const CELL_S: u64 = 1;
-    /// The field that the sweep varies, and the number of seeds for each value.
+    /// The scenario field that the sweep varies, with its values.
     const VARY: &str = "cluster.r=1..2";
+    /// The number of seeds that the sweep runs for each value.
     const SEEDS: u32 = 4;
-    /// The number of trials for `predict`, and for each prediction in the sweep.
+    /// The number of Monte Carlo trials in the `predict` benchmark.
     const TRIALS: u32 = 20_000_000;
+    /// The number of Monte Carlo trials for each prediction in the sweep.
     const SWEEP_TRIALS: u32 = 100_000;
+    /// The times after a write for which `predict` computes the chance of a fresh read.
     const TIMES_MS: [f64; 5] = [0.0, 1.0, 5.0, 10.0, 100.0];
     /// The file name of the history with a million operations.
     const HISTORY_FILE: &str = "million.jsonl";
-    /// The file name of the latency log, and the number of intervals in it.
+    /// The file name of the latency log, which is an `HdrHistogram` interval log.
     const LOG_FILE: &str = "million.hlog";
+    /// The number of intervals in the latency log.
     const INTERVALS: usize = 1_000_000;
 
     pub(super) fn main() {
@@ -84,8 +90,8 @@ mod work {
         println!("{}", start.elapsed().as_secs_f64() * 1e3);
     }
 
-    /// Returns the name and arguments of each command. The first command generates the history. Also writes the latency
-    /// log.
+    /// Writes the latency log to `folder`, and returns the name and the `ringside` arguments of each benchmark. The
+    /// first entry is not a benchmark: it is the command that generates `HISTORY_FILE`.
     fn list_commands(folder: &Path) -> Value {
         let run = |seconds: u64, history: Option<&str>| {
             let until = format!("{seconds}s");
@@ -104,6 +110,7 @@ mod work {
         let seeds = SEEDS.to_string();
         let sweep_trials = SWEEP_TRIALS.to_string();
         let mut sweep: Vec<String> = run(CELL_S, None);
+        // `sweep` takes the same arguments as `run`, so only the subcommand is replaced.
         "sweep".clone_into(&mut sweep[0]);
         let sweep_options =
             ["--vary", VARY, "--seeds", &seeds, "--trials", &sweep_trials, "--jobs", "1"];
@@ -132,7 +139,7 @@ mod work {
         scenario
     }
 
-    /// Runs the scenario, and writes its history to memory if `history` is set.
+    /// Runs the scenario, and writes its history to memory if `writes_history` is set.
     fn run_scenario(history: bool) {
         let scenario = Scenario::from_value(scenario()).expect("it is possible");
         let mut lab = Lab::open(scenario).expect("it is possible");
@@ -153,9 +160,10 @@ mod work {
         black_box(report.is_linearizable());
     }
 
-    /// Makes the prediction on all cores, like the command.
+    /// Predicts staleness on all cores, as `ringside predict` does.
     fn predict() {
         let legs = Preset::LnkdDisk.legs();
+        // The WARS latency model of PBS, with N = 3, R = 1 and W = 1.
         let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("it is possible");
         let empty = Prediction::new(wars, &TIMES_MS, 1).expect("they are times");
         let threads = thread::available_parallelism().map_or(1, |count| count.get() as u32);
@@ -179,7 +187,8 @@ mod work {
         black_box(merged.report());
     }
 
-    /// Reads the log on one core. The real command reads it on all cores, and then makes a short prediction.
+    /// Parses the latency log on one core. `ringside predict` parses it on all cores, and then makes a short
+    /// prediction.
     fn read_log(log: &[u8]) {
         let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
         black_box(latencies::read(LOG_FILE, log, &options).expect("it is a log"));
@@ -197,6 +206,7 @@ mod work {
             skip_impossible: false,
         };
         let sweep = Sweep::new(plan).expect("it is possible");
+        // A cell is one run of the sweep. `missing` lists the unfinished cells, which is all of them here.
         let mut cells = FinishedCells::default();
         for number in cells.missing(&sweep) {
             let cell = sweep.run(number, &|| false).expect("it is possible");

@@ -1,4 +1,5 @@
-//! Runs the swarm test over many seeds, on all cores. `cargo xtask swarm` builds and runs this program.
+//! Runs the swarm test over a range of seeds (a *sweep*), on all cores. Each seed determines a random cluster with
+//! random faults. `cargo xtask swarm` builds and runs this program.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
@@ -24,13 +25,14 @@ mod sweep {
     use ringside_tests::swarm::sometimes::CaseCounts;
     use ringside_tests::swarm::{self, SeedReport};
 
-    /// A sweep of at least this many seeds must reach every rare case.
+    /// The swarm counts how often each of a list of rare situations, called *cases*, occurs. A sweep of at least this
+    /// many seeds fails if some case never occurs.
     const SEEDS_FOR_ALL_CASES: u64 = 1_000;
     /// The number of failures after which the sweep stops.
     const FAILURES_MAX: usize = 10;
-    /// The path of the file with the seeds of earlier failures.
+    /// The path of the file with the saved seeds, which are seeds that once failed and now serve as regression tests.
     const SAVED_SEEDS_PATH: &str = "tests/swarm-regressions.txt";
-    /// The content of that file.
+    /// The content of the file at `SAVED_SEEDS_PATH`.
     const SAVED_SEEDS: &str = include_str!("../../swarm-regressions.txt");
 
     /// Runs random clusters under random faults, each from one seed, and checks the invariants and that
@@ -63,7 +65,9 @@ mod sweep {
     #[derive(Default)]
     struct SweepResults {
         case_counts: CaseCounts,
+        /// Each seed that failed, with a description of its failure.
         failures: Vec<(u64, String)>,
+        /// The number of events that the simulators took from their event queues.
         handled_events: u64,
         /// The number of seeds that were run, which is less than requested if too many have failed.
         seeds: u64,
@@ -99,7 +103,8 @@ mod sweep {
         entries.filter(|entry| !entry.is_empty()).map(parse).collect()
     }
 
-    /// Writes the journal of one seed to a file. The seed's result is ignored here, because the sweep reports it.
+    /// Runs one seed, and writes its journal to a file. A failure of the seed is ignored here, because the sweep runs
+    /// the seed again and reports it.
     fn write_journal(path: &Path, seed: u64) -> std::io::Result<()> {
         SEED.set(seed);
         let mut file = BufWriter::new(File::create(path)?);
@@ -144,6 +149,7 @@ mod sweep {
                         );
                         bar.inc(1);
                         if !add_report(&results, seed, &report, bar) {
+                            // Too many seeds have failed. Skip to the end of the range, so that all threads stop.
                             next_ordinal.store(arguments.seeds, Ordering::Relaxed);
                         }
                     }
@@ -153,7 +159,7 @@ mod sweep {
         results.into_inner().expect("no thread panicked")
     }
 
-    /// Adds the report of a seed, and returns whether to continue the sweep.
+    /// Adds the report of a seed to `results`. Returns `false` once `FAILURES_MAX` seeds have failed.
     fn add_report(
         results: &Mutex<SweepResults>,
         seed: u64,
@@ -171,6 +177,7 @@ mod sweep {
         results.failures.len() < FAILURES_MAX
     }
 
+    /// Prints the results. The exit code is a failure if a seed failed, or if a large sweep never reached some case.
     fn print_summary(arguments: &Arguments, results: &SweepResults, seconds: f64) -> ExitCode {
         let seeds = results.seeds;
         let from = arguments.from;

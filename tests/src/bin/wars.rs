@@ -1,7 +1,9 @@
-//! Compares the simulated cluster with the predictor under the assumptions of WARS, and prints a Markdown table.
+//! Compares the staleness and latency that a simulated cluster measures with the predictions of PBS, and prints a
+//! Markdown table. The cluster follows the assumptions of WARS, the latency model of PBS: it has message delays, but no
+//! failures and no repair.
 //!
-//! The program fails if the two differ too much. `cargo xtask test --all` runs it, and `docs/accuracy.md` has its
-//! table.
+//! The program fails if measurement and prediction differ too much. `cargo xtask test --all` runs it, and
+//! `docs/accuracy.md` shows its table.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
@@ -48,7 +50,8 @@ mod table {
         points: bool,
     }
 
-    /// A setup, its number of trials, and the comparison.
+    /// A row of the table: a setup (delays, N, R, W and the choice of coordinator), the number of trials that the
+    /// cluster ran, and the comparison of measurement and prediction.
     type Row = (Setup, u32, Comparison);
 
     /// Measures all setups on all cores and prints the table.
@@ -64,6 +67,8 @@ mod table {
             rows.iter().for_each(print_points);
         }
         let exceeds_tolerance = |(setup, _, comparison): &&Row| {
+            // Setups whose coordinator is always a replica are printed, but cannot fail the program. `Apart` is the
+            // coordinator of the published model: a node that is not a replica of the key.
             let is_checked = setup.coordinator == Coordinator::Apart || setup.levels.is_some();
             is_checked && comparison.rmse_points() > MAX_RMSE_POINTS
         };
@@ -81,6 +86,7 @@ mod table {
         let mut setups = Vec::new();
         for coordinator in [Coordinator::Apart, Coordinator::Replica] {
             for preset in Preset::ALL {
+                // The WAN preset puts each replica in its own region, and it has only three regions.
                 let is_supported = |sizes: &(u16, u16, u16)| preset != Preset::Wan || sizes.0 <= 3;
                 let setup = |sizes| Setup {
                     preset,
@@ -92,7 +98,7 @@ mod table {
                 setups.extend(SIZES.into_iter().filter(is_supported).map(setup));
             }
         }
-        // Clients ask any node of either data centre.
+        // The setups with consistency levels have two data centres, and any node in either of them can coordinate.
         let setup_with_levels = |levels| Setup {
             preset: Preset::LnkdSsd,
             sizes: (6, 1, 1),
@@ -104,6 +110,7 @@ mod table {
         setups
     }
 
+    /// Measures the setups on all cores, and returns their rows in the order of `setups`.
     fn measure_all(arguments: &Arguments, setups: &[Setup]) -> Vec<Row> {
         let threads = thread::available_parallelism().map_or(1, NonZero::get);
         let next = AtomicUsize::new(0);
@@ -126,6 +133,7 @@ mod table {
     fn measure_setup(arguments: &Arguments, setup: &Setup) -> Row {
         let times_us = times_us(setup);
         let predicted = Predicted::new(setup, &times_us, arguments.predicted);
+        // Run enough trials to bring the sampling noise down to `noise_points` percentage points.
         let trials = predicted.trials_for(arguments.noise_points).max(arguments.fewest);
         let measured = measure(setup, &times_us, trials, arguments.seed);
         (*setup, trials, predicted.compare(&measured))
@@ -146,6 +154,8 @@ mod table {
         format!("| {} |", cells.join(" | "))
     }
 
+    /// Prints a table for one setup, with the measured and predicted share of fresh reads at each time after the write,
+    /// and some latency percentiles.
     fn print_points((setup, _, comparison): &Row) {
         println!(
             "\n{} {}, {}",
@@ -171,7 +181,7 @@ mod table {
         }
     }
 
-    /// Formats N, R and W, or N and the consistency levels of reads and writes.
+    /// Formats N, R and W. If the setup has consistency levels, they take the place of R and W.
     fn format_sizes(setup: &Setup) -> String {
         let (n, r, w) = setup.sizes;
         match setup.levels {

@@ -1,4 +1,6 @@
-//! The laws of the counters: the totals balance, and every counted violation appears in the history of its key.
+//! Checks the bookkeeping of a run's metrics. Each total must equal the sum of its parts: for example, every message
+//! that was sent is delivered, dropped or still on its way. Also, a key that had an anomalous read must not be reported
+//! as linearizable.
 
 use std::collections::BTreeMap;
 
@@ -9,14 +11,16 @@ use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Instant, Lab, Operation, RequestId};
 use ringside_sim::EntryKind;
 
-/// The facts of the journal that the laws need.
+/// Collects the facts from the journal that are needed to check the metrics.
 #[derive(Debug, Default)]
 pub struct Accounts {
     /// The key of each operation.
     keys: BTreeMap<RequestId, String>,
+    /// The number of reads that clients have started.
     reads: u64,
+    /// The number of other operations that clients have started.
     writes: u64,
-    /// The keys with a violation so far, each with its first one.
+    /// The keys that have had an anomalous read, each with the time and the kind of the first such read.
     violated: BTreeMap<String, (Instant, MarkKind)>,
 }
 
@@ -28,11 +32,11 @@ impl Accounts {
         *(if *operation == Operation::Get { &mut self.reads } else { &mut self.writes }) += 1;
     }
 
-    /// Checks the laws that hold at every moment.
+    /// Checks the totals and the linearizability verdicts. These checks must pass at any moment of a run.
     ///
     /// # Errors
     ///
-    /// If one is broken; the text names it and its numbers.
+    /// Returns an error that names the total that does not add up, or the key whose verdict is wrong.
     pub fn check(&mut self, lab: &mut Lab) -> Result<()> {
         let report = lab.summary().report();
         let measured = lab.measured();
@@ -40,10 +44,12 @@ impl Accounts {
         self.check_violations(lab)
     }
 
-    /// Lists what was counted in, and what became of it.
+    /// Lists each total together with the parts that must add up to it.
     fn books(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Book; 8] {
         let hints = &report.mechanisms.hints;
         let queue = &measured.hint_queue;
+        // The repair backlog holds the pairs of key and replica where the replica is out of date. A pair is `paid` if
+        // it is repaired, and `written_off` if it no longer needs a repair, for example because the write was lost.
         let backlog = &measured.debt;
         let written = &measured.convergence_ms;
         let reads = &report.reads;
@@ -99,7 +105,10 @@ impl Accounts {
                 vec![
                     ("converged", written.writes),
                     ("pending", written.pending),
+                    // `lost_later` counts the writes that converged before they were lost. They are already counted
+                    // above.
                     ("lost", written.lost - written.lost_later),
+                    // These are the writes that the metrics stopped tracking, because too many were pending.
                     ("given up", written.given_up),
                 ],
             ),
@@ -113,9 +122,10 @@ impl Accounts {
         ]
     }
 
-    /// Checks that a key was not linearizable if a read of it was stale, went back, or lacked its client's own
-    /// write.
+    /// Checks that a key is not reported as linearizable after an anomalous read. A read is anomalous if it was stale,
+    /// returned an older value than an earlier read, or missed its client's own write.
     fn check_violations(&mut self, lab: &mut Lab) -> Result<()> {
+        // A mark is a notable event on the run's timeline, such as a fault or an anomaly.
         for mark in lab.take_marks() {
             let is_violation = matches!(
                 mark.kind,
@@ -128,6 +138,8 @@ impl Accounts {
         }
         for (key, (at, kind)) in &self.violated {
             let verdict = lab.verdict(key).with_context(|| format!("{key} has no verdict"))?;
+            // If the checker left out some operations, it may not have seen the anomalous read, so its verdict is not
+            // wrong.
             let is_linearizable = verdict.linearizable == Some(true) && verdict.left_out == 0;
             ensure!(
                 !is_linearizable,
@@ -139,7 +151,7 @@ impl Accounts {
     }
 }
 
-/// Checks that the repair backlog is empty and nothing waits, as it must be once all replicas agree for good.
+/// Checks that the metrics show no pending repairs, writes or hints. This must hold once all replicas have converged.
 ///
 /// # Errors
 ///
@@ -157,7 +169,7 @@ pub fn check_quiescent(lab: &Lab) -> Result<()> {
     Ok(())
 }
 
-/// A quantity that was counted in, its count, and the counts of its outcomes.
+/// The name of a total, its value, and the named parts that must add up to that value.
 type Book = (&'static str, u64, Vec<(&'static str, u64)>);
 
 fn balance(books: &[Book]) -> Result<()> {

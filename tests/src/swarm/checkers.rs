@@ -1,5 +1,8 @@
-//! The laws of the checkers: all checkers of a guarantee agree or are undecided, no run breaks a guarantee that
-//! applies, and the app and the command line say the same about an operation.
+//! Checks the consistency checkers against each other and against the run.
+//!
+//! Three things must hold. The checkers of one guarantee never contradict each other. A run breaks an invariant only if
+//! the invariant was not guaranteed at the time, for example because R + W ≤ N. The app and the command line report the
+//! same anomalies.
 
 use anyhow::{Context, Result, bail, ensure};
 use ringside_lab::checker::sessions::{self, Guarantee, GuaranteeVerdict};
@@ -11,15 +14,19 @@ use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Instant, Interest, Lab, RequestId};
 use ringside_sim::EntryKind;
 
-/// The number of the latest operations whose frames are compared. Each frame reads the whole journal.
+/// Only this many of the latest operations are compared between the app and the command line. Comparing all would be
+/// slow, because the app reads the whole journal to show one operation.
 const OPERATIONS_COMPARED: usize = 16;
 
-/// Cross-checks a run's checkers. It exports the run's history, so that an independent checker can read it.
+/// Cross-checks a run's checkers. It exports the run's history (the log of client operations), so that the independent
+/// `checker` crate can read it.
 #[derive(Debug)]
 pub struct Checkers {
+    /// Converts journal entries to lines of `history`.
     transcript: Transcript,
+    /// The exported history so far, in the format that `ringside check` reads.
     history: Vec<u8>,
-    /// The operations that have ended, in that order.
+    /// The operations that have returned, in the order in which they returned.
     ended: Vec<RequestId>,
 }
 
@@ -37,7 +44,7 @@ impl Checkers {
         }
     }
 
-    /// Checks the laws at the present moment of the run.
+    /// Makes all three checks of this module on the run so far.
     ///
     /// # Errors
     ///
@@ -53,14 +60,17 @@ impl Checkers {
     /// many anomalies as the app counts, and each operation must have the anomalies that the app shows.
     fn check_front_ends(&self, app: &mut Lab) -> Result<()> {
         let (command, end) = Lab::open_link(&app.link()).context("cannot open the run's link")?;
+        // Turn off the observers that only the app's views need.
         let mut command = command.for_interest(Interest::Operations);
         command.advance_to(end);
+        // A mark is a notable event on the run's timeline, such as an anomaly or a failed operation.
         let marks = command.take_marks();
         let measured = app.measured();
         for (kind, counted) in [
             (MarkKind::StaleRead, measured.staleness.stale),
             (MarkKind::BackwardRead, measured.sessions.monotonic_reads),
             (MarkKind::MissedWrite, measured.sessions.read_your_writes),
+            // Despite its name, this kind marks a lost write: one that was acknowledged and then dropped.
             (MarkKind::LostUpdate, measured.convergence_ms.lost),
         ] {
             let listed = marks.iter().filter(|mark| mark.kind == kind).count() as u64;
@@ -84,8 +94,10 @@ impl Checkers {
         Ok(())
     }
 
+    /// Checks that three sources agree on each session guarantee: the run's metrics, its invariants, and a check of the
+    /// exported history. Also checks that the history can explain any lost updates that the run counts.
     fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<()> {
-        // Without a successful operation there is nothing to check.
+        // A history without any successful operation cannot be parsed, and there is nothing to check in it.
         let Ok(record) = read(&self.history) else { return Ok(()) };
         let updates = updates::check(&record.history, &Datum::Nil, Datum::as_list);
         let lost = lab.updates().lost;
@@ -95,6 +107,7 @@ impl Checkers {
         );
         let checked = sessions::check_with_siblings(&record.history, &Datum::Nil, Datum::as_list);
         let counted = lab.measured().sessions;
+        // The third item is the number of violations in the run's metrics, or `None` if the metrics do not count them.
         let guarantees = [
             (Guarantee::ReadYourWrites, Invariant::ReadYourWrites, Some(counted.read_your_writes)),
             (Guarantee::MonotonicReads, Invariant::MonotonicReads, Some(counted.monotonic_reads)),
@@ -127,6 +140,7 @@ impl Checkers {
     }
 }
 
+/// Whether an invariant holds, or `None` if the finding does not decide that.
 const fn is_kept(finding: &Finding) -> Option<bool> {
     match finding {
         Finding::Holds => Some(true),
@@ -135,7 +149,11 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
     }
 }
 
-/// Checks that each broken invariant had an exception at some time during the operation that broke it.
+/// Checks that no invariant broke while it was guaranteed.
+///
+/// An invariant has an `exception` whenever the settings or the faults do not guarantee it. The operation that broke an
+/// invariant began at most one client timeout before the violation. So this replays the run to a few moments in that
+/// interval, and fails if the broken invariant has no exception at any of them.
 fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
     let longest = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();

@@ -1,7 +1,9 @@
-//! Checks counters and sets. A seed's plan runs again, with all its faults, on keys that have these types.
+//! Checks counters and sets. The random cluster and faults of a seed (its *plan*) are run again, with every key
+//! declared as a counter or a set.
 //!
-//! A naive model records every update. After healing, the replicas must agree on the value that the model computes from
-//! the updates that they contain. They must contain every acknowledged update, unless its disks were lost.
+//! A naive model records every update. After all faults are healed, the replicas of a key must agree. Their value must
+//! equal the value that the model computes from the updates in their clock. That clock must include every acknowledged
+//! update, unless all disks that stored the update were lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,8 +31,10 @@ struct Update {
     key: Key,
     operation: Operation,
     value: String,
-    /// The updates that the client had seen when it made this update, for the whole key or for this member.
+    /// The updates that the client had seen when it made this update. A remove from a set cancels only the adds in
+    /// `seen`.
     seen: VersionVector,
+    /// The ID (node and counter) that the store gave the update, or `None` until the update has one.
     dot: Option<Dot>,
     /// The number of the journal entry that acknowledged the update.
     acknowledged_entry: Option<u64>,
@@ -44,9 +48,11 @@ struct Update {
 #[derive(Debug, Default)]
 struct Model {
     updates: BTreeMap<RequestId, Update>,
-    /// The open reads, each with its key and the number of its first journal entry.
+    /// The reads in progress, each with its key and the number of the journal entry that invoked it.
     reads: BTreeMap<RequestId, (Key, u64)>,
-    /// The updates that each client has seen of a whole key (`None`), or of a member that it has added (`Some`).
+    /// The updates that each client has seen of each key. If the third part of the map's key is `None`, the client has
+    /// learned of them by reading. If it is `Some(member)`, the client has learned of them from the acknowledgement of
+    /// its own add of `member`.
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_reads: u64,
 }
@@ -89,6 +95,7 @@ pub fn check(seed: u64) -> Result<()> {
 }
 
 impl Model {
+    /// Executes a command, and passes the resulting journal entries to the model.
     fn command(&mut self, lab: &mut Lab, command: Command) {
         let first_entry = lab.entries_written();
         // The cluster may refuse the command in its current state.
@@ -98,6 +105,7 @@ impl Model {
 
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
+            // An operation without a value is a read.
             EntryKind::Invoked { request, key, value: None, .. } => {
                 self.reads.insert(*request, (key.clone(), entry.number));
             }
@@ -133,6 +141,7 @@ impl Model {
                 event: Event::QuorumFailed { request, cause: UnavailableReason::TooFewNodes, .. },
                 ..
             } => {
+                // The coordinator refused the request without applying it, so the update never happened.
                 self.updates.remove(request);
             }
             EntryKind::Returned { request, outcome } => {
@@ -150,6 +159,8 @@ impl Model {
         }
     }
 
+    /// Records an operation's result. A read is stale if it lacks an update that was acknowledged before the read
+    /// began.
     fn finish_operation(&mut self, entry_number: u64, request: RequestId, outcome: &Outcome) {
         match (outcome, self.reads.remove(&request)) {
             (Outcome::Answered(Response::Found { siblings, .. }), Some((key, began))) => {
@@ -175,6 +186,7 @@ impl Model {
         }
     }
 
+    /// Returns the entry of `self.seen` for the client that made `request`, and creates the entry if it is missing.
     fn seen_by(
         &mut self,
         request: RequestId,
@@ -188,6 +200,7 @@ impl Model {
         self.updates.values().filter(move |update| update.key == *key)
     }
 
+    /// Checks a healed cluster against the model: the number of stale reads, and the value and durability of each key.
     fn check(&self, lab: &Lab, plan: &Plan) -> Result<()> {
         let counted = lab.measured().staleness.stale;
         ensure!(
@@ -213,7 +226,7 @@ impl Model {
         Ok(())
     }
 
-    /// Checks that the agreed value equals the value computed from the updates in its clock.
+    /// Checks that the value on which the replicas agree equals the value computed from the updates in its clock.
     fn check_value(&self, key: &Key, agreed: &Siblings) -> Result<()> {
         let Some(state) = agreed.state() else { return Ok(()) };
         let clock = agreed.clock();
@@ -246,6 +259,7 @@ impl Model {
             "{key} is {:?}, but its updates give {expected:?}",
             state.values()
         );
+        // The clock must not count any update that the model does not know.
         let dots: u64 = clock.iter().map(|(_, updates)| updates).sum();
         ensure!(
             dots == included.len() as u64,
@@ -255,9 +269,10 @@ impl Model {
         Ok(())
     }
 
-    /// Checks that a state lacks an acknowledged update only if every disk that held it was lost.
+    /// Checks that the replicas lack an acknowledged update only if every disk that held the update may have been lost.
     fn check_durability(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<()> {
-        // A node drops the keys that it hands over, and the journal does not say which node holds them afterwards.
+        // A change of membership or of N moves keys to other nodes, and the journal does not say which disks hold an
+        // update afterwards. So if keys can move, the loss of any disk excuses a missing update.
         let keys_move = plan.steps.iter().any(|(_, step)| {
             matches!(
                 step,

@@ -1,10 +1,11 @@
-//! The swarm: whole clusters with random settings, workloads and faults, each from one seed, run to the end and then
-//! healed.
+//! The swarm test. Each seed determines a random cluster with its settings, workload and faults, which together are the
+//! seed's *plan*. The test runs the plan, heals all faults, and waits for the cluster to converge.
 //!
-//! The swarm checks three kinds of property, like Stateright. *Always*: no journal entry may break a rule in [`rules`],
-//! and the checks in [`accounts`], [`checkers`], [`proofs`] and [`data_types`] must pass. *Eventually*: after the faults,
-//! the cluster must reach [`quiescence`]. *Sometimes*: some seed of the sweep must reach each rare case in
-//! [`sometimes`], because otherwise the swarm covers less than it should.
+//! The swarm checks three kinds of property, as the model checker Stateright does. *Always*: no journal entry may break
+//! a rule in [`rules`], and the checks in [`accounts`], [`checkers`], [`proofs`] and [`data_types`] must pass.
+//! *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
+//! repair is pending. *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many
+//! seeds, because otherwise the swarm covers less than it should.
 
 pub mod accounts;
 pub mod checkers;
@@ -28,28 +29,28 @@ use sometimes::CaseCounts;
 const QUIESCENCE_TIMEOUT: Duration = Duration::from_secs(120);
 /// The virtual time between two checks for quiescence.
 const CHECK_PERIOD: Duration = Duration::from_secs(1);
-/// The journal entries between two checks of the rules.
+/// The simulation advances in slices of about this many journal entries. The entries are checked after each slice.
 const SLICE: u64 = 4_096;
 /// The slice size for the second run of a seed, which checks that the journal does not depend on the slice size.
 const ODD_SLICE: u64 = 97;
-/// One seed in this many is run twice.
+/// One seed in this many is run a second time, with `RERUN_SLICE_ENTRIES`.
 const RUN_TWICE_EVERY: u64 = 32;
 
 /// The result of one seed.
 #[derive(Clone, Debug)]
 pub struct SeedReport {
-    /// The broken property with all its causes, or `None` if all properties hold.
+    /// A description of the broken property, or `None` if all properties hold.
     pub failure: Option<String>,
-    /// The rare cases that it reached.
+    /// How often each rare case occurred.
     pub case_counts: CaseCounts,
-    /// The digest of its journal.
+    /// The digest of the run's journal.
     pub digest: Digest,
-    /// The number of handled queue events.
+    /// The number of events that the simulator took from its event queue.
     pub handled: u64,
 }
 
-/// Runs one seed, and passes each journal entry to `sink`. The slow checks (checkers, model checking and data types)
-/// take as long as several runs, and are made only if `runs_slow_checks` is true.
+/// Runs one seed, and passes each journal entry to `sink`. The checks in [`checkers`], [`proofs`] and [`data_types`]
+/// take as long as several runs, so they are made only if `runs_slow_checks` is true.
 ///
 /// # Panics
 ///
@@ -68,17 +69,19 @@ pub fn run(seed: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> S
     report
 }
 
-/// Tests the model checker and the data types, each on separate runs of the seed.
+/// Tests the model checker and the data types. Both tests make their own runs from the seed.
 fn check_other_runs(seed: u64, case_counts: &mut CaseCounts) -> Result<()> {
+    // `proofs::check` returns the number of anomalies that both a random run and the model checker found.
     case_counts.count_confirmed(proofs::check(seed)?);
     data_types::check(seed)
 }
 
-/// Returns the whole chain of a failure as text, or `None` if the check has passed.
+/// Formats an error with all its causes, or returns `None` if the check has passed.
 fn describe_failure(result: Result<()>) -> Option<String> {
     result.err().map(|error| format!("{error:#}"))
 }
 
+/// Runs the plan of a seed once, in slices of `slice_entries` journal entries.
 fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
     let plan = Plan::draw(seed);
     let mut run = SwarmRun {
@@ -136,7 +139,8 @@ impl SwarmRun<'_> {
         self.accounts.check(&mut self.lab)
     }
 
-    /// Executes a command. One that the state of the cluster does not allow is refused, and changes nothing.
+    /// Executes a command, and checks the resulting journal entries. The cluster may refuse the command in its current
+    /// state. That changes nothing, and is not a failure.
     fn command(&mut self, command: Command) -> Result<()> {
         let before = self.lab.entries_written();
         let _ = self.lab.command(command);

@@ -1,4 +1,4 @@
-//! The plan of a seed: a cluster, its settings, its workload, and the faults.
+//! Draws the plan for one seed of the swarm test: a random cluster with its settings, its workload and its faults.
 
 use ringside_lab::scenario::{
     Clock, Cluster, Distribution, FORMAT, LatencyModel, Network, Service, Skew, Tokens, Workload,
@@ -17,6 +17,7 @@ use ringside_store::{Detection, Quorum};
 
 /// The IDs of the independent random streams from which a plan is drawn.
 mod stream {
+    /// The parent of the other streams. Its value is "WARM" in ASCII, and is otherwise arbitrary.
     pub(super) const PLAN: u64 = 0x5741_524D;
     pub(super) const CLUSTER: u64 = 1;
     pub(super) const SETTINGS: u64 = 2;
@@ -29,7 +30,7 @@ mod stream {
 /// A random cluster and its faults, drawn from one seed.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The cluster, its settings and its workload, without any events.
+    /// The cluster, its settings and its workload. The scenario schedules no events, because the faults are in `steps`.
     pub scenario: Scenario,
     /// The commands, in order of time. The cluster may refuse a command, depending on its state.
     pub steps: Vec<(Instant, Command)>,
@@ -64,7 +65,7 @@ impl Plan {
         Self { scenario, steps, end }
     }
 
-    /// Returns the initial quorum.
+    /// Returns the initial N, R and W. If a consistency level is set, it determines R or W.
     pub fn quorum(&self) -> Quorum {
         let Cluster { n, r, w, read_level, write_level, .. } = self.scenario.cluster;
         let levels = Levels { read: read_level, write: write_level };
@@ -72,7 +73,8 @@ impl Plan {
         levels.sizes(quorum, self.scenario.cluster.placement.as_ref())
     }
 
-    /// Returns the version order that is in effect. Registers always use last write wins.
+    /// Returns the rule by which the store orders versions. If the keys are linearizable registers, this is always last
+    /// write wins, whatever the settings say.
     pub fn order(&self) -> Order {
         if self.scenario.store.quorum.register {
             Order::LastWriteWins
@@ -81,8 +83,9 @@ impl Plan {
         }
     }
 
-    /// Whether every acknowledged write must survive: no disk is lost, no tombstone is collected, no clock is
-    /// truncated, and no hint that counted as an acknowledgement expires.
+    /// Whether every acknowledged write must survive this plan. That requires that no disk is lost, no tombstone is
+    /// garbage collected, and no clock is truncated. With a sloppy quorum, hints must also outlast the run, because a
+    /// hint may be the only copy of a write.
     pub fn must_keep_all_writes(&self) -> bool {
         let Settings { versions, quorum, hints, deletes, .. } = &self.scenario.store;
         let loses_disk = |(_, step): &(Instant, Command)| {
@@ -96,7 +99,8 @@ impl Plan {
     }
 
     /// Returns the commands that end all faults in a cluster of `nodes` nodes, and enable the mechanisms that make
-    /// replicas converge. Every node gets a restart and a resume, which a running node simply refuses.
+    /// replicas converge. Every node gets a restart and a resume command, which are harmless if the node is already
+    /// running.
     pub fn heal(&self, nodes: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();
         settings.gossip.on = true;
@@ -127,7 +131,7 @@ impl Plan {
     }
 }
 
-/// Draws one of a few values.
+/// Draws one of `values`, each with the same probability. Callers repeat a value to make it more likely.
 fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
     values[draws.below(values.len() as u64) as usize].clone()
 }
@@ -140,10 +144,12 @@ fn between_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
 fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
     let nodes = 3 + draws.below(5) as u16;
     let n = 1 + draws.below(u64::from(nodes.min(5))) as u16;
+    // Make an N below 3 rare.
     let n = if n < 3 && draws.happens(0.8) { 3 } else { n };
     let size = |draws: &mut Draws| 1 + draws.below(u64::from(n)) as u16;
     let (r, w) =
         if draws.happens(0.5) { (n / 2 + 1, n / 2 + 1) } else { (size(draws), size(draws)) };
+    // The ring has either a fixed number of equal ranges (`ring_partitions`), or random tokens for each node.
     let partitions = draws.happens(0.3).then(|| 16 + draws.below(48) as u32);
     let tokens = if partitions.is_none() { 1 + draws.below(12) as u16 } else { 1 };
     let mean = one_of(draws, &[500, 2_000, 8_000]);
@@ -215,6 +221,7 @@ fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Networ
     let smaller_centre_nodes = u64::from(cluster.nodes / 2);
     let mut replicas = || 1 + draws.below(smaller_centre_nodes.min(3)) as u16;
     let replicas = vec![replicas(), replicas()];
+    // Half of the time, each node gets one of three racks. Otherwise the list of racks is empty.
     let racks = if draws.happens(0.5) { cluster.nodes } else { 0 };
     let racks = (0..racks).map(|_| draws.below(3) as u16).collect();
     let placement = Placement { replicas, racks };
@@ -312,7 +319,8 @@ fn draw_workload(draws: &mut Draws) -> Workload {
     }
 }
 
-/// Draws the faults and membership changes at random times, and sometimes enables chaos mode.
+/// Draws faults and membership changes at random times. Sometimes it also turns on chaos mode, in which the simulator
+/// injects further random faults.
 fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Command)> {
     let mut steps = Vec::new();
     if draws.happens(0.4) {
@@ -353,7 +361,8 @@ fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, 
             _ => steps.push((at, Command::Clock(draw_clock(draws, node)))),
         }
     }
-    // Steps of the same instant keep the order of their draws, because the sort is stable.
+    // Drop the steps after the end; `healing_commands` ends any fault that is left. The sort is stable, so steps at the
+    // same instant stay in the order in which they were drawn.
     steps.retain(|(at, _)| *at < end);
     steps.sort_by_key(|(at, _)| *at);
     steps

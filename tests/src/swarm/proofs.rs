@@ -1,9 +1,11 @@
-//! Tests the model checker: if it says that an anomaly never happens, no random run within its scope may show the
-//! anomaly.
+//! Tests the model checker. If the model checker says that an anomaly never happens for some settings and requests,
+//! then no random run with those settings and requests may show the anomaly.
 //!
-//! Each seed draws a small cluster and a few requests. The cluster may have skewed clocks, a sloppy quorum, plain
-//! vectors or registers. The requests run many times with random delays. The model checker is then asked only about the
-//! anomalies that some run has shown, which tests the same property and is much faster.
+//! Each seed draws a small cluster and a few requests. The cluster may have skewed clocks, a sloppy quorum, version
+//! vectors without dots, or linearizable registers. The requests run many times with random delays. The model checker
+//! is then asked only about the anomalies that some run has shown, because only those could contradict a "never".
+//!
+//! A `Question` names one kind of anomaly, such as a stale read. An `Inquiry` is the model checker's search for it.
 
 use anyhow::{Context, Result, anyhow, bail};
 use ringside_lab::model_checking::{
@@ -18,7 +20,7 @@ use ringside_lab::{
 use ringside_random::{Draws, Seed};
 use ringside_store::Key;
 
-/// The ID of this module's random stream.
+/// The ID of this module's random stream. The value is arbitrary.
 const STREAM_ID: u64 = 0x5052_4F4F;
 /// The number of random runs of a seed's requests.
 const RUNS: u32 = 20;
@@ -30,14 +32,15 @@ const SETTLE_TIME: Duration = Duration::from_secs(2);
 /// The time that both sides of a partition need to detect it.
 const DETECTION_TIME: Duration = Duration::from_secs(8);
 
-/// A request that one person makes in a run.
+/// A request that one of the two people (clients) in a run makes.
 #[derive(Clone, Copy, Debug)]
 struct Request {
     person: Person,
     operation: Operation,
     /// The coordinator, or `None` for a random one.
     through: Option<NodeId>,
-    /// Whether the request also waits for the other person's earlier requests.
+    /// A request always waits until the same person's earlier requests have returned. If this is set, it also waits for
+    /// the other person's earlier requests.
     waits_for_all: bool,
 }
 
@@ -45,13 +48,14 @@ struct Request {
 ///
 /// # Errors
 ///
-/// Returns a description of an anomaly that a run shows although model checking says "never" or cannot check it.
+/// Returns an error if a run shows an anomaly, but the model checker answers "never" or does not support the run.
 pub fn check(seed: u64) -> Result<u64> {
     let draws = &mut Seed::new(seed).child(STREAM_ID).draws();
     let mut scenario = draw_scenario(draws);
     let chosen_question = pick(draws, &Question::ALL);
-    // Half of the seeds query the model checker as `ringside quorum` and the app do, and the others as
-    // `ringside find --orders` does.
+    // Half of the seeds draw random requests, which the model checker reads from the scenario's schedule, as in
+    // `ringside find --orders`. The other half use the model checker's standard requests for `chosen_question`, as
+    // `ringside quorum` and the app do.
     let is_scheduled = draws.below(2) == 0;
     let requests =
         if is_scheduled { draw_requests(draws, &scenario) } else { requests_of(chosen_question) };
@@ -113,7 +117,8 @@ fn draw_scenario(draws: &mut Draws) -> Scenario {
     cluster.w = 1 + draws.below(cluster.n.into()) as u16;
     cluster.nodes = cluster.n + draws.below(u64::from(cluster.n) + 1) as u16;
     cluster.request_timeout = SETTLE_TIME;
-    // Equal partitions place the key on the same nodes with every seed.
+    // Divide the ring into 16 equal ranges instead of using random tokens, so that the key has the same replicas in
+    // every run of this scenario.
     cluster.partitions = Some(16);
     if draws.below(2) == 0 {
         for node in (0..cluster.nodes).map(NodeId) {
@@ -150,7 +155,7 @@ fn draw_settings(draws: &mut Draws) -> Settings {
     store
 }
 
-/// Returns the requests that the model checker uses for a question, as the manual describes them.
+/// Returns the standard requests with which the model checker looks for the anomaly `question`.
 fn requests_of(question: Question) -> Vec<Request> {
     use Operation::{Get, Put};
     let requests: &[(Person, Operation, bool)] = match question {
@@ -174,6 +179,7 @@ fn requests_of(question: Question) -> Vec<Request> {
     requests.iter().map(request).collect()
 }
 
+/// Draws three requests: a write, then any operation, and then an operation that is usually a read.
 fn draw_requests(draws: &mut Draws, scenario: &Scenario) -> Vec<Request> {
     use Operation::{Delete, Get, Put};
     let kinds: [&[Operation]; 3] = [&[Put], &[Put, Put, Get, Get, Delete], &[Get, Get, Get, Put]];
@@ -186,7 +192,8 @@ fn draw_requests(draws: &mut Draws, scenario: &Scenario) -> Vec<Request> {
     kinds.map(request).to_vec()
 }
 
-/// Makes the requests at random times, from a random starting state.
+/// Runs the requests once, at random times, and returns the finished run. If `has_old_value` is set, the key is written
+/// and read first. With a sloppy quorum, the network is usually partitioned before the requests.
 fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_value: bool) -> Lab {
     let mut lab = Lab::open(scenario.clone()).expect("the scenario is valid");
     let wait = |lab: &mut Lab, time: Duration| lab.advance_to(lab.now() + time);
@@ -215,7 +222,7 @@ fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_val
     }
     let side: Vec<NodeId> =
         (0..scenario.cluster.nodes).map(NodeId).filter(|_| draws.below(2) == 0).collect();
-    // A side with no node or with all nodes is refused.
+    // The cluster refuses a partition if `side` has no node or all nodes. The run then continues without a partition.
     if is_split && lab.command(Command::Partition(side)).is_ok() {
         wait(&mut lab, DETECTION_TIME);
     }

@@ -1,4 +1,7 @@
-//! The safety rules that must always hold, under any faults.
+//! The safety rules of the swarm test, which must hold under any faults.
+//!
+//! An operation succeeds only with a quorum. A read returns only values that some client wrote. No sibling supersedes
+//! another. An acknowledged write survives, unless the run's faults or settings allow it to be lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,7 +24,8 @@ struct OperationState {
     operation: Operation,
     key: Key,
     coordinator: Option<NodeId>,
-    /// The answers that the operation needed when its coordinator accepted it.
+    /// The number of answers that the operation needs, in total or per data centre. It is a placeholder until a
+    /// coordinator accepts the operation.
     needed: Needed,
     /// The nodes whose answer has been delivered to the coordinator.
     answered: BTreeSet<NodeId>,
@@ -32,6 +36,8 @@ struct OperationState {
 /// Checks the safety rules against each journal entry of a run.
 #[derive(Debug)]
 pub struct Rules {
+    /// The rule by which the store orders versions: dotted version vectors, version vectors without dots (`Plain`), or
+    /// last write wins.
     order: Order,
     quorum: Quorum,
     /// The number of replicas in each data centre.
@@ -41,7 +47,9 @@ pub struct Rules {
     /// Whether every acknowledged write must survive.
     must_keep_all_writes: bool,
     operations: BTreeMap<RequestId, OperationState>,
+    /// All values that clients have tried to write to each key.
     written_values: BTreeMap<Key, BTreeSet<Value>>,
+    /// The writes that have been acknowledged to clients.
     acknowledged: Vec<(Key, Arc<Version>)>,
 }
 
@@ -110,8 +118,8 @@ impl Rules {
                 let needed = self.needed(*operation, *level, node);
                 if let Some(state) = self.operations.get_mut(request) {
                     if *operation != Operation::Get {
-                        // A write to a register reads first, and the answers to that read do not count as
-                        // acknowledgements.
+                        // If the key is a linearizable register, a write begins with a read phase. Forget the answers
+                        // to that phase, because they are not acknowledgements of the write.
                         state.answered.clear();
                     }
                     state.coordinator = Some(node);
@@ -122,7 +130,8 @@ impl Rules {
             Event::HintKept { request, .. } if self.hints_count => self.on_stored(*request, node),
             Event::Answered { request, from, siblings, .. } => {
                 self.check_siblings(siblings)?;
-                // A coordinator that is a replica itself answers without a message.
+                // If the coordinator is itself a replica, its own answer needs no message. `on_delivered` never sees
+                // that answer, so record it here.
                 if let Some(state) = self.operations.get_mut(request)
                     && *from == node
                 {
@@ -134,8 +143,9 @@ impl Rules {
         Ok(())
     }
 
-    /// Returns the answers that an operation needs at `level`, or under the current quorum if it has no level.
+    /// Returns how many answers an operation needs at the consistency level `level`. Without a level, that is R or W.
     fn needed(&self, operation: Operation, level: Option<Level>, coordinator: NodeId) -> Needed {
+        // Nodes are assigned to data centres round-robin.
         let local_centre = coordinator.0 % self.replicas_per_centre.len() as u16;
         match (level, operation) {
             (Some(level), _) => level.needed(&self.replicas_per_centre, local_centre),
@@ -179,6 +189,8 @@ impl Rules {
                 self.check_values(&state.key, siblings)
             }
             Outcome::Answered(Response::Stored { version }) => {
+                // A node counts towards the quorum if it stored the write and its acknowledgement arrived. The
+                // coordinator needs no acknowledgement from itself.
                 let voters: Vec<NodeId> = state
                     .answered
                     .iter()
@@ -200,7 +212,8 @@ impl Rules {
         }
     }
 
-    /// Checks that no sibling supersedes another under dotted vectors, and that last write wins leaves no siblings.
+    /// Checks that no sibling supersedes another under dotted version vectors, and that last write wins leaves at most
+    /// one version. `Order::Plain` is not checked, because all its siblings share one vector.
     fn check_siblings(&self, siblings: &Siblings) -> Result<()> {
         if self.order != Order::Dotted {
             let is_valid = self.order == Order::Plain || siblings.len() <= 1;
@@ -215,7 +228,7 @@ impl Rules {
         Ok(())
     }
 
-    /// Checks that every value of a key was written by some client.
+    /// Checks that every value in `siblings` was written to `key` by some client.
     fn check_values(&self, key: &Key, siblings: &Siblings) -> Result<()> {
         let written = self.written_values.get(key);
         for value in siblings.values() {
@@ -225,7 +238,8 @@ impl Rules {
         Ok(())
     }
 
-    /// Checks that a quiescent cluster holds every acknowledged write, or a version that supersedes it.
+    /// Checks a cluster that has healed and converged. Its disks must hold only valid siblings and values. If
+    /// `must_keep_all_writes` is set, they must also hold every acknowledged write, or a version that supersedes it.
     ///
     /// # Errors
     ///

@@ -1,4 +1,7 @@
-//! Predictions, and their comparison with measurements.
+//! Predicts staleness and latency with WARS, the latency model of PBS, and compares the prediction with the
+//! measurements of a simulated cluster.
+//!
+//! "The paper" is Bailis et al., *Probabilistically Bounded Staleness for Practical Partial Quorums* (VLDB 2012).
 
 use ringside_lab::pbs::{Layout, Prediction, Quantile, Wars};
 
@@ -6,21 +9,21 @@ use super::trials::APART_MS;
 use super::{Measured, NODES, Setup};
 
 /// The maximum allowed root mean square error between the measured and predicted shares of fresh reads, in percentage
-/// points. The paper reports this error against Cassandra (section 5.2).
+/// points. The paper reports about the same error between its predictions and Cassandra (section 5.2).
 pub const MAX_RMSE_POINTS: f64 = 0.3;
-/// The width of the predictor's buckets, relative to their values.
+/// The predictor counts latencies in a histogram. This is the width of a bucket, relative to the latency in it.
 const PRECISION: f64 = 1.0 / 2_048.0;
 
-/// The prediction for a setup.
+/// The prediction for one setup (delays, N, R, W and the choice of coordinator).
 #[derive(Clone, Debug)]
 pub struct Predicted {
     prediction: Prediction,
 }
 
-/// The probability of a fresh read at a time after the write's quorum.
+/// The measured and predicted chance of a fresh read, for reads that begin `t_ms` after a write has met its quorum.
 #[derive(Clone, Copy, Debug)]
 pub struct Point {
-    /// The time after the write's quorum, in milliseconds.
+    /// The time from the write's quorum to the start of the read, in milliseconds.
     pub t_ms: f64,
     /// The share of the cluster's reads that were fresh, from 0 to 1.
     pub measured: f64,
@@ -28,18 +31,19 @@ pub struct Point {
     pub predicted: f64,
 }
 
-/// A quantile of an operation's latency.
+/// One percentile of an operation's latency, measured and predicted.
 #[derive(Clone, Copy, Debug)]
 pub struct Percentile {
-    /// The quantile's rank, from 0 to 1.
+    /// Which percentile this is, from 0 to 1. For example, 0.99 is p99.
     pub share: f64,
     /// The latency measured in the cluster, in milliseconds.
     pub measured_ms: f64,
     /// The predicted latency, in milliseconds.
     pub predicted_ms: f64,
-    /// The shares of measured operations that were faster than the lower and the upper end of a small margin around the
-    /// predicted latency. The margin is needed because the cluster rounds each delay to a whole microsecond, and the
-    /// predictor counts in buckets.
+    /// The share of measured latencies below `predicted_ms` minus a small margin, and the share up to `predicted_ms`
+    /// plus that margin. If the prediction is right, `share` lies between the two, apart from sampling noise. The
+    /// margin is needed because the cluster rounds each delay to a whole microsecond, and the predictor counts in
+    /// buckets.
     pub within: (f64, f64),
 }
 
@@ -55,7 +59,7 @@ pub struct Latency {
 /// The measurements of a setup beside its prediction.
 #[derive(Clone, Debug)]
 pub struct Comparison {
-    /// The measured and predicted share of fresh reads at each time.
+    /// The measured and predicted share of fresh reads at each time after the write.
     pub points: Vec<Point>,
     /// The latency of reads.
     pub reads: Latency,
@@ -64,16 +68,18 @@ pub struct Comparison {
 }
 
 impl Predicted {
-    /// Predicts a setup at these times, in microseconds.
+    /// Runs `trials` trials of the predictor, for reads that begin at each of `times_us` after a write has met its
+    /// quorum.
     ///
     /// # Panics
     ///
-    /// Panics if the sizes or the times are invalid.
+    /// Panics if N, R and W or the times are invalid.
     pub fn new(setup: &Setup, times_us: &[u64], trials: u32) -> Self {
         let (n, r, w) = setup.sizes;
         let mut legs = setup.preset.legs();
         if setup.levels.is_some() {
-            // The replicas first, and then the other nodes.
+            // With consistency levels, the nodes alternate between two data centres, which the predictor calls regions.
+            // A `Layout` lists the region of each node, with the key's `n` replicas first.
             let regions = (0..n).chain(n..NODES).map(|node| node % 2).collect();
             (legs.remote_ms, legs.layouts) =
                 (APART_MS.into(), vec![Layout { weight: 1.0, regions }]);
@@ -89,17 +95,19 @@ impl Predicted {
         Self { prediction }
     }
 
-    /// Returns the number of trials that the cluster must run so that sampling noise alone has a root mean square of
-    /// `rmse_points` percentage points over the times.
+    /// Returns the number of trials that the cluster must run to bring its sampling noise down to `rmse_points`
+    /// percentage points. The noise is the root mean square over all read times.
     pub fn trials_for(&self, rmse_points: f64) -> u32 {
         let shares = self.prediction.p_consistent();
+        // A share `p` that is measured in `n` trials has the variance `p * (1 - p) / n`. Average that over the read
+        // times, and solve for `n`.
         let variance =
             shares.iter().map(|point| point.share.value * (1.0 - point.share.value)).sum::<f64>();
         let rmse = rmse_points / 100.0;
         (variance / shares.len() as f64 / (rmse * rmse)).ceil() as u32
     }
 
-    /// Compares the prediction with measurements at the same times.
+    /// Compares the prediction with measurements, which must have been made for the same read times.
     pub fn compare(&self, measured: &Measured) -> Comparison {
         let prediction = &self.prediction;
         let points = prediction.p_consistent().into_iter().zip(&measured.fresh);
@@ -117,14 +125,14 @@ impl Predicted {
 }
 
 impl Comparison {
-    /// Returns the root mean square difference of freshness over the times, in percentage points: the
-    /// paper's measure (section 5.2).
+    /// Returns the root mean square difference between the measured and predicted shares of fresh reads, in percentage
+    /// points. The paper uses the same measure (section 5.2).
     pub fn rmse_points(&self) -> f64 {
         let differences = self.points.iter().map(|point| point.measured - point.predicted);
         root_mean_square(differences) * 100.0
     }
 
-    /// Returns the largest difference of freshness at any of the times, in percentage points.
+    /// Returns the largest difference between a measured and a predicted share of fresh reads, in percentage points.
     pub fn max_points(&self) -> f64 {
         let differences = self.points.iter().map(|point| (point.measured - point.predicted).abs());
         differences.fold(0.0, f64::max) * 100.0
@@ -152,14 +160,14 @@ impl Latency {
         Self { operations: sorted_us.len(), percentiles: shares.map(percentile).collect() }
     }
 
-    /// Returns the first compared percentile at or above `share`, from 0 to 1, or `None` if there is
-    /// none.
+    /// Returns the first entry of `percentiles` whose share is at least `share`, or `None` if there is no such entry.
     pub fn percentile(&self, share: f64) -> Option<&Percentile> {
         self.percentiles.iter().find(|percentile| percentile.share >= share)
     }
 
-    /// Returns the root mean square difference of the percentiles, as a percentage of the range of the predicted
-    /// percentiles. The result is zero if the operation waits for no message, so that all latencies are zero.
+    /// Returns the root mean square difference between the measured and predicted percentiles, as a percentage of the
+    /// distance from the lowest to the highest predicted percentile. If the operation waits for no message, all
+    /// latencies are zero, and so is the result.
     pub fn rmse_percent(&self) -> f64 {
         let [first, .., last] = &self.percentiles[..] else { return 0.0 };
         let range = last.predicted_ms - first.predicted_ms;
@@ -177,7 +185,7 @@ fn root_mean_square(values: impl ExactSizeIterator<Item = f64>) -> f64 {
     f64::sqrt(values.map(|value| value * value).sum::<f64>() / count)
 }
 
-/// Returns a quantile of the sorted times, converted from microseconds to milliseconds.
+/// Returns a quantile of the sorted latencies in milliseconds, or NaN if there are no latencies.
 fn quantile_ms(sorted_us: &[u64], share: f64) -> f64 {
     let rank = (share * sorted_us.len() as f64) as usize;
     let found = sorted_us.get(rank).or(sorted_us.last());

@@ -1,4 +1,8 @@
-//! Runs WARS trials in a simulated cluster. Each trial writes a key, and then reads it at several times.
+//! Measures staleness in a simulated cluster, for comparison with WARS, the latency model of PBS.
+//!
+//! Each trial writes a new key. After the write has met its quorum, the trial reads the key once at each of the *read
+//! times*, which are the offsets in `times_us`. As WARS assumes, the cluster has no failures, no message loss and no
+//! read repair.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -18,6 +22,7 @@ use ringside_store::{
 /// The number of nodes. It is large enough that most nodes are not replicas of a given key, and is a multiple of the
 /// WAN preset's three regions.
 pub const NODES: u16 = 9;
+/// The number of regions in the WAN preset.
 const REGIONS: u16 = 3;
 /// The maximum number of trials in one cluster, because each trial leaves a key in memory.
 const BATCH_SIZE: u32 = 1_000;
@@ -27,13 +32,13 @@ const NO_TIMEOUT: Duration = Duration::from_secs(1_000_000_000);
 /// The settings of the trials.
 #[derive(Clone, Copy, Debug)]
 pub struct Setup {
-    /// The preset that supplies the delays.
+    /// The preset with the delay distributions of the four WARS legs: write, acknowledgement, read and answer.
     pub preset: Preset,
     /// N, R and W.
     pub sizes: (u16, u16, u16),
     /// The replicas that a read contacts.
     pub reads_to: ReadsTo,
-    /// The nodes from which coordinators are drawn.
+    /// Which nodes can coordinate an operation: replicas of the key, other nodes, or both.
     pub coordinator: Coordinator,
     /// The consistency levels of reads and of writes, or `None` to use R and W. With levels, the cluster has two data
     /// centres, each with half of the replicas.
@@ -48,26 +53,28 @@ pub(super) const APART_MS: u16 = 30;
 pub struct Measured {
     /// The number of trials.
     pub trials: u32,
-    /// The number of fresh reads, for each of the times.
+    /// The number of fresh reads at each read time, in the order of `times_us`.
     pub fresh: Vec<u32>,
     /// The latency of each read, in microseconds, ascending.
     pub reads_us: Vec<u64>,
     /// The latency of each write, in microseconds, ascending.
     pub writes_us: Vec<u64>,
-    /// The number of queue events that the clusters handled.
+    /// The number of events that the simulators took from their event queues.
     pub handled: u64,
 }
 
-/// Runs trials with reads at each of the times, in microseconds after the write's quorum.
+/// Runs `trials` trials. `times_us` lists the read times, in microseconds after the write has met its quorum.
 ///
 /// # Panics
 ///
-/// Panics if an operation fails, which cannot happen under these assumptions.
+/// Panics if an operation fails. That should be impossible, because the cluster has no faults and practically no
+/// timeouts.
 pub fn measure(setup: &Setup, times_us: &[u64], trials: u32, seed: u64) -> Measured {
     measure_with(setup, times_us, trials, seed, &mut |_, _| {})
 }
 
-/// Like [`measure`], but also passes each journal entry to `sink`, with the index of its batch.
+/// Like [`measure`], but also passes each journal entry to `sink`. The trials run in batches, each in a new cluster,
+/// and the first argument of `sink` is the index of the batch.
 ///
 /// # Panics
 ///
@@ -99,9 +106,9 @@ pub fn measure_with(
 #[derive(Clone, Copy, Debug)]
 struct PendingOperation {
     began: Instant,
-    /// The index of the key in `keys`.
+    /// The index of the key in `TrialBatch::keys`.
     key: u32,
-    /// For a read, the index of its start time in `times_us`. `None` for the write.
+    /// For a read, the index of its read time in `times_us`. `None` for a write.
     time_index: Option<usize>,
 }
 
@@ -115,7 +122,7 @@ struct TrialBatch<'setup> {
     pending: BTreeMap<RequestId, PendingOperation>,
     /// The scheduled reads: the start time, the index of the key, and the index in `times_us`.
     scheduled_reads: BinaryHeap<Reverse<(Instant, u32, usize)>>,
-    /// The number of journal entries that were read.
+    /// The number of journal entries that `process_journal` has already processed.
     entries_read: u64,
 }
 
@@ -138,7 +145,8 @@ impl<'setup> TrialBatch<'setup> {
     fn write_all(&mut self, trials: u32) {
         let names = (0_u32..).map(|number| Key::new(&format!("k{number}")));
         let is_suitable = |key: &Key| {
-            // In WAN each replica is in a different region.
+            // The WAN preset assumes that each replica is in a different region, so skip the keys for which that is not
+            // true.
             let list = self.cluster.preference_list(key);
             let regions: BTreeSet<u16> = list.iter().map(|node| node.0 % REGIONS).collect();
             self.setup.preset != Preset::Wan || regions.len() == list.len()
@@ -153,9 +161,10 @@ impl<'setup> TrialBatch<'setup> {
     fn begin(&mut self, key: u32, time_index: Option<usize>) {
         let name = &self.keys[key as usize];
         let through = match self.setup.coordinator {
-            // The clients choose the coordinator.
+            // The simulated client chooses the coordinator, as set in `cluster_config`.
             Coordinator::Replica | Coordinator::Any { .. } => None,
             Coordinator::Apart => {
+                // The coordinator is a random node that is not a replica of the key.
                 let replicas = self.cluster.preference_list(name);
                 let others = (0..NODES).map(NodeId).filter(|node| !replicas.contains(node));
                 let others: Vec<NodeId> = others.collect();
@@ -176,6 +185,8 @@ impl<'setup> TrialBatch<'setup> {
         self.read_journal(measured, sink);
         while !self.pending.is_empty() || !self.scheduled_reads.is_empty() {
             let next = self.scheduled_reads.peek().map(|Reverse((at, ..))| *at);
+            // `step` returns `false` if the cluster has nothing to report before the next scheduled read. That read
+            // then begins.
             if !self.cluster.step(next.unwrap_or(Instant::from_us(u64::MAX))) {
                 let Some(Reverse((at, key, time_index))) = self.scheduled_reads.pop() else {
                     panic!("{} operations never return", self.pending.len());
@@ -187,7 +198,8 @@ impl<'setup> TrialBatch<'setup> {
         }
     }
 
-    /// Processes the new journal entries.
+    /// Processes the new journal entries: schedules the reads of each write that has met its quorum, and records each
+    /// operation that has returned.
     fn read_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
         let written = self.cluster.journal().written();
         for entry in self.cluster.journal().since(self.entries_read) {
@@ -221,13 +233,15 @@ impl<'setup> TrialBatch<'setup> {
 }
 
 impl Measured {
-    /// Records an operation that has returned. Clients have no latency, so the time taken is the coordinator's.
+    /// Records an operation that has returned. Messages between clients and nodes take no time here, so the measured
+    /// latency is the latency at the coordinator.
     fn count(&mut self, operation: PendingOperation, at: Instant, outcome: &Outcome) {
         let took_us = at.since(operation.began).as_us();
         match (outcome, operation.time_index) {
             (Outcome::Answered(Response::Stored { .. }), None) => self.writes_us.push(took_us),
             (Outcome::Answered(Response::Found { siblings, .. }), Some(time_index)) => {
                 self.reads_us.push(took_us);
+                // Each key is written only once, so a read is fresh if it finds any version.
                 self.fresh[time_index] += u32::from(!siblings.is_empty());
             }
             other => panic!("an operation failed: {other:?}"),
@@ -282,7 +296,7 @@ fn config(setup: &Setup, seed: u64) -> Config {
         service: Service::default(),
         clocks: [].into(),
         channels: Channels {
-            // This default latency is never used, because every message belongs to one of the four legs.
+            // This default latency is never used, because `legs` sets the delay of every kind of message in a trial.
             latency: Latency::Constant { us: 1_000_000 },
             legs,
             regions: Some(regions),
