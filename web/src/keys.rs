@@ -5,7 +5,8 @@ use ringside_viewer::Shortcut;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 
-/// The action of a key within the focused component.
+/// The action of a key within the focused component. The *window* is the span of time that the space-time diagram
+/// shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Navigation {
     /// Moves to the previous item, or to the left.
@@ -20,9 +21,9 @@ pub(crate) enum Navigation {
     First,
     /// Moves to the last item, or to the last of the row if there are several rows.
     Last,
-    /// Chooses the focused item, or selects its operation.
+    /// Activates the focused item. In the diagram, this selects the operation that the item belongs to.
     Select,
-    /// Asks for an explanation of the operation.
+    /// Asks for an explanation of the focused item's operation.
     Why,
     /// Moves the window to earlier times.
     Earlier,
@@ -47,13 +48,13 @@ pub(crate) enum KeyScope {
     Tabs,
     /// The lines of the event log.
     Log,
-    /// The space-time diagram.
+    /// The space-time diagram, which shows messages between nodes over time.
     Diagram,
     /// A panel or view that temporarily replaces other content.
     Panel,
 }
 
-/// A group of keys in the help.
+/// A section of the help, the dialog that lists all shortcuts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Group {
     /// Moving in time.
@@ -62,7 +63,7 @@ pub(crate) enum Group {
     View,
     /// Acting on the cluster.
     Actions,
-    /// Keys in stage mode. Most are the keys that a presenter's remote sends.
+    /// Keys in stage mode, the mode for presenting on a projector. Most are the keys that a presenter's remote sends.
     Stage,
     /// Keys that act on the focused component.
     Scoped,
@@ -88,7 +89,7 @@ impl Group {
 /// The key bindings of a table row. Keys are named as in `KeyboardEvent.key`.
 #[derive(Clone, Copy, Debug)]
 enum Bindings {
-    /// Keys that work anywhere in the app. The flag says whether Shift is held.
+    /// Keys that work anywhere in the app. Each entry is the key, whether Shift is held, and the action.
     Global(&'static [(&'static str, bool, Shortcut)]),
     /// Keys that work anywhere in stage mode, where they take precedence over all other keys.
     Stage(&'static [(&'static str, Shortcut)]),
@@ -111,7 +112,7 @@ pub(crate) struct Row {
 }
 
 impl Row {
-    /// Whether the row has single-key shortcuts, which the user can switch off.
+    /// Whether the row's keys work anywhere in the app without Ctrl or Alt. The user can switch such shortcuts off.
     pub(crate) const fn is_single_key(&self) -> bool {
         matches!(self.bindings, Bindings::Global(_) | Bindings::Stage(_))
     }
@@ -148,10 +149,12 @@ const fn scoped(
     }
 }
 
+/// Creates a row that only appears in the help, for keys that are not looked up in this table.
 const fn browser(key_labels: &'static [&'static str], description: Label) -> Row {
     Row { key_labels, description, group: Group::Scoped, bindings: Bindings::Browser }
 }
 
+// Readable names for the booleans in the table: the direction of a move, and whether Shift is held.
 const BACKWARD: bool = false;
 const FORWARD: bool = true;
 const SHIFT: bool = true;
@@ -168,7 +171,10 @@ const ARROWS: &[(&str, Navigation)] = &[
 const HOME_AND_END: &[(&str, Navigation)] =
     &[("Home", Navigation::First), ("End", Navigation::Last)];
 
-/// All shortcuts, except for the keys that open views. Each view defines its own key.
+/// All shortcuts, except for the key that opens each view, which `ViewKind` defines.
+///
+/// A letter is listed in upper case without Shift too, so that it works with Caps Lock. A symbol may be listed both
+/// with and without Shift, because keyboard layouts differ.
 const TABLE: &[Row] = &[
     global(
         Group::Time,
@@ -199,6 +205,7 @@ const TABLE: &[Row] = &[
              presenter\u{2019}s remote)"
         ),
         &[
+            // A `Stride` is the presenter's "previous" or "next", while a `Step` moves by a single event.
             ("PageUp", PLAIN, Shortcut::Stride { forward: BACKWARD }),
             ("PageDown", PLAIN, Shortcut::Stride { forward: FORWARD }),
         ],
@@ -276,7 +283,7 @@ const TABLE: &[Row] = &[
             ("X", SHIFT, Shortcut::Heal),
         ],
     ),
-    // `shortcuts.rs` handles this key, because the table has no keys with Ctrl.
+    // This row is only for the help. `shortcuts.rs` handles the key itself, because the table cannot express Ctrl.
     Row { group: Group::Actions, ..browser(&["Ctrl Z"], label!("undo the last action")) },
     global(
         Group::Actions,
@@ -395,7 +402,8 @@ pub(crate) fn rows(group: Group) -> impl Iterator<Item = &'static Row> {
     TABLE.iter().filter(move |row| row.group == group)
 }
 
-/// Finds the global shortcut for a key, or returns `None` if there is none.
+/// Finds the global shortcut for a key, in the table or among the keys that open views. Returns `None` if there is
+/// none.
 pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
     let binding = TABLE.iter().find_map(|row| match row.bindings {
         Bindings::Global(bindings) => {
@@ -408,13 +416,13 @@ pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
         .or_else(|| ViewKind::from_shortcut_key(key).map(Shortcut::ShowView))
 }
 
-/// Returns the letter for a physical key code such as `KeyA`. This is needed while Alt is held, because some systems
-/// then report a different character as the key.
+/// Returns the letter for a physical key code: `KeyA` gives `a`. This is needed while Alt is held, because some systems
+/// then report a different character in `KeyboardEvent.key`.
 pub(crate) fn letter_of_code(code: &str) -> Option<String> {
     code.strip_prefix("Key").map(str::to_ascii_lowercase)
 }
 
-/// Finds the action that a key has in stage mode only, or returns `None` if it has none.
+/// Finds the special action that a key has in stage mode, or returns `None` if it has none.
 pub(crate) fn stage_shortcut(key: &str) -> Option<Shortcut> {
     TABLE.iter().find_map(|row| match row.bindings {
         Bindings::Stage(bindings) => {

@@ -25,12 +25,13 @@ pub(crate) struct PartCode {
     pub(crate) render: Option<Render>,
 }
 
-/// Something that is painted on every animation frame, even if the view model has not changed.
+/// Something that paints itself outside Yew, such as a canvas. It is called on every animation frame, even if the view
+/// model has not changed.
 pub(crate) trait Painter {
     /// Paints the current state of the run.
     fn paint(&self, viewer: &Viewer);
 
-    /// Reads the colours again, because the theme or the layout has changed.
+    /// Reads the painter's colours from the stylesheet again, because the theme or the layout has changed.
     fn read_colours(&self) {}
 }
 
@@ -38,22 +39,28 @@ pub(crate) trait Painter {
 #[derive(Clone)]
 pub(crate) struct Runtime(Rc<RuntimeState>);
 
-/// The view model that Yew received last, and the callback that passes it the next one.
+/// The view model that Yew received last, and the callback that passes the next view model to Yew.
 type Published = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
 
 struct RuntimeState {
     viewer: RefCell<Viewer>,
+    /// Starts to download the code of a lazily loaded part.
     load_part: fn(Part) -> Loading<PartCode>,
     /// The render functions of the parts that are loaded.
     renderers: RefCell<Vec<(Part, Render)>>,
-    /// The subscription through which Yew receives view models.
+    /// Yew's subscription to view models, or `None` until `subscribe` is called.
     published: RefCell<Option<Published>>,
     painters: RefCell<Vec<Weak<dyn Painter>>>,
+    /// The callback for `requestAnimationFrame`.
     on_frame: OnceCell<Closure<dyn FnMut(f64)>>,
     /// The time that painting has taken since the beginning of the last frame, in milliseconds.
     paint_ms: Cell<f64>,
+    /// One slot for each of the viewer's timers.
     timers: RefCell<[Option<Timeout>; Timer::COUNT]>,
+    /// One slot for each kind of web worker, which holds the connection to that worker once it has started.
     workers: RefCell<[Option<Bridge>; WorkerKind::ALL.len()]>,
+    /// The channel between the app's first and second window. It is opened on first use, and is `None` if the browser
+    /// does not support it.
     channel: OnceCell<Option<Channel>>,
 }
 
@@ -75,6 +82,7 @@ impl Runtime {
         self.handle(message.into());
     }
 
+    /// The body of `send`. It is separate so that it is not compiled again for each type of message.
     fn handle(&self, message: Message) {
         self.0.viewer.borrow_mut().handle(message);
         self.flush();
@@ -85,6 +93,7 @@ impl Runtime {
         self.message_callback(message.into())
     }
 
+    /// The body of `send_callback`. It is separate so that it is not compiled again for each type of message.
     fn message_callback<E>(&self, message: Message) -> Callback<E> {
         let runtime = self.clone();
         Callback::from(move |_| runtime.handle(message.clone()))
@@ -106,21 +115,22 @@ impl Runtime {
         read(&self.0.viewer.borrow())
     }
 
-    /// Like [`Runtime::read`], but first completes any seek and all background work.
+    /// Like [`Runtime::read`], but first completes any pending jump in time and all background work.
     pub(crate) fn read_when_finished<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
         self.0.viewer.borrow_mut().finish_work();
         self.flush();
         self.read(read)
     }
 
-    /// Renders a part, or returns `None` if it is not loaded.
+    /// Renders a lazily loaded part. Returns `None` if the part is not loaded yet, or has no render function.
     pub(crate) fn render(&self, part: Part, model: &ViewModel) -> Option<Html> {
         let renderers = self.0.renderers.borrow();
         let (_, render) = renderers.iter().find(|(other, _)| *other == part)?;
         Some(render(self, model))
     }
 
-    /// Passes each new view model to a callback. `rendered` is the view model that the caller already has.
+    /// Passes each new view model to `on_model`. `rendered` is the view model that the caller already has, so it is not
+    /// passed again.
     pub(crate) fn subscribe(&self, rendered: Rc<ViewModel>, on_model: Callback<Rc<ViewModel>>) {
         self.0.published.replace(Some((rendered, on_model)));
         self.flush();
@@ -154,7 +164,8 @@ impl Runtime {
     /// Carries out the viewer's effects, and publishes the view model if it has changed.
     fn flush(&self) {
         loop {
-            // An effect can send a message, so the viewer must not stay borrowed.
+            // Carrying out an effect can send a message, which borrows the viewer. So poll in a separate statement,
+            // which ends this borrow first.
             let effect = self.0.viewer.borrow_mut().poll_effect();
             let Some(effect) = effect else { break };
             self.carry_out(effect);

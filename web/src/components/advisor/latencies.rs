@@ -1,4 +1,5 @@
-//! The advisor's selector for latencies: a preset, the run's network, or a file.
+//! The selector for the latencies from which the advisor recommends N, R and W. They come from a preset, from the
+//! current run's network, or from a file of measurements.
 
 use std::rc::Rc;
 
@@ -41,6 +42,7 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let mut choices = vec![Choice::new("", text!("Choose\u{2026}"))];
     choices.extend(Preset::ALL.into_iter().map(|preset| Choice::new(preset.name(), preset.name())));
     choices.push(Choice::new(NETWORK_CHOICE, text!("This run\u{2019}s network")));
+    // A file's `job` is the request that parsed it. It holds the file's name and the settings that the user has given.
     choices.extend(state.file.iter().map(|file| Choice::new(FILE_CHOICE, file.job.name.clone())));
     let value = match &state.latencies {
         None => "",
@@ -105,12 +107,14 @@ fn read_latency_file(runtime: Runtime, file: File) {
     });
 }
 
-/// Returns the file if it is in use, or if it cannot be used until the user supplies more information.
+/// Returns the opened file if it needs a summary: either the file is the chosen source, or it cannot be used until the
+/// user supplies more information.
 fn file_to_describe(state: &AdvisorState) -> Option<&LatencyFile> {
     let is_used = matches!(state.latencies, Some((LatencySource::File, _)));
     state.file.as_ref().filter(|file| is_used || file.content.models.is_err())
 }
 
+/// Tells the advisor to use the source whose option value is `value`. The "Choose…" placeholder is ignored.
 fn select_source(runtime: &Runtime, value: &str) {
     let source = match value {
         FILE_CHOICE => Some(LatencySource::File),
@@ -122,10 +126,13 @@ fn select_source(runtime: &Runtime, value: &str) {
     }
 }
 
-/// Renders a summary of the file: its content, its problems, fields for missing information, and the assumptions made.
+/// Renders a summary of the file: what it contains, its problems, fields for missing information, and the assumptions
+/// that were made to interpret it.
 fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
     let LatencyFile { job, content, .. } = file;
     let models = content.models.as_ref().ok();
+    // The advisor needs one-way delays, but many files hold round trips. There is one latency model for each way of
+    // splitting a round trip into one-way delays.
     let splittings = models.map_or(&[][..], |models| &models.all[..]);
     let assumptions = splittings
         .iter()
@@ -142,6 +149,7 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
     let note_item = |note: &Note| html! { <li>{ shortened_message(&note.message) }</li> };
     html! {
         <div class="advisor-file">
+            // `found` is a short description of the data in the file.
             if !content.found.is_empty() {
                 <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.found) }</p>
             }
@@ -183,6 +191,7 @@ fn file_settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) ->
     ];
     html! {
         <div class="advisor-form">
+            // A field appears if the parser needs its value, and stays visible once the user has filled it in.
             if content.asks_about(Setting::Format) || !job.format.is_empty() {
                 { select(Field::Format, text!("Read it as"), text!("Choose\u{2026}"), Format::ALL.map(|format| Choice::new(format.id(), format.name())).into()) }
             }
@@ -195,6 +204,7 @@ fn file_settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) ->
             if tags.len() > 1 {
                 { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|tag| Choice::new(tag.clone(), tag.clone())).collect()) }
             }
+            // To split a round trip into one-way delays, the advisor must know where and how it was measured.
             if content.has_round_trips {
                 { select(Field::Location, text!("Measured at"), default_label, measuring_points.map(|(id, name)| Choice::new(id, name)).into()) }
                 { text_field(state, Field::Level, text!("Measured level"), text!("such as QUORUM")) }

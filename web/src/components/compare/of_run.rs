@@ -17,7 +17,7 @@ use crate::components::model_checking::scope_details;
 use crate::runtime::Runtime;
 
 /// Renders the table with all columns: each choice's guarantee, PBS prediction, measurements and model checking
-/// results. Clicking a row applies that choice.
+/// results. Clicking a row applies its N, R and W to the run.
 pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let details = model.snapshot.readings.details.as_ref();
     let proofs = &model.snapshot.proofs;
@@ -29,6 +29,8 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
             .and_then(|details| details.by_quorum.iter().find(|figures| figures.quorum == quorum));
         let figures = Figures { measured, ..predicted_figures(model, quorum) };
         let cells = std::iter::once(guarantee_cell(strength)).chain(common_cells(quorum, figures));
+        // `COMPARED` lists the two anomalies that are model checked for each row: a stale read, and a new value
+        // followed by a stale one.
         let cells =
             cells
                 .chain(COMPARED.map(|question| {
@@ -51,6 +53,7 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     ];
     let heads: Vec<Head> =
         std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
+    // `rows` lists the choices of R and W to compare, for the current N.
     let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
@@ -67,6 +70,7 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
 pub(crate) fn compare_details(model: &ViewModel) -> Html {
     let Some(details) = &model.snapshot.readings.details else { return Html::default() };
     let in_force = model.snapshot.frame.quorum;
+    // The scope of a model checking result says which runs were searched. Show the scope of the first row that has one.
     let scope_of = |question: Question| {
         let proofs = &model.snapshot.proofs;
         let scope =
@@ -85,7 +89,8 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     }
 }
 
-/// Describes the effect of a choice of N, R and W, and any exceptions to its guarantee.
+/// Describes what reads can rely on with this N, R and W. It adds each exception, which is a reason why a read can miss
+/// the last write although R + W > N. If the quorums need not overlap, it adds the chance that they do not.
 fn describe_quorum(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     let n = quorum.n();
     let r = quorum.r();
@@ -119,8 +124,10 @@ fn legend(since: Instant) -> String {
     )
 }
 
-/// Returns the cell that says whether every read sees the last write.
+/// Returns the cell that says whether every read sees the last write. `Broken` means that R + W > N but an exception
+/// applies now, and `Absent` means that the quorums are too small to always overlap.
 fn guarantee_cell(strength: Option<Strength>) -> Cell {
+    // The numbers are the sort keys of the cells. A figure of `None` is shown as a dash.
     match strength {
         Some(Strength::Kept) => Cell::word(text!("always"), 0),
         Some(Strength::Broken) => Cell::word(text!("not now"), 1),
@@ -129,9 +136,10 @@ fn guarantee_cell(strength: Option<Strength>) -> Cell {
     }
 }
 
-/// Returns the cell for a model checking answer: the length of the shortest run with the anomaly, "never" or "not
-/// decided".
+/// Returns the cell for a model checking result. It shows the number of messages in the shortest run that has the
+/// anomaly, or "never", or "not decided".
 fn model_check_cell(answer: Option<&ModelCheckResult>) -> Cell {
+    // The large sort keys put "not decided" after all counts, and "never" last.
     match answer {
         Some(ModelCheckResult::Possible { moves, .. }) => Cell::count((*moves).into()),
         Some(ModelCheckResult::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
@@ -150,8 +158,9 @@ pub(super) fn predicted_figures(model: &ViewModel, quorum: Quorum) -> Figures<'s
     figures_from_forecast(model.snapshot.predictions.row(quorum), strength, client_ms)
 }
 
-/// Converts a forecast to table figures. PBS does not model the exceptions that break a guarantee, so for a broken
-/// guarantee the predicted share of stale reads is only a lower bound.
+/// Converts a PBS forecast to table figures, each of which is a range `(low, high)`. PBS does not model the exceptions
+/// that break a guarantee. So if the guarantee is broken, the share of stale reads ranges from the prediction up to
+/// 100%.
 fn figures_from_forecast(
     forecast: Option<&Forecast>,
     strength: Option<Strength>,
@@ -162,6 +171,7 @@ fn figures_from_forecast(
         let found = quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
         found.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
     };
+    // The first point of the forecast is for reads that begin right after the write.
     let stale_share = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);
     Figures {
         old: stale_share.map(|stale_share| {

@@ -1,4 +1,4 @@
-//! The form for client requests: put, get and delete.
+//! The form in which the user enters a client request: a write, a read or a delete.
 
 use ringside_lab::frame::ClientReads;
 use ringside_lab::{Duration, NodeId, Person};
@@ -16,13 +16,15 @@ use crate::runtime::{Runtime, use_runtime};
 /// The props of `KeyForm`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct KeyFormProps {
-    /// The number of nodes that can coordinate.
+    /// The number of nodes, all of which are offered as coordinators.
     pub(crate) node_count: usize,
-    /// The key, the value, the coordinator and the expiry time.
+    /// The current values of the form's fields.
     pub(crate) form: RequestForm,
-    /// The key that was selected before the user selected an operation on another key.
+    /// Selecting an operation also selects its key. If that changed the selected key, this is the key from before, and
+    /// a button offers to go back to it.
     pub(crate) previous_key: Option<String>,
-    /// The client that sends writes, with the versions of the key that it has read.
+    /// The client that will send the next write, with the versions of the key that it has read. The write replaces
+    /// those versions.
     #[prop_or_default]
     pub(crate) reader: Option<ClientReads>,
     /// The store's default expiry time, or `None` if values never expire by default.
@@ -77,14 +79,17 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                         { previous_key_button(&runtime, previous_key) }
                     }
                 </div>
+                // `mark` shows the coloured shape that represents this value in the views.
                 <TextField label={text!("Value")} mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
                     placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
+                // Counters and sets have a data type, and the form offers no expiry time for them.
                 if props.form.data_type.is_none() {
                     { expiry_select(&runtime, props) }
                 }
                 <div class="verbs">
                     { coordinator_select(&runtime, props) }
-                    // Pressing Enter submits a form with several fields only if the form has a submit button.
+                    // This hidden button makes Enter work: a browser submits a form with several fields only if the
+                    // form has a submit button.
                     <button type="submit" hidden=true />
                     <button type="button" disabled={is_key_empty} onclick={on_click(Verb::Delete)}>
                         { props.form.label(Verb::Delete) }
@@ -92,6 +97,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                 </div>
                 <div class="asker">
                     { person_select(&runtime, props) }
+                    // `Writer` says which versions the next write will replace.
                     <Writer reader={props.reader.clone()} />
                 </div>
             </form>
@@ -133,6 +139,7 @@ fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
 fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
+        // `AUTOMATIC` is not a node's name, so it parses to `None`.
         runtime.send(FormMessage::SetThrough(text.parse().ok()));
     });
     let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
@@ -151,6 +158,7 @@ fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
 fn expiry_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
+        // `DEFAULT_TTL` is zero, so it becomes `None`.
         let seconds = text.parse().ok().filter(|seconds| *seconds > 0);
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });

@@ -1,4 +1,6 @@
-//! The details panel of the Merkle view: selectors for an exchange and a range, the keys that differ, and the messages.
+//! The details panel of the Merkle view. An *exchange* is one round of anti-entropy, in which two nodes compare their
+//! Merkle trees for each range of keys that they share. The panel has selectors for an exchange and a range, and tables
+//! of the keys that differ and of the exchange's messages.
 
 use ringside_lab::MessageKind;
 use ringside_lab::frame::VersionFrame;
@@ -15,7 +17,8 @@ use super::select;
 use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
-/// The selector lists this many ranges. Later ranges are listed only if they differ or are selected.
+/// The range selector lists this many ranges from the start. It lists a later range only if some of its keys differ or
+/// if it is selected.
 const MAX_RANGES: usize = 60;
 
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
@@ -41,6 +44,7 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     }
 }
 
+/// Renders the range selector and the tables of one exchange.
 fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
     let name = |index: usize| range_name(index, &frame.ranges[index], frame.ranges.len());
@@ -50,6 +54,7 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let ranges = (0..frame.ranges.len())
         .filter(is_offered)
         .map(|index| (name(index), MerkleMessage::SetRange(index).into()));
+    // `ends` are the two nodes of the exchange.
     let [first_head, second_head] = frame.ends.map(|node| text!("{node} held"));
     let key_heads = [text!("Key"), &first_head, &second_head, text!("Afterwards")];
     let message_heads =
@@ -89,6 +94,7 @@ fn key_row(key: &DifferingFrame) -> Vec<String> {
             format::joined(&versions.iter().map(name).collect::<Vec<_>>())
         }
     };
+    // A delivery is `(receiver, time, changed)`. List only the deliveries that changed the receiver's versions.
     let deliveries = key.deliveries.iter().filter(|(.., changed)| *changed);
     let deliveries: Vec<String> = deliveries
         .map(|(to, at, _)| text!("delivered to {to} at {at}", at = format::moment(*at)))
@@ -111,9 +117,11 @@ fn message_row(message: &ExchangeMessage) -> Vec<String> {
     vec![link, describe_content(message), format::thousands(message.payload.bytes), arrival]
 }
 
+/// Describes what a message carries: tree hashes, keys with their digests, or keys with their versions.
 fn describe_content(message: &ExchangeMessage) -> String {
     let payload = &message.payload;
     match (message.kind, message.level) {
+        // Level 0 of a tree is its root. A message without a level carries no hashes.
         (MessageKind::TreeHashes, Some(0)) => count!(payload.hashes, "# root", "# roots"),
         (MessageKind::TreeHashes, Some(level)) => count!(
             payload.hashes,
@@ -137,7 +145,7 @@ fn describe_content(message: &ExchangeMessage) -> String {
     }
 }
 
-/// Returns the label of a range in the selector. `all` is the total number of ranges.
+/// Returns the label of a range in the selector, such as "3 of 12: equal, 40 keys".
 fn range_name(index: usize, range: &RangeSummary, all: usize) -> String {
     let result = match range.differs {
         None => text!("not compared yet").to_owned(),

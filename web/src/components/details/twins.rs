@@ -1,4 +1,6 @@
-//! The details panel of the Twins view: selectors for the twin, the first difference, and the figures of both runs.
+//! The details panel of the Twins view, which compares the shown run with a second run, its *twin*. The twin differs in
+//! one setting, or is another branch of the timeline. The panel has selectors for the twin, the first operation whose
+//! results differ, and the metrics of both runs.
 
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
 use ringside_lab::twins::{Difference, TwinSetting, Unpaired};
@@ -12,10 +14,10 @@ use super::select;
 use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
-/// The name of a figure, and the function that formats its value for one run.
+/// The name of a metric, and the function that formats its value for one of the two runs (a `Side`).
 type Figure = (Label, fn(&Side) -> String);
 
-/// The figures of the operations that both runs have answered.
+/// The metrics of operations. They count only the operations that have been answered in both runs.
 const OPERATION_FIGURES: [Figure; 16] = [
     (label!("Reads that met their quorum"), |side| format::thousands(side.answered.reads.ok)),
     (label!("Failed reads"), |side| format::thousands(side.answered.reads.failed)),
@@ -37,7 +39,7 @@ const OPERATION_FIGURES: [Figure; 16] = [
     }),
 ];
 
-/// The figures about the nodes, up to the current time.
+/// The metrics of the nodes, from the start of the run to the current time.
 const NODE_FIGURES: [Figure; 10] = [
     (label!("Convergence, p50"), |side| format_ms(side.measured.convergence_ms.p50)),
     (label!("Convergence, p99"), |side| format_ms(side.measured.convergence_ms.p99)),
@@ -71,6 +73,7 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
             figures.iter().map(row).collect(),
         ))
     };
+    // Prefer the first operation whose answers differ. If there is none, show the first whose latencies differ.
     let difference = twins.first_answer_difference.as_ref().or(twins.first_difference.as_ref());
     html! {
         <>
@@ -83,10 +86,12 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     }
 }
 
-/// Renders a selector for the setting or branch to compare with. For a setting, a second selector sets its value in the
-/// twin.
+/// Renders a selector for the setting or branch to compare with. If a setting is chosen, a second selector chooses the
+/// value that this setting has in the twin.
 fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let option = |name: String, versus| (name, Message::from(TwinsMessage::Compare(versus)));
+    // Each entry of `twins.settings` lists the alternative values of one setting. Choosing a setting picks the first
+    // value.
     let settings = twins.settings.iter().filter_map(|values| values.first());
     let mut options: Vec<_> = settings
         .map(|setting| option(setting.title().to_owned(), CompareWith::Setting(*setting)))
@@ -95,6 +100,7 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
     let Some(CompareWith::Setting(setting)) = twins.versus else {
         let [_, twin_name] = twins.names();
+        // A run with the advisor's recommended N, R and W is listed only while it is the twin.
         if let Some(advised @ CompareWith::Advised(_)) = twins.versus {
             options.push(option(twin_name.clone(), advised));
         }
@@ -120,6 +126,7 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     }
 }
 
+/// Renders an operation whose results differ between the runs, with a button that moves the timeline to it.
 fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
     let heading = if twins.first_answer_difference.is_some() {
         text!("First different answer")
@@ -178,7 +185,8 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
     }
 }
 
-/// Says what else the twin needs before the changed setting has an effect. Returns an empty string if nothing is missing.
+/// Some settings have no effect on their own: a sloppy quorum, for example, needs gossip. Returns a sentence, with a
+/// leading space, that says what the twin lacks for `setting` to work, or an empty string if it lacks nothing.
 fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> String {
     let dependent = match setting {
         TwinSetting::Sloppy(true) => DependentSetting::Sloppy,
@@ -194,7 +202,9 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         .map_or_else(String::new, |need| format!(" {}", need.reason))
 }
 
-/// Describes the operations that are not compared, because only one of the runs has answered them.
+/// Describes the operations that are not compared, because only one of the runs has answered them. Of these, `open`
+/// counts the operations that are still in progress in the other run, and `alone` those that were never requested
+/// there.
 fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> String {
     let mut parts = Vec::new();
     let mut add = |number: u64, text: String| parts.extend((number > 0).then_some(text));

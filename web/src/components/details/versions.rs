@@ -1,5 +1,6 @@
-//! The details panel of the Versions view: all versions with their full clocks, ways to resolve siblings, and lost
-//! writes.
+//! The details panel of the Versions view. It lists the selected key's versions with their full clocks, offers ways to
+//! resolve siblings, and names lost writes. All of this comes from a `Lineage`, which holds the known versions of one
+//! key and the nodes that store them.
 
 use ringside_lab::settings::Order;
 use ringside_lab::versions::{Dropped, Lineage, WriteEnding};
@@ -33,7 +34,8 @@ pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
     }
 }
 
-/// Renders a table with the full states of a counter or a set.
+/// Renders the details panel for a counter or a set: a table with the full state that each replica holds, followed by
+/// the result of merging these states.
 pub(super) fn state_details(frame: &StatesFrame) -> Html {
     let row = |row: &StatesRow| {
         let cells = frame
@@ -59,10 +61,12 @@ pub(super) fn state_details(frame: &StatesFrame) -> Html {
 /// Returns the table row of a version: its value, its clock, the nodes that hold it, and how its write ended.
 fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     let version = &lineage.versions[index];
+    // The clock has one entry for each actor, which is a writer that appears in any of the key's clocks.
     let entries =
         lineage.actors.iter().zip(&version.cells).map(|(actor, cell)| format!("{actor}:{cell}"));
     let mut holders = Vec::new();
     for holder in &lineage.holders {
+        // `holds` lists indices into `lineage.versions`.
         holders.extend(holder.holds.contains(&index).then(|| holder.node.to_string()));
         for hint in holder.hints.iter().filter(|hint| hint.holds.contains(&index)) {
             holders.push(text!("{node} for {target}", node = holder.node, target = hint.target));
@@ -85,7 +89,8 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     ]
 }
 
-/// Renders a button for each sibling that keeps only that sibling, and a field for a value merged by hand.
+/// Renders the form that resolves siblings. Each sibling has a button that makes its value replace all siblings, and a
+/// text field takes a value that the user has merged by hand.
 fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
     let keep_button = |index: &usize| {
         let message = VersionsMessage::Replace(lineage.versions[*index].value.clone());
@@ -125,7 +130,7 @@ fn describe_clock_kind(lineage: &Lineage) -> &'static str {
     }
 }
 
-/// Says when the key's recorded history begins, and how many earlier versions are left out.
+/// Says since when the key's versions have been recorded, and how many earlier versions the table leaves out.
 fn describe_history_start(lineage: &Lineage) -> String {
     let mut sentences = Vec::from_iter(lineage.since.map(|at| {
         text!(
@@ -143,8 +148,9 @@ fn describe_history_start(lineage: &Lineage) -> String {
     sentences.join(" ")
 }
 
-/// Names the writes that last write wins would have dropped, and the writes that the store did drop although no later
-/// writer had seen them.
+/// Names the writes that the store would have dropped if it used last write wins. Then names the writes that the store
+/// really dropped although no later writer had seen them. The text follows the label "Last write wins: ", so it starts
+/// in lower case.
 fn describe_lost_writes(lineage: &Lineage) -> String {
     let names = |dropped: &[Dropped]| {
         let name = |value: &Option<String>| {

@@ -27,7 +27,7 @@ use crate::runtime::{Runtime, use_runtime};
 pub(crate) struct ExportDialogProps {
     /// The scenario of the shown run.
     pub(crate) scenario: Rc<Scenario>,
-    /// The open view.
+    /// The view that the app currently shows, which can be exported as a picture.
     pub(crate) view: ViewKind,
 }
 
@@ -52,6 +52,8 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
     };
     let on_open = set_open(true);
     let on_close = set_open(false);
+    // Escape fires `cancel`. Close the dialog through `is_open` instead of letting the browser close it, so that
+    // `is_open` stays correct.
     let on_cancel = {
         let close = set_open(false);
         Callback::from(move |event: Event| {
@@ -89,6 +91,7 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
     let ExportDialogProps { scenario, view } = props;
     let on_link = {
         let runtime = runtime.clone();
+        // The click sends the message, and then `reform` calls `close`.
         close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
     };
     html! {
@@ -118,6 +121,8 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
     }
 }
 
+/// Renders one section of the dialog. Its element ID comes from the English name, so the ID is the same in all
+/// languages.
 fn section(name: Label, description: &'static str, body: Html) -> Html {
     let id = format!("export-{}", name.english().to_lowercase().replace(' ', "-"));
     html! {
@@ -136,9 +141,11 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
         let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
+            // This first completes any pending jump in time, so that the whole run is saved.
             let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
+                    // `save_text` starts the download, and `report` tells the user whether the browser allowed it.
                     report(&runtime, &name, files::save_text(&name, "application/json", &text));
                 }
                 Err(reason) => runtime.send(Notice::refused(text!(
@@ -165,6 +172,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             let file = input.and_then(|input| input.files()).and_then(|files| files.get(0));
             if let Some(file) = file {
+                // Open the file as if the user had dragged and dropped it onto the app.
                 drop::open(runtime.clone(), file);
                 close.emit(());
             }
@@ -180,6 +188,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
     }
 }
 
+/// Renders the button that saves the run's metrics over time as a CSV file.
 fn series_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let on_save = {
         let runtime = runtime.clone();

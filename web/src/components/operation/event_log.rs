@@ -1,4 +1,4 @@
-//! The event log, newest last.
+//! The event log: one line for each event of the run, with the newest line at the bottom.
 
 use std::rc::Rc;
 
@@ -20,19 +20,19 @@ pub(crate) struct EventLogProps {
     pub(crate) lines: Rc<Vec<LogLine>>,
     /// The selected operation.
     pub(crate) selected: Option<RequestId>,
-    /// Explains the outcome of a line's operation.
+    /// Called with a line's operation when the user asks for an explanation of its outcome.
     pub(crate) on_why: Callback<RequestId>,
-    /// Selects a line's operation.
+    /// Called with a line's operation when the user selects it.
     pub(crate) on_select: Callback<RequestId>,
-    /// Fetches older lines too: returns all stored lines up to the given line number.
+    /// Fetches more lines than `lines` holds. It takes a line number, and returns all stored lines up to that number.
     pub(crate) on_more: Callback<u64, Rc<Vec<LogLine>>>,
 }
 
-/// The log counts as scrolled to its end within this distance of the end.
+/// The log counts as scrolled to the bottom if it is at most this far from the bottom.
 const NEAR_END_PX: i32 = 24;
 
-/// The event log. It follows the run until the user scrolls up; then it freezes and counts the new events. Another
-/// component announces steps to screen readers, whether or not the log is shown.
+/// The event log. It shows new lines as they arrive, until the user scrolls up. It then freezes its lines and only
+/// counts the new events. The log is not a live region, because another component announces events to screen readers.
 #[component]
 pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let frozen_lines = use_state(|| None::<Rc<Vec<LogLine>>>);
@@ -46,7 +46,9 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             else {
                 return;
             };
-            // The stylesheet lays the list out from the bottom, so `scroll_top` is zero at the end and negative above it.
+            // The stylesheet lays the list out from the bottom, so `scroll_top` is zero at the bottom and negative
+            // above. Freeze the lines when the user scrolls away from the bottom, and unfreeze them when the user
+            // returns.
             match (&*frozen_lines, -list.scroll_top() > NEAR_END_PX) {
                 (None, true) => frozen_lines.set(Some(scrollable_lines(&newest_lines, &on_more))),
                 (Some(_), false) => frozen_lines.set(None),
@@ -67,6 +69,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     };
     let unseen_count =
         frozen_lines.as_ref().map_or(0, |frozen_lines| count_unseen(frozen_lines, &props.lines));
+    // The Tab key stops at only one line, the newest that belongs to an operation. The arrow keys reach the others.
     let tab_stop_index = lines.iter().rposition(|line| line.request.is_some());
     let keys = use_row_keys(&lines);
     let row = |(index, line): (usize, &LogLine)| {
@@ -104,7 +107,8 @@ fn use_row_keys(lines: &[LogLine]) -> Vec<u32> {
     keys
 }
 
-/// Assigns a key to each of the ascending line numbers. `previous_keys` holds the line numbers and keys of the previous render.
+/// Returns a Yew key for each of the ascending line `numbers`, as described at `use_yew_keys`. `previous_keys` holds
+/// the pairs of line number and Yew key from the previous render.
 fn assign_keys(
     numbers: impl Iterator<Item = u64> + Clone,
     previous_keys: &[(u64, u32)],
@@ -127,7 +131,8 @@ fn assign_keys(
         .collect()
 }
 
-/// Returns the lines to scroll through: all stored lines, up to the last line that is shown.
+/// Returns the lines to freeze when the user scrolls up: `shown_lines`, preceded by all older lines that are still
+/// stored.
 fn scrollable_lines(
     shown_lines: &Rc<Vec<LogLine>>,
     on_more: &Callback<u64, Rc<Vec<LogLine>>>,
@@ -138,6 +143,7 @@ fn scrollable_lines(
         .unwrap_or_else(|| shown_lines.clone())
 }
 
+/// Returns the label of the button that jumps back to the newest line.
 fn newest_label(unseen_count: u64) -> String {
     if unseen_count == 0 {
         text!("\u{2193} Jump to the newest").to_owned()
@@ -146,13 +152,13 @@ fn newest_label(unseen_count: u64) -> String {
     }
 }
 
-/// Counts the events since the last line that is shown.
+/// Counts the events that have happened since the log was frozen.
 fn count_unseen(frozen_lines: &[LogLine], newest_lines: &[LogLine]) -> u64 {
     let last_number = |lines: &[LogLine]| lines.last().map_or(0, |line| line.number);
     last_number(newest_lines).saturating_sub(last_number(frozen_lines))
 }
 
-/// Moves the focus between the buttons of the lines with the arrow keys.
+/// Handles the arrow keys, Home and End, which move the focus from line to line. Lines without a button are skipped.
 fn move_between_rows(event: &KeyboardEvent) {
     let Some(key) = keys::navigation_in(KeyScope::Log, &event.key()) else { return };
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());

@@ -1,4 +1,5 @@
-//! The panel of the selected operation.
+//! The panel that shows the selected operation. In this panel, a *vote* is a replica's answer towards the operation's
+//! quorum.
 
 use ringside_lab::format::operation_name;
 use ringside_lab::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
@@ -20,13 +21,14 @@ use crate::runtime::{Runtime, use_runtime};
 /// The props of `OperationPanel`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct OperationPanelProps {
-    /// The operation, if there is one.
+    /// The operation to show, or `None` if there is none yet.
     pub(crate) operation: Option<OperationFrame>,
     /// The current virtual time.
     pub(crate) now: Instant,
-    /// Whether the user selected this operation. If not, it is the user's latest operation.
+    /// Whether `operation` was selected explicitly. If not, it is the latest operation that the user sent.
     pub(crate) selected: bool,
-    /// Whether the view follows the run by selecting operations automatically, or `None` while a story controls the view.
+    /// Whether the app selects operations automatically as the run plays. It is `None` while a story (a guided walk
+    /// through a scenario) controls the selection, which hides the Follow button.
     pub(crate) follows: Option<bool>,
     /// Whether the run is playing.
     pub(crate) playing: bool,
@@ -67,7 +69,7 @@ pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
     }
 }
 
-/// Renders the button that switches between following the run and keeping the selected operation.
+/// Renders the Follow button, which turns the automatic selection of operations on or off.
 fn follow_button(runtime: &Runtime, follows: bool) -> Html {
     let on_click = runtime.send_callback(SelectionMessage::SetFollowing(!follows));
     let title = if follows {
@@ -101,6 +103,7 @@ fn details(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
             }
             { outcome(operation, now, playing) }
             if operation.coordinator.is_some() {
+                // The hints and read repairs that the operation caused.
                 <SideEffects operation={operation.clone()} />
             }
         </>
@@ -153,7 +156,7 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
 
 /// Renders how many replicas were asked, and how many answered in time, late or never.
 fn vote_counts(operation: &OperationFrame) -> Html {
-    // The holder of a hint has a vote only if a hint counts towards the quorum.
+    // A node that only keeps a hint is listed only if its acknowledgement counted as a vote, in time or late.
     let has_vote = |replica: &&ReplicaProgress| {
         replica.request_kind != ReplicaRequest::Hint
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
@@ -181,7 +184,7 @@ fn vote_counts(operation: &OperationFrame) -> Html {
     }
 }
 
-/// Returns the reason why there are no votes.
+/// Explains why an operation without a coordinator has no votes.
 fn describe_missing_votes(operation: &OperationFrame) -> &'static str {
     match operation.outcome {
         Some(_) => text!("No node accepted it, so no replica was asked."),
@@ -205,7 +208,7 @@ fn describe_route(operation: &OperationFrame) -> String {
     text!("{client} at {time} s \u{2192} {coordinator}")
 }
 
-/// Describes the anomalies of the answer.
+/// Describes the anomalies in the operation's result, such as a stale read.
 fn describe_anomalies(operation: &OperationFrame) -> String {
     let descriptions: Vec<String> =
         operation.anomalies.iter().map(|anomaly| anomaly.describe()).collect();

@@ -1,4 +1,8 @@
 //! The static part of the Ring view: the ring, its nodes, and the values that they hold.
+//!
+//! A *holder* is a replica or a fallback of the selected key. A *spot* is the place of a node in the picture, and a
+//! *seat* is the place of a client. A value's *mark* is the coloured shape that represents the value. Coordinates are
+//! in SVG units, with the origin at the centre of the ring.
 
 use std::rc::Rc;
 
@@ -17,9 +21,9 @@ use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, HOLDER_RADIUS, Spot, 
 
 /// The maximum number of characters of a value that fit inside a node's disc.
 const MAX_VALUE_LENGTH: usize = 7;
-/// Replicas and fallbacks get the notes "written" and "read" only if there are at most this many.
+/// The notes "written" and "read" are shown only if the key has at most this many holders.
 const MAX_ANNOTATED_HOLDERS: usize = 5;
-/// Nodes that do not hold the key get a name only if the ring has at most this many nodes.
+/// Nodes that do not hold the key are labelled with their name only if the ring has at most this many nodes.
 const MAX_NAMED_NODES: usize = 30;
 
 /// The props of `RingDrawing`.
@@ -27,12 +31,12 @@ const MAX_NAMED_NODES: usize = 30;
 pub(super) struct RingDrawingProps {
     /// The positions of the nodes and the clients.
     pub(super) arrangement: Rc<Arrangement>,
-    /// The selected key's replicas and fallbacks, and the answer that the client shows.
+    /// The selected key's holders, and the answer that is shown at the client.
     pub(super) ring: Rc<RingFrame>,
     pub(super) nodes: Vec<NodeAppearance>,
     /// A description of the partition for screen readers, or `None` if the network is not partitioned.
     pub(super) partition_text: Option<String>,
-    /// The individual links that are cut or clogged.
+    /// The individual links that are cut or clogged. A clogged link holds its messages back until it is unclogged.
     pub(super) links: Vec<(NodeId, NodeId)>,
     /// The labels that name the cut and clogged links.
     pub(super) link_labels: Vec<String>,
@@ -42,6 +46,7 @@ pub(super) struct RingDrawingProps {
     pub(super) person: Person,
 }
 
+/// Returns the SVG `viewBox` of the picture, which puts the origin at its centre.
 pub(super) fn view_box() -> String {
     format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0)
 }
@@ -63,7 +68,8 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
     let link_path = |(from, to): &(NodeId, NodeId)| {
         Some(arrangement.message_path(Endpoint::Node(*from), Endpoint::Node(*to))?.path())
     };
-    // A node that is drawn away from its position on the ring gets a line to that position.
+    // A node can be drawn inside the ring, away from its position on the ring (its `anchor`). A line, the tether, then
+    // connects the node to that position.
     let displaced_spots = arrangement.spots.iter().filter(|spot| spot.anchor != spot.centre);
     let tethers: Vec<String> = displaced_spots
         .map(|spot| format!("M{}L{}", svg_point(spot.anchor), svg_point(spot.centre)))
@@ -76,6 +82,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
             coordinator == Some(appearance.id),
         ))
     };
+    // The labels of links are stacked upwards from the bottom left corner.
     let link_label = |(text, line): (&String, u8)| {
         label("soft", -320.0, 246.0 - 22.0 * f64::from(line), shortened(text, 28))
     };
@@ -90,14 +97,17 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
             .join(" ")
     );
     html! {
+        // In a forecast, the holders show the worst case for a future write and read, instead of a real operation.
         <svg class={classes!("ring-drawing", ring.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
             role="img" aria-label={description}>
+            // `track` is the outline of the ring, and `gaps` are the parts of it that a partition has broken.
             { path("wire", arrangement.track.clone() + &tethers.concat()) }
             if partition_text.is_some() {
                 { path("severed", arrangement.gaps.clone()) }
             }
             { path("severed is-link", links.iter().filter_map(link_path).collect()) }
             if let Some(spot) = coordinator.and_then(|node| arrangement.spot(node)) {
+                // The line from the client to its coordinator.
                 { path("wire is-used", format!("M{}L{}", svg_point(arrangement.seats[arrangement.seat_of(spot.node)].centre), svg_point(spot.centre))) }
             }
             <g>{ for nodes.iter().filter_map(node) }</g>
@@ -120,6 +130,7 @@ pub(super) fn label(class: &'static str, x: f64, y: f64, text: String) -> Html {
     html! { <text {class} x={x.round().to_string()} y={y.round().to_string()}>{ text }</text> }
 }
 
+/// Renders one node. A holder whose spot is large enough also shows its values.
 fn node(
     props: &RingDrawingProps,
     spot: &Spot,
@@ -134,6 +145,7 @@ fn node(
         .filter(|_| spot.is_large);
     let class = classes!(
         "spot",
+        // A silent node is down or paused. A marked node is selected, or is the subject of the caption.
         appearance.is_silent.then_some("is-silent"),
         appearance.is_marked.then_some("is-marked"),
         is_coordinator.then_some("is-asked"),
@@ -143,6 +155,8 @@ fn node(
         <g key={appearance.id.0} {class} transform={format!("translate({})", svg_point(spot.centre))}>
             if let Some(holder) = holder {
                 <g transform={format!("scale({:.2})", spot.radius / HOLDER_RADIUS)}>
+                    // A solid half circle on the left means that the node has the write. A dotted half circle on the
+                    // right means that its answer counted towards the read. `pathLength` spaces the dots evenly.
                     if holder.is_written {
                         { path("half", "M0-53A53 53 0 0 0 0 53".to_owned()) }
                     }
@@ -162,7 +176,7 @@ fn node(
     }
 }
 
-/// Renders the values that a replica or fallback holds. A long value shows only its mark here, and its text goes below
+/// Renders the values that a holder has. For a long value only the mark is drawn here, and `notes` puts the text below
 /// the node's name.
 fn held_values(holder: &HolderFrame) -> Html {
     match long_value(holder) {
@@ -211,11 +225,13 @@ fn name_and_notes(spot: &Spot, notes: &[String]) -> Html {
     let anchor = spot.anchor;
     let name = spot.node.to_string();
     if spot.is_crowded {
+        // There is no room for notes, so only the name is drawn, a little outside the ring.
         let outside = Point::default().towards(anchor, 1.17);
         return label("name", outside.x - spot.centre.x, outside.y - spot.centre.y, name);
     }
     let (class, side) = if anchor.x < -1.0 { ("is-left", -1.0) } else { ("is-right", 1.0) };
     let x = side * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
+    // The number of characters that fit between the node and the edge of the picture.
     let max_length = ((WIDTH / 2.0 - (anchor.x + x).abs()) / CHARACTER_WIDTH) as usize;
     let notes: Vec<String> = notes.iter().flat_map(|note| wrap_note(note, max_length)).collect();
     // Shift the text of nodes near the top or bottom outwards to clear the ring, but keep it inside the picture.
@@ -240,8 +256,9 @@ fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
     }
 }
 
-/// Renders the marks of up to three values side by side at height `y`, a plus sign if there are more, and a caption
-/// below them. A value of `None` is a tombstone.
+/// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more
+/// values. A caption below them shows a single value's text, shortened to `max_length` characters, or the number of
+/// values. A value of `None` is a tombstone.
 pub(super) fn value_marks(value_marks: &[Option<String>], y: f64, max_length: usize) -> Html {
     let caption = match value_marks {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
@@ -276,5 +293,6 @@ pub(super) fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
     let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |mark| {
         (mark.hue.class(), mark.outline.path())
     });
+    // The shapes are defined in a square of 16 by 16 units.
     html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
 }

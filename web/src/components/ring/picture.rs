@@ -22,16 +22,20 @@ use super::node_look::{appearance, describe_node};
 use crate::runtime::{Runtime, use_runtime};
 use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, overlay_style, svg_point};
 
-/// The minimum length of a dragged line that partitions the ring, in picture units. Shorter drags count as accidents.
+/// The minimum length of a dragged line that partitions the ring, in the SVG units of the picture. Shorter drags count
+/// as accidents.
 const MIN_PARTITION_LINE_LENGTH: f64 = 120.0;
-/// The maximum number of clogged links that are named individually.
+/// The maximum number of clogged links that are named individually. A clogged link holds its messages back until it is
+/// unclogged.
 const MAX_LISTED_CLOGS: usize = 4;
 
 /// Renders the Ring view, which shows the selected key's replicas.
 pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     let frame = &snapshot.frame;
+    // The groups of nodes into which a partition divides the cluster. The list is empty if there is no partition.
     let sides = &snapshot.sides;
+    // The holders are the replicas and fallbacks of the selected key.
     let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
     let arrangement = Rc::new(Arrangement::new(Plan {
         grouped_nodes: &snapshot.grouped_nodes,
@@ -39,7 +43,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
         is_partitioned: !sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     }));
-    // If no straight line separates the sides of a partition, each node is labelled with the person on its side.
+    // During a partition, the user plays two people, Ann and Ben, who each reach one side. If no straight line
+    // separates the sides in the picture, each node is labelled with the person who can reach it.
     let side_to_label = |node: &NodeFrame| {
         let side = sides.iter().position(|side| side.contains(&node.id))?;
         Person::PLAYED.get(side).copied().filter(|_| !arrangement.has_straight_boundary())
@@ -50,6 +55,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     sort_by(&mut side_names, Ord::cmp);
     let partition_text = (!side_names.is_empty())
         .then(|| text!("It is partitioned: {sides}.", sides = side_names.join(" | ")));
+    // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring show
+    // them.
     let links: Vec<_> = frame
         .cuts
         .iter()
@@ -63,8 +70,10 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     } else {
         None
     };
+    // `embedding` is set if the app runs inside another web page, or in the second window (`Screen`).
     let is_read_only = matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
     let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
+    // A button over the client's circle (its seat) explains the answer that is shown there.
     let explainable_answer =
         answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
     let menu = model
@@ -116,8 +125,8 @@ fn describe_clogs(clogs: &[(NodeId, NodeId)]) -> String {
     text!("clogged: {links}", links = links.join(", "))
 }
 
-/// Renders the button over a node. A click opens the node's menu. If Shift is held or the Faults panel is open, the
-/// click selects the node instead.
+/// Renders the invisible button that covers a node. A click opens the node's menu. If Shift is held or the Faults panel
+/// is open, the click selects or deselects the node instead.
 fn node_button(
     runtime: &Runtime,
     model: &ViewModel,
@@ -152,6 +161,7 @@ struct BackgroundProps {
 #[component]
 fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     let runtime = use_runtime();
+    // The start and the end of the line that is being dragged, or `None` if no drag is in progress.
     let line = use_state(|| None::<(Point, Point)>);
     let on_pointer = {
         let line = line.clone();
@@ -166,6 +176,7 @@ fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
                     line.set(Some((pointer(), pointer())));
                 }
                 ("pointermove", Some((from, _))) => line.set(Some((from, pointer()))),
+                // The drag has ended, with `pointerup` or `pointercancel`.
                 (event_type, Some((from, _))) => {
                     line.set(None);
                     let side = arrangement.smaller_side(from, pointer());
@@ -190,10 +201,10 @@ fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     }
 }
 
-/// Returns the position of the pointer in picture units.
+/// Returns the position of the pointer in the SVG units of the picture, whose origin is at its centre.
 fn pointer_position(background: &Element, event: &PointerEvent) -> Point {
     let bounds = background.get_bounding_client_rect();
-    // The background fills the pane, and the picture is centred in it.
+    // The picture is scaled to fit the background element, and is centred in it.
     let pixels_per_unit = (bounds.width() / WIDTH).min(bounds.height() / HEIGHT);
     Point {
         x: (f64::from(event.client_x()) - bounds.left() - bounds.width() / 2.0) / pixels_per_unit,

@@ -18,7 +18,7 @@ use ringside_viewer::state::theme::Theme;
 /// The props of `Chart`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct ChartProps {
-    /// The id, which is unique in the document.
+    /// The chart's ID, which must be unique in the document.
     pub(crate) id: AttrValue,
     pub(crate) title: AttrValue,
     /// The glossary term that explains the title.
@@ -36,7 +36,7 @@ pub(crate) struct ChartProps {
     pub(crate) empty_text: AttrValue,
     /// The colour theme.
     pub(crate) theme: Theme,
-    /// The chart's position in the painting order. Charts are painted one after the other.
+    /// The chart's position in the painting order. The chart is painted after `paint_index` times `PAINT_STAGGER_MS`.
     #[prop_or_default]
     pub(crate) paint_index: u32,
     /// Whether the table is shown instead of the picture.
@@ -92,6 +92,7 @@ pub(crate) fn Chart(props: &ChartProps) -> Html {
     }
 }
 
+/// Renders a chart's numbers as a table. The first cell of each row is the row's heading.
 pub(super) fn data_table(title: &str, table_data: &Table) -> Html {
     let row = |row: &Vec<String>| {
         let mut cells = row.iter();
@@ -126,7 +127,7 @@ pub(super) fn data_table(title: &str, table_data: &Table) -> Html {
 pub(crate) struct ChartCanvasProps {
     pub(crate) plot: Rc<Plot>,
     pub(crate) theme: Theme,
-    /// The chart's position in the painting order. Charts are painted one after the other.
+    /// The chart's position in the painting order. The chart is painted after `paint_index` times `PAINT_STAGGER_MS`.
     pub(crate) paint_index: u32,
     /// The description of the picture for screen readers.
     pub(crate) summary: AttrValue,
@@ -137,6 +138,7 @@ pub(crate) struct ChartCanvasProps {
 pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let canvas = use_node_ref();
     let visibility = use_visibility(&canvas);
+    // The theme and the size are dependencies only to trigger a repaint. `paint` reads both from the canvas element.
     let dependencies =
         (canvas.clone(), props.plot.clone(), props.theme, props.paint_index, visibility);
     use_effect_with(dependencies, |(canvas, plot, _, paint_index, visibility)| {
@@ -149,6 +151,7 @@ pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
                 }
             })
         });
+        // Dropping the timer cancels a paint that has not happened yet.
         move || drop(paint_timer)
     });
     html! { <canvas ref={canvas} role="img" aria-label={&props.summary} /> }
@@ -168,6 +171,8 @@ pub(super) struct Visibility {
 pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
     let visibility = use_state(Visibility::default);
     let setter = visibility.setter();
+    // Each of the two observers below updates one field. They share this cell, because the state handle that a callback
+    // captures would keep the value from the first render.
     let latest = use_mut_ref(Visibility::default);
     use_effect_with(canvas.clone(), move |canvas| {
         let element = canvas.cast::<Element>();
@@ -185,6 +190,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
         };
         let on_intersect =
             Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
+                // The last entry is the most recent change.
                 let entry = entries.pop().dyn_into::<IntersectionObserverEntry>();
                 if let Ok(entry) = entry {
                     let mut latest = latest.borrow_mut();
@@ -199,6 +205,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
         }
         move || {
             observer.iter().for_each(IntersectionObserver::disconnect);
+            // The cleanup owns these two, which keeps their callbacks alive until now.
             drop((resizing, on_intersect));
         }
     });

@@ -1,4 +1,7 @@
-//! The panel that shows the consistency checkers' verdict on the selected key.
+//! The panel that shows the consistency checkers' verdict on the history (the client operations) of the selected key.
+//!
+//! A *witness* is a set of operations that proves a violation. The *breach* is the answer with which the history
+//! stopped being linearizable.
 
 use ringside_lab::RequestId;
 use ringside_lab::verdict::{Breach, SessionVerdict, Verdict, WitnessFrame, WitnessOperation};
@@ -27,11 +30,12 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
     let runtime = use_runtime();
     let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
         runtime.send(SelectionMessage::SelectOperation(request));
-        // The Operation panel beside the ring lists the operation's steps.
+        // Open the Operation panel, which lists the operation's steps, and switch to the Ring view beside it.
         runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Operation)));
         back_to_ring(runtime);
     });
     let on_breach = use_callback(runtime, |breach: Breach, runtime| {
+        // Move the timeline to the moment of the breach.
         runtime.send(TimeMessage::ToMark(breach.into()));
         back_to_ring(runtime);
     });
@@ -48,6 +52,7 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
             );
             (Some(key), placeholder(text))
         }
+        // `UpTo` is a verdict that covers the operations only up to an earlier time.
         KeyVerdict::Now(verdict) | KeyVerdict::UpTo(_, verdict) => {
             let body = html! {
                 <>
@@ -55,6 +60,7 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
                     <ul class="sessions" aria-label={text!("Session guarantees")}>
                         { for verdict.sessions.iter().map(|result| session_result(result, &on_select)) }
                     </ul>
+                    // A note that explains how sessions are counted if one person counts as several clients.
                     if let Some(clients) = verdict.clients {
                         <p class="session-clients">{ clients }</p>
                     }
@@ -73,6 +79,7 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
     }
 }
 
+/// Renders whether the key is linearizable. If it is not, this adds the witness and a button that goes to the breach.
 fn linearizability_result(
     verdict: &Verdict,
     key_verdict: &KeyVerdict,
@@ -83,6 +90,7 @@ fn linearizability_result(
     if let KeyVerdict::UpTo(at, _) = key_verdict {
         checked = text!("{checked} up to {time}", time = format::seconds(*at));
     }
+    // `Page` is the icon of the most severe alerts, which page an operator.
     let (class, picture, text) = match verdict.linearizable {
         Some(true) => ("is-fine", Picture::Fine, text!("Linearizable so far, after {checked}.")),
         Some(false) => ("is-page", Picture::Page, text!("Not linearizable, after {checked}.")),
@@ -119,6 +127,7 @@ fn describe_checked_operations(verdict: &Verdict) -> String {
     text!("{operations} ({later} later ones were not recorded)")
 }
 
+/// Renders whether one session guarantee has held, with a witness if it was broken.
 fn session_result(session_result: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
     let (class, picture, status) = if session_result.holds {
         ("is-fine", Picture::Fine, text!("held" in "a guarantee"))
@@ -142,8 +151,8 @@ fn session_result(session_result: &SessionVerdict, on_select: &Callback<RequestI
     }
 }
 
-/// Renders a witness, which is a set of operations that proves a violation. Each operation is a bar over time, in the
-/// order in which they began, and a sentence explains why they contradict each other.
+/// Renders a witness. Each operation is a bar on a shared time axis, in the order in which the operations began. A
+/// sentence explains why they contradict each other.
 fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     let begin = frame.operations.iter().map(|operation| operation.invoked).min();
     let ends =
@@ -151,6 +160,7 @@ fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     let (Some(begin), Some(end)) = (begin, ends.max()) else {
         return html! { <p class="why">{ &frame.why }</p> };
     };
+    // The lower limit avoids a division by zero.
     let total_ms = end.since(begin).as_ms().max(1e-3);
     let fraction = |ms: f64| (ms / total_ms).clamp(0.0, 1.0);
     let bar = |operation: &WitnessOperation| {

@@ -1,4 +1,5 @@
-//! The marks of a run (faults, anomalies and alerts), drawn as rows of small shapes above the scrubber.
+//! Draws the *marks* of a run, which are its notable events: faults, anomalies and alerts. They appear as rows of small
+//! shapes above the scrubber, the slider that moves through time.
 
 use std::rc::Rc;
 
@@ -14,7 +15,7 @@ use crate::browser::resize_observer::Resizing;
 /// The props of `TickRows`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct TickRowsProps {
-    /// The marks to draw.
+    /// The marks to draw, counted by kind for each interval of the timeline.
     pub(crate) ticks: Rc<Ticks>,
     /// The current time as a fraction of the timeline, from 0 to 1.
     pub(crate) elapsed_fraction: f64,
@@ -25,10 +26,11 @@ const ROW_HEIGHT: f64 = 6.0;
 /// Half the height of a shape, in SVG units.
 const HALF_SHAPE: f64 = 2.5;
 
-/// The height of all rows together, in SVG units. The stylesheet sets the height in pixels, and the units scale with it.
+/// The height of all five rows together, in SVG units. The stylesheet sets the height in pixels, which determines the
+/// size of a unit.
 const HEIGHT: f64 = ROW_HEIGHT * 5.0;
 
-/// The minimum distance between two shapes, in SVG units.
+/// The minimum distance between two shapes of the same kind, in SVG units. A mark that is closer is not drawn.
 const MIN_SHAPE_DISTANCE: f64 = 6.0;
 
 /// The marks above the scrubber. A mark's kind determines its row and shape, and marks after the current time are paler.
@@ -47,6 +49,7 @@ pub(super) fn TickRows(props: &TickRowsProps) -> Html {
                 { for MarkKind::ALL.iter().zip(&*rows).map(|(kind, path)| html! {
                     <path class={css_class(*kind)} d={path.clone()} />
                 }) }
+                // A translucent rectangle covers the future, which makes the marks there paler.
                 <rect class="ticks-ahead" x={format!("{now_x:.1}")} y="0"
                     width={format!("{:.1}", (f64::from(width) - now_x).max(0.0))} height={HEIGHT.to_string()} />
             </svg>
@@ -97,7 +100,7 @@ pub(super) const fn symbol(kind: MarkKind) -> &'static str {
     }
 }
 
-/// Returns one SVG path with all marks of a kind.
+/// Returns one SVG path with all marks of a kind. `width` is the width of the timeline in SVG units.
 fn row_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     let width = f64::from(width.max(1));
     let middle = ROW_HEIGHT * (f64::from(row_index(kind)) + 0.5);
@@ -107,7 +110,7 @@ fn row_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     AttrValue::from(shapes.concat())
 }
 
-/// Returns the SVG path of one mark, centred on a point.
+/// Returns the SVG path of one mark, centred on `(x, y)`. [`symbol`] shows the shape of each kind.
 fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
     let half = HALF_SHAPE;
     let size = HALF_SHAPE * 2.0;
@@ -128,7 +131,8 @@ fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
         MarkKind::LostUpdate | MarkKind::Overwritten => {
             format!("M{x:.1} {:.1}l-{half}-{size}h{size}z", y + half)
         }
-        // This mark is the most important, and occurs at most once for each key, so it can be larger.
+        // This kind of mark is the most important, and occurs at most once for each key, so it is drawn as a large
+        // star.
         MarkKind::NotLinearizable => star_path(x, y - half),
         MarkKind::Failure => {
             let left = x - half + 0.4;
@@ -142,6 +146,7 @@ fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
 
 /// Returns the SVG path of a star with five points, twice as large as the other shapes.
 fn star_path(x: f64, y: f64) -> String {
+    // The ten corners alternate between the outer and the inner radius. `polar` takes a fraction of a full turn.
     let point = |corner: u32| {
         let radius = HALF_SHAPE * if corner.is_multiple_of(2) { 2.2 } else { 0.9 };
         let from_middle = Point::polar(f64::from(corner) / 10.0, radius);
@@ -169,6 +174,7 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
         MarkKind::BackwardRead => count!(number, "# backward read", "# backward reads"),
         MarkKind::MissedWrite => count!(number, "# missed own write", "# missed own writes"),
         MarkKind::Conflict => count!(number, "# conflict", "# conflicts"),
+        // Despite their names, `LostUpdate` marks a lost write, and `Overwritten` marks a lost update.
         MarkKind::LostUpdate => count!(number, "# lost write", "# lost writes"),
         MarkKind::Overwritten => count!(number, "# lost update", "# lost updates"),
         MarkKind::Failure => count!(number, "# failed operation", "# failed operations"),
@@ -179,7 +185,8 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
     }
 }
 
-/// Tracks the width of an element in whole SVG units, on the scale at which its height is [`HEIGHT`].
+/// Returns the width of an element in SVG units, and renders again when the width changes. The units are scaled so that
+/// the element's height is [`HEIGHT`].
 #[hook]
 fn use_width(element: &NodeRef) -> u32 {
     let width = use_state_eq(|| 0_u32);

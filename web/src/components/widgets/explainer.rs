@@ -1,7 +1,10 @@
-//! Tooltips that explain the app's terms on hover, focus and tap.
+//! Tooltips that explain the app's glossary terms on hover, focus and tap. An element names its term in the attribute
+//! `data-term`.
 //!
-//! The Tab key skips terms, because there are too many. A control's term is explained when the control gets the focus.
-//! One button reaches all other terms, and the arrow keys then move between them in reading order.
+//! The Tab key skips terms, because there are too many. Keyboard users reach them in two ways. If a term belongs to a
+//! control, such as a button or a slider, it is explained when the control gets the focus. For all other terms,
+//! `Explainer` renders a button that focuses the first term, and the arrow keys then move between the terms in reading
+//! order.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -34,7 +37,7 @@ const CONTROL_CONTAINER_SELECTOR: &str = "label, .stepper, .setting, .panel-head
 /// The props of `Explainer`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct ExplainerProps {
-    /// The latest snapshot, from which explanations take the current settings.
+    /// The latest snapshot of the run. Some explanations quote the run's current settings from it.
     pub(crate) snapshot: Rc<Snapshot>,
 }
 
@@ -78,6 +81,8 @@ enum FocusMove {
 #[derive(Default)]
 struct ExplainerState {
     snapshot: RefCell<Option<Rc<Snapshot>>>,
+    /// The visible tooltip, if any. Its `about` is the element of the term, and dropping it removes it from the
+    /// document.
     tip: RefCell<Option<Tip>>,
     /// The timer that shows or hides an explanation.
     timer: RefCell<Option<Timeout>>,
@@ -85,7 +90,7 @@ struct ExplainerState {
     pointer_position: Cell<(i32, i32)>,
     /// Whether the last `pointerdown` event came from a finger.
     is_touch_input: Cell<bool>,
-    /// Whether the keyboard moved the focus last.
+    /// Whether the most recent change of focus came from the keyboard.
     is_keyboard_focus: Cell<bool>,
     /// The term whose explanation the last `pointerdown` event closed. The click that follows must not reopen it.
     dismissed_term: RefCell<Option<Element>>,
@@ -96,7 +101,8 @@ struct ExplainerState {
 }
 
 impl ExplainerState {
-    /// Stores the latest snapshot, and updates the visible explanation.
+    /// Stores the latest snapshot, and updates the visible explanation. If the term's element has left the document,
+    /// the explanation is removed.
     fn refresh(&self, snapshot: &Rc<Snapshot>) {
         self.snapshot.replace(Some(snapshot.clone()));
         let mut tip = self.tip.borrow_mut();
@@ -122,6 +128,7 @@ impl ExplainerState {
         Some([explanation.name.to_owned(), explanation.meaning.clone(), notes.join(" ")])
     }
 
+    /// Shows the explanation of a term. `focused` is the element whose keyboard focus caused this, if any.
     fn show(&self, term_element: Element, focused: Option<Element>) {
         self.hide();
         if let Some(texts) = self.tip_texts(&term_element) {
@@ -164,7 +171,8 @@ impl ExplainerState {
             return;
         };
         let index = (mouse.client_x(), mouse.client_y());
-        // This event also fires when content moves under a resting pointer, which should not count as hovering.
+        // Ignore the event if the pointer has not moved. The event also fires when content moves under a resting
+        // pointer, which should not count as hovering.
         if is_touch(event) || self.pointer_position.replace(index) == index {
             return;
         }
@@ -208,17 +216,19 @@ impl ExplainerState {
         self.dismissed_term.replace(dismissed_term);
     }
 
-    /// Explains a term that was clicked or tapped. A mouse click on a control only activates the control, but a tap on
-    /// a term inside a control explains the term instead.
+    /// Explains a term that was clicked or tapped. A mouse click on a control only activates the control. A finger
+    /// cannot hover, so a tap on a term inside a control explains the term and does not activate the control.
     fn on_click(self: &Rc<Self>, event: &Event) {
         let Some(target) = target_element(event) else { return };
         let Ok(Some(term_element)) = target.closest(TERM_SELECTOR) else { return };
         if let Ok(Some(control)) = target.closest(CONTROL_SELECTOR) {
+            // Explain nothing for a mouse click, or for a tap on a control that merely lies inside a term's element.
             if !self.is_touch_input.get()
                 || (term_element != control && term_element.contains(Some(&control)))
             {
                 return;
             }
+            // If the control itself has the term, the tap both activates the control and explains the term.
             if term_element != control {
                 event.prevent_default();
                 event.stop_propagation();
@@ -248,6 +258,8 @@ impl ExplainerState {
         }
     }
 
+    /// Hides an explanation that the keyboard opened, and removes the temporary tab index that `move_focus` gave a
+    /// term.
     fn on_blur(self: &Rc<Self>, _: &Event) {
         if self.is_keyboard_focus.get() {
             self.hide();
@@ -257,6 +269,8 @@ impl ExplainerState {
         }
     }
 
+    /// Moves between terms with the arrow keys, Home and End, and closes the explanation with Escape. Any other key
+    /// except a modifier also hides the explanation, but keeps its usual effect.
     fn on_key(self: &Rc<Self>, event: &Event) {
         let Some(key) = event.dyn_ref::<KeyboardEvent>().map(KeyboardEvent::key) else { return };
         let is_term_focused = self.focused_term.borrow().is_some();

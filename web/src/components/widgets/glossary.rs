@@ -1,7 +1,8 @@
 //! The glossary: an explanation of each term, badge and abbreviation in the app.
 //!
-//! Elements name their term in the attribute [`ATTRIBUTE`], and one component explains them all on hover, focus and
-//! tap. An explanation that depends on settings describes the current settings of the run.
+//! An element names its term in the attribute [`TERM_ATTRIBUTE`]. The `Explainer` component shows the term's
+//! explanation on hover, focus and tap. If a term depends on settings, its explanation also describes the run's current
+//! settings.
 
 use ringside_lab::format::configured_duration;
 use ringside_lab::frame::Frame;
@@ -11,11 +12,11 @@ use ringside_language::{Label, count, label, number, text};
 /// The attribute of an element that names the term to explain.
 pub(crate) const ATTRIBUTE: &str = "data-term";
 
-/// The attribute that holds an extra sentence about one element. The sentence follows the explanation of the element's
-/// term.
+/// The attribute that holds an extra sentence about one particular element. The tooltip shows this sentence after the
+/// explanation of the element's term.
 pub(crate) const NOTE: &str = "data-note";
 
-/// A term that the app can explain.
+/// A term that the app can explain. [`ENTRIES`] has the name and the meaning of each term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Term {
     SelectedKey,
@@ -51,11 +52,12 @@ pub(crate) enum Term {
     Prediction,
 }
 
-/// A placeholder for the empty context in the texts below. The app shows it as `{}`, which the texts cannot contain
-/// because braces mark format arguments.
+/// The app writes an empty list of replaced writes as `{}`. The texts below cannot contain that, because braces mark
+/// format arguments. They use this character instead, and `Term::explain` replaces it.
 const EMPTY_CONTEXT_SIGN: char = '\u{2205}';
 
-/// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`].
+/// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`], because
+/// a term's discriminant is used as the index.
 const ENTRIES: [(Term, Label, Label); 31] = [
     (
         Term::SelectedKey,
@@ -301,12 +303,12 @@ pub(crate) struct Explanation {
 }
 
 impl Term {
-    /// Returns the term with this name.
+    /// Returns the term with this English name.
     pub(crate) fn find(name: &str) -> Option<Self> {
         ENTRIES.iter().find(|entry| entry.1.english() == name).map(|entry| entry.0)
     }
 
-    /// Returns the term's English name, which is used as the value of [`ATTRIBUTE`].
+    /// Returns the term's English name, which is used as the value of [`TERM_ATTRIBUTE`].
     pub(crate) const fn name(self) -> &'static str {
         ENTRIES[self as usize].1.english()
     }
@@ -334,6 +336,7 @@ impl Term {
             Self::R => describe_quorum(r),
             Self::W => describe_quorum(w),
             Self::Overlap => {
+                // `Broken` means that R + W > N, but a read can still miss the last write. Only then add the reason.
                 let reason = frame
                     .guarantee
                     .reason()

@@ -5,6 +5,7 @@ use ringside_viewer::features::staleness::READ_OUT_MS;
 
 use super::scale::{Scale, Unit};
 
+/// Creates a scale without an infinite value, so it needs no label for infinity.
 const fn scale(values: &'static [f64], unit: Unit) -> Scale {
     Scale { values, unit, infinite: None }
 }
@@ -15,20 +16,20 @@ const MINUTE: f64 = 60.0 * SECOND;
 const HOUR: f64 = 60.0 * MINUTE;
 const DAY: f64 = 24.0 * HOUR;
 
-/// Operations per second.
+/// The rate of the workload, in operations per second.
 pub(crate) static RATE: Scale = scale(
     &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 2_000.0, 5_000.0],
     Unit::PerSecond,
 );
 
-/// The times after a write at which the user can read off the staleness curve.
+/// The times after a write that the user can select, to see the chance of a stale read at that time.
 pub(crate) static TIME_AFTER_WRITE: Scale = scale(&READ_OUT_MS, Unit::Time);
 
 /// A share, from 0 to 1.
 pub(crate) static SHARE: Scale =
     scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 1.0], Unit::Percent);
 
-/// A number of keys.
+/// The number of different keys that the workload uses.
 pub(crate) static WORKING_SET: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Keys);
 
@@ -41,13 +42,13 @@ pub(crate) static MEAN_DELAY: Scale = scale(
     Unit::Time,
 );
 
-/// The share of messages that a fault affects.
+/// The share of messages that are lost, duplicated or reordered.
 pub(crate) static LOSS: Scale = scale(
     &[0.0, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, 0.5, 0.75, 1.0],
     Unit::Percent,
 );
 
-/// The period of a repeated activity.
+/// The period of a repeated activity, such as anti-entropy.
 pub(crate) static PERIOD: Scale = scale(
     &[
         50.0,
@@ -83,7 +84,7 @@ pub(crate) static WINDOW: Scale = scale(
     Unit::Time,
 );
 
-/// A lifetime, which may be unlimited.
+/// A lifetime, such as the time to live of a value. It may be unlimited.
 pub(crate) static LIFETIME: Scale = Scale {
     values: &[
         0.5 * SECOND,
@@ -109,7 +110,7 @@ pub(crate) static KEYS_PER_SECOND: Scale = scale(
     Unit::PerSecond,
 );
 
-/// A general count.
+/// A count without a unit, such as a batch size.
 pub(crate) static NUMBER: Scale = scale(
     &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 10_000.0],
     Unit::Plain,
@@ -136,26 +137,26 @@ pub(crate) static DEPTH: Scale =
 pub(crate) static SERVICE_TIME: Scale =
     scale(&[0.0, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0], Unit::Time);
 
-/// The size of a mailbox.
+/// The number of messages that can wait at a node to be processed.
 pub(crate) static MAILBOX: Scale = scale(
     &[0.0, 1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0, 1_024.0, 10_000.0],
     Unit::Plain,
 );
 
-/// The intensity of random faults.
+/// The intensity of chaos mode, in which the simulator injects random faults.
 pub(crate) static CHAOS: Scale = scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75, 1.0], Unit::Percent);
 
 /// The extra delay of a slow node, or of one message.
 pub(crate) static SLOWNESS: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Time);
 
-/// The additional delay of a link.
+/// The extra delay of a slow link between two nodes.
 pub(crate) static DELAY: Scale = scale(
     &[0.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, SECOND, 2.0 * SECOND, 5.0 * SECOND],
     Unit::Time,
 );
 
-/// The skew of a clock.
+/// The skew of a node's wall clock: how far it is ahead of the true time, or behind if negative.
 pub(crate) static SKEW: Scale = scale(
     &[
         -5.0 * SECOND,
@@ -175,7 +176,7 @@ pub(crate) static SKEW: Scale = scale(
     Unit::Shift,
 );
 
-/// The drift of a clock.
+/// The drift of a node's wall clock: how much too fast it runs, in parts per million.
 pub(crate) static DRIFT: Scale = scale(
     &[-100_000.0, -10_000.0, -1_000.0, -100.0, 0.0, 100.0, 1_000.0, 10_000.0, 100_000.0],
     Unit::Ppm,

@@ -1,5 +1,6 @@
-//! The staleness curve: the chance that a read is fresh, as a function of the time between a write's commit and the
-//! start of the read.
+//! The staleness curve: the chance that a read is fresh, as a function of the time from a write's acknowledgement to
+//! the start of the read. The data holds shares of fresh reads, but the plot shows the opposite, the share of stale
+//! reads.
 
 use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::pbs::Share;
@@ -10,7 +11,8 @@ use ringside_viewer::features::staleness::READ_OUT_MS;
 use ringside_viewer::format;
 use ringside_viewer::workers::forecast::Forecast;
 
-/// The minimum number of reads for which a measured point is drawn as reliable.
+/// A measured point with fewer reads than this is unreliable. It is drawn faintly, and described by a count instead of
+/// a percentage.
 const MIN_RELIABLE_READS: u64 = 30;
 
 /// The staleness curve, predicted and measured.
@@ -18,7 +20,7 @@ const MIN_RELIABLE_READS: u64 = 30;
 pub(crate) struct Freshness<'a> {
     /// The PBS forecast, or `None` if it is not ready yet or cannot be made.
     pub(crate) predicted: Option<&'a Forecast>,
-    /// The points that the oracle measured.
+    /// The points that were measured in the run. Each point covers the reads in one range of times after a write.
     pub(crate) measured: &'a [CurvePoint],
 }
 
@@ -28,8 +30,8 @@ impl Freshness<'_> {
         self.predicted.is_none() && self.measured.is_empty()
     }
 
-    /// Returns the predicted chance of a fresh read at a time, interpolated linearly between the times of the
-    /// forecast; `None` without a forecast or after its last time.
+    /// Returns the predicted chance of a fresh read `ms` after a write, interpolated linearly between the forecast's
+    /// points. Returns `None` if there is no forecast, or if `ms` is after its last point.
     pub(crate) fn predicted_at(&self, ms: f64) -> Option<f64> {
         let fresh = &self.predicted?.fresh;
         let next_index = fresh.partition_point(|(at, _)| *at < ms);
@@ -48,8 +50,9 @@ impl Freshness<'_> {
         self.measured.iter().find(|point| (point.from_ms..point.to_ms).contains(&ms))
     }
 
-    /// Returns the root mean square difference between prediction and measurement over all reads, as a share.
-    /// `None` if no read was measured or a point has no prediction.
+    /// Returns the root mean square difference between the predicted and measured shares of fresh reads, from 0 to 1.
+    /// Each point is weighted by its number of reads. Returns `None` if no read was measured or a point has no
+    /// prediction.
     pub(crate) fn rms_error(&self) -> Option<f64> {
         let mut reads = 0.0;
         let mut squares = 0.0;
@@ -61,7 +64,7 @@ impl Freshness<'_> {
         (reads > 0.0).then(|| (squares / reads).sqrt())
     }
 
-    /// Describes the curve at a time, in a sentence.
+    /// Returns a sentence with the measured and predicted chance of a fresh read `ms` after a write.
     pub(crate) fn describe_at(&self, ms: f64) -> String {
         let start = if ms > 0.0 {
             text!(
@@ -87,16 +90,22 @@ impl Freshness<'_> {
         }
     }
 
-    /// Builds the plot of stale reads. `name` labels the predicted line, and `previous` is an earlier prediction, drawn
-    /// in grey. The axes depend only on `slowest_ms`, so they do not move when R or W changes.
+    /// Builds the plot of stale reads. `name` labels the predicted line. `previous` is the name and the forecast of an
+    /// earlier prediction, which is drawn in grey.
+    ///
+    /// `slowest_ms` is the time after which nearly all reads are fresh even with R = W = 1. The time axis depends only
+    /// on that value, so it does not move when R or W changes.
     pub(crate) fn plot(
         &self,
         name: &str,
         previous: Option<(&str, &Forecast)>,
         slowest_ms: f64,
     ) -> Plot {
+        // Round up to 1, 2 or 5 times a power of ten. `READ_OUT_MS` lists the times that the user can select, and the
+        // axis never goes beyond the last of them.
         let to_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
+            // The factor keeps a point at the very end of the axis despite rounding errors.
             forecast.fresh.iter().take_while(|(at, _)| *at <= to_ms * 1.001).copied().collect()
         };
         let line = |name, stroke, fresh: &[(f64, Share)]| {
@@ -111,6 +120,7 @@ impl Freshness<'_> {
             self.measured.iter().filter(|point| point.mean_ms <= to_ms).map(|point| Point {
                 at: point.mean_ms,
                 value: 1.0 - point.fresh.value,
+                // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
                 low: 1.0 - point.fresh.high,
                 high: 1.0 - point.fresh.low,
                 is_faint: point.reads < MIN_RELIABLE_READS,
@@ -128,7 +138,8 @@ impl Freshness<'_> {
         }
     }
 
-    /// Builds the table: one row per measured point, or one per selectable time if no point was measured.
+    /// Builds the table, with one row for each measured point. If nothing was measured, it has one row for each time in
+    /// `READ_OUT_MS`.
     pub(crate) fn table(&self) -> Table {
         let predicted = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
         let heads =
@@ -172,8 +183,8 @@ fn format_chance(share: f64) -> String {
     format::percent((share * 1e3).round() / 1e3)
 }
 
-/// Formats the share of fresh reads of a measured point, as a count if the reads are too few for a
-/// percentage.
+/// Describes how many reads of a measured point were fresh: "97.5% of 200 cases", or "3 of 4 cases" if there are too
+/// few reads for a percentage.
 fn describe_fresh_reads(point: &CurvePoint) -> String {
     let reads = point.reads;
     if reads < MIN_RELIABLE_READS {

@@ -8,8 +8,8 @@ use ringside_lab::axis::Axis;
 use ringside_lab::plot::{Line, Plot, Stroke, Threshold, y_axis_max};
 use ringside_viewer::format;
 
-/// Returns the windows without the last one, which is still open, so its partial counts would look like a drop. If
-/// there is only one window, it is kept.
+/// Returns all windows except the last. The last window is still being filled, so its partial counts would look like a
+/// drop in the chart. If there is only one window, it is kept.
 pub(crate) fn closed_windows(windows: &[Window]) -> &[Window] {
     match windows {
         [closed @ .., _] if !closed.is_empty() => closed,
@@ -22,7 +22,7 @@ pub(crate) fn closed_windows(windows: &[Window]) -> &[Window] {
 pub(crate) struct ChartData<'a> {
     /// The windows of the run, oldest first.
     pub(crate) windows: &'a [Window],
-    /// The status of the SLOs, whose thresholds are drawn.
+    /// The status of the run's SLOs. Some charts draw an SLO's thresholds as horizontal lines.
     pub(crate) slo_status: &'a SloStatus,
     /// The measurements of the whole run.
     pub(crate) measured: &'a Measured,
@@ -35,7 +35,7 @@ pub(crate) struct TimeChart {
     pub(crate) id: &'static str,
     /// The chart's title.
     pub(crate) title: Label,
-    /// The hint that is shown while there is nothing to plot.
+    /// The text that is shown while there is nothing to plot.
     pub(crate) empty_text: Label,
     /// Builds the plot.
     pub(crate) plot: fn(&ChartData<'_>) -> Plot,
@@ -43,13 +43,13 @@ pub(crate) struct TimeChart {
     pub(crate) sentence: fn(&ChartData<'_>) -> String,
 }
 
-/// The hint of a chart that needs reads.
+/// The `empty_text` of a chart that needs reads.
 const NO_READS: Label = label!("No reads yet: switch on the workload or click Read.");
 
-/// The hint of a chart that needs writes.
+/// The `empty_text` of a chart that needs writes.
 const NO_WRITES: Label = label!("No writes yet: switch on the workload or click Write.");
 
-/// The hint of a chart that needs operations.
+/// The `empty_text` of a chart that needs operations.
 const NO_OPERATIONS: Label =
     label!("No operations yet: switch on the workload, or click Write or Read.");
 
@@ -65,6 +65,8 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let stale = staleness.stale;
             let reads = staleness.reads;
             let rate = format::share_of(stale, reads);
+            // With few reads, `share_of` returns "3 of 41" instead of a percentage, which would only repeat the
+            // sentence.
             if rate.ends_with('%') {
                 return text!("{stale} of {reads} reads so far were stale: {rate}.");
             }
@@ -206,10 +208,13 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
     };
     let limits =
         slo_limits(data, |indicator| matches!(indicator, Indicator::StalenessAge { .. }), target);
+    // The last line, "max", appears only in the table, so it must not stretch the axis.
     let max_value = y_axis_max(values(&lines[..3]), &limits);
     time_plot(data, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
 }
 
+/// Plots how long acknowledged writes took to reach all their replicas, and how long the oldest unfinished write has
+/// been waiting.
 fn convergence(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, "p99.9", Stroke::Dashed, |window| window.convergence_ms[2]),
@@ -224,6 +229,8 @@ fn convergence(data: &ChartData<'_>) -> Plot {
     time_plot(data, y_axis, lines, limits)
 }
 
+/// Plots the repair backlog, which is the number of pairs of key and replica where the replica is stale. `debt` is its
+/// size at the end of a window. `accrued` and `paid` count the pairs that were added and repaired in the window.
 fn backlog(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),
@@ -243,6 +250,7 @@ fn hints(data: &ChartData<'_>) -> Plot {
         line(data, text!("held" in "hints"), Stroke::Solid, |window| Some(window.hints as f64)),
         line(data, text!("bytes"), Stroke::TableOnly, |window| Some(window.hint_bytes as f64)),
     ];
+    // The line "bytes" appears only in the table, so it must not stretch the axis.
     let max_value = values(&lines[..1]).fold(0.0, f64::max);
     let plot = time_plot(data, Axis::counts(text!("hints held"), max_value), lines, Vec::new());
     clear_unless_started(plot, max_value > 0.0 || data.measured.hint_queue.most > 0)
@@ -266,6 +274,7 @@ fn conflicts(data: &ChartData<'_>) -> Plot {
     )
 }
 
+/// Plots the latency of reads and writes. A window's `read_ms` and `write_ms` hold p50, p99 and p99.9, in this order.
 fn latency(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, text!("write p99"), Stroke::Dashed, |window| window.write_ms[1]),
@@ -275,6 +284,7 @@ fn latency(data: &ChartData<'_>) -> Plot {
         line(data, text!("write p99.9"), Stroke::TableOnly, |window| window.write_ms[2]),
         line(data, text!("read p99.9"), Stroke::TableOnly, |window| window.read_ms[2]),
     ];
+    // The last two lines appear only in the table, so they must not stretch the axis.
     let y_axis = log_axis(text!("client latency"), &lines[..4], &[]);
     time_plot(data, y_axis, lines, Vec::new())
 }
@@ -289,11 +299,13 @@ fn line(
     Line::new(name, stroke, data.windows.iter().map(|window| (window.to_ms, value(window))))
 }
 
+/// Returns the y values of all points on the lines.
 fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
     lines.iter().flat_map(Line::measured_points).map(|(_, value)| value)
 }
 
-/// Returns the thresholds of the first SLO whose indicator matches, or an empty list if no SLO matches.
+/// Finds the first SLO whose indicator (the metric that it watches) matches, and returns its thresholds as computed by
+/// `to_thresholds`. Returns an empty list if no SLO matches.
 fn slo_limits(
     data: &ChartData<'_>,
     matches_indicator: impl Fn(&Indicator) -> bool,
@@ -307,7 +319,7 @@ fn slo_limits(
     status.map(to_limits).unwrap_or_default()
 }
 
-/// Returns the thresholds of an SLO's paging alert and of its warning.
+/// Returns the two alert thresholds of an SLO: the one that pages an operator, and the one that only warns.
 fn alert_limits(status: &TargetStatus, format_value: fn(f64) -> String) -> Vec<Threshold> {
     let [page, warning] =
         [&status.objective.page, &status.objective.warning].map(|rule| rule.above);
@@ -320,7 +332,7 @@ fn alert_limits(status: &TargetStatus, format_value: fn(f64) -> String) -> Vec<T
     ]
 }
 
-/// Builds a logarithmic axis that covers the lines and limits. Values below 0.1 ms, which include zero, do not extend
+/// Builds a logarithmic axis that covers the lines and thresholds. Values below 0.1 ms, including zero, do not extend
 /// the axis downwards.
 fn log_axis(name: &str, lines: &[Line], limits: &[Threshold]) -> Axis {
     let min_value = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
@@ -336,7 +348,8 @@ fn time_plot(data: &ChartData<'_>, y_axis: Axis, lines: Vec<Line>, limits: Vec<T
     Plot { thresholds: limits, ..plot }
 }
 
-/// Clears a plot's values if no relevant operation has happened yet, so that the chart shows its hint instead of zeros.
+/// Removes a plot's values unless `has_started` is set. The chart then shows its `empty_text` instead of a line of
+/// zeros.
 fn clear_unless_started(mut plot: Plot, has_started: bool) -> Plot {
     if !has_started {
         plot.lines.iter_mut().for_each(|line| line.values.clear());

@@ -1,8 +1,11 @@
 //! Paints plots on a canvas.
 //!
-//! Plotters lays the values out and draws everything between the axes. Text is written on the canvas
-//! directly: plotters would measure each label by inserting it into the document, which makes the browser
-//! repeat its layout twenty times per chart.
+//! The `plotters` crate positions and draws everything between the axes. Text is written directly on the canvas
+//! instead. `plotters` would measure each label by inserting it into the document, which makes the browser repeat its
+//! layout twenty times per chart.
+//!
+//! *Chart coordinates* are data values with the scale of their axis (linear or logarithmic) applied. `plotters` maps
+//! them linearly to device pixels.
 
 use plotters::coord::Shift;
 use plotters::prelude::{
@@ -22,6 +25,7 @@ use ringside_lab::plot::{Line, Plot, Point, Stroke};
 pub(crate) fn paint(canvas: &HtmlCanvasElement, plot: &Plot) {
     if let Some(Surface { area, palette, text_writer, density }) = Surface::of(canvas) {
         let painter = PlotPainter { plot, palette: &palette, text_writer: &text_writer, density };
+        // A drawing error is ignored, because it only leaves the chart incomplete.
         let _ = painter.paint(&area);
     }
 }
@@ -63,8 +67,8 @@ impl PlotPainter<'_> {
         Ok(())
     }
 
-    /// Returns the left margin, for the tick labels, and the right margin, for the lines' names. Both are in device
-    /// pixels.
+    /// Returns the left and right margins in device pixels. The left margin holds the labels of the y axis, and the
+    /// right margin holds the names of lines and points.
     fn margins(&self) -> (i32, i32) {
         let widest = |texts: &mut dyn Iterator<Item = &str>| {
             texts.map(|text| self.text_writer.width(text)).fold(0.0, f64::max)
@@ -91,7 +95,8 @@ impl PlotPainter<'_> {
         self.plot.points.iter().flat_map(|series| &series.points)
     }
 
-    /// Converts a data point to chart coordinates, clamped to the vertical axis.
+    /// Converts the data point with x = `at` and y = `value` to chart coordinates. The y is clamped to the vertical
+    /// axis.
     fn chart_position(&self, at: f64, value: f64) -> (f64, f64) {
         let (bottom, top) = self.plot.y_axis.transformed_ends();
         (
@@ -135,6 +140,7 @@ impl PlotPainter<'_> {
         Ok(())
     }
 
+    /// Draws each threshold as a dashed horizontal line, unless the threshold lies above the top of the y axis.
     fn draw_limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
         let style = self.palette.soft.stroke_width(self.device_pixels(1.25));
@@ -171,6 +177,7 @@ impl PlotPainter<'_> {
         Ok(())
     }
 
+    /// Draws a part of a line that has no gaps. A part with only one point is drawn as a dot.
     fn draw_segment(
         &self,
         chart: &mut PlottersChart<'_>,
@@ -195,8 +202,8 @@ impl PlotPainter<'_> {
         Ok(())
     }
 
-    /// Draws a point with its confidence interval. A faint point is small and hollow, and has no interval. If a point
-    /// lies below the axis, only its interval is drawn.
+    /// Draws a point with its confidence interval. A faint point, which has too little data to be reliable, is small
+    /// and hollow, and has no interval. If a point lies below the axis, only its interval is drawn.
     fn draw_point(&self, chart: &mut PlottersChart<'_>, draw_point: &Point) -> Painted {
         let soft_style = self.palette.soft.stroke_width(self.device_pixels(1.0));
         if !draw_point.is_faint {
@@ -222,6 +229,7 @@ impl PlotPainter<'_> {
     fn write_point_labels(&self, chart: &PlottersChart<'_>) {
         let gap = 5.0 * self.density;
         let height = self.text_writer.height();
+        // The left edge, the right edge and the y of each label that has been written.
         let mut occupied: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
             let Some(label) = &point.label else { continue };
@@ -252,6 +260,7 @@ impl PlotPainter<'_> {
         for tick in &plot.x_axis.ticks {
             let (x, y) = to_pixels(chart, (plot.x_axis.scale.transform(tick.value), y_min));
             let half_width = text_writer.width(&tick.text) / 2.0;
+            // Skip a label that would overlap the previous one.
             if x - half_width > previous_end + gap {
                 text_writer.write(&tick.text, x, y + text_writer.height() * 0.8, Anchor::Middle);
                 previous_end = x + half_width;
@@ -267,7 +276,8 @@ impl PlotPainter<'_> {
         text_writer.write(&plot.y_axis.name, gap, text_writer.height() * 0.6, Anchor::Left);
     }
 
-    /// Writes each line's name at the end of the line, and each threshold's name above the threshold.
+    /// Writes each threshold's name above its dashed line, and each line's name at the end of the line. If a threshold
+    /// lies above the y axis, its name is written at the top of the chart with an arrow.
     fn write_line_names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;

@@ -1,7 +1,8 @@
 //! Exports a part of the app as a standalone picture: an SVG with all styles inlined, or a PNG.
 //!
-//! The app draws with buttons, text, SVG and canvases. Each is converted to SVG in position: a box to a rectangle, a
-//! text node to text, an SVG to a copy with its styles inlined, and a canvas to an image.
+//! The app's views consist of HTML elements, text, SVG and canvases. The export converts each of these to SVG at its
+//! position on the screen. An element's background and border become a rectangle, and a text node becomes SVG text. An
+//! SVG element is cloned with its styles inlined, and a canvas becomes an image.
 
 mod inline;
 
@@ -24,6 +25,7 @@ pub(crate) fn svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
     let width = bounds.width().max(1.0);
     let height = bounds.height().max(1.0);
+    // The CSS variable `--page` holds the background colour of the current theme.
     let background =
         computed_style(element).map_or_else(String::new, |style| property(&style, "--page"));
     let mut builder = SvgBuilder { bounds, markup: String::new() };
@@ -60,7 +62,8 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
         )
         .ok()?;
     let blob_future = Promise::new(&mut |resolve: Function, _| {
-        // On failure the callback is never called, and dropping the `Promise` is harmless.
+        // `to_blob` passes the PNG to `resolve`. Its error is ignored; in that case `resolve` is never called, and the
+        // export never finishes.
         let _ = canvas.to_blob(&resolve);
     });
     JsFuture::from(blob_future).await.ok()?.dyn_into().ok()
@@ -68,20 +71,21 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
 
 /// Builds SVG markup from DOM elements.
 struct SvgBuilder {
-    /// The area on the screen that is drawn.
+    /// The bounds of the exported element on the screen. Their top left corner is the origin of the picture.
     bounds: DomRect,
     /// The markup of the elements drawn so far.
     markup: String,
 }
 
 impl SvgBuilder {
-    /// Draws an element and its descendants, unless it is hidden or a control.
+    /// Draws an element and its descendants. Hidden elements and some controls are skipped.
     fn draw_element(&mut self, draw_element: &Element) {
         let Some(style) = computed_style(draw_element) else { return };
         let is_hidden = property(&style, "display") == "none"
             || property(&style, "visibility") == "hidden"
             || property(&style, "opacity") == "0"
-            // Also skip controls, and elements that are only for screen readers.
+            // This clip path hides elements that are only for screen readers. The selector below matches the controls
+            // that do not belong in a picture.
             || property(&style, "clip-path").starts_with("inset(50%")
             || draw_element.matches("button.quiet, select, progress").unwrap_or(false);
         if is_hidden {
@@ -115,7 +119,7 @@ impl SvgBuilder {
         [x, y, rect.width(), rect.height()]
     }
 
-    /// Draws the background and the border of a box.
+    /// Draws an element's background and border as a rectangle. The style of the top border is used for all four sides.
     fn draw_box(&mut self, element: &Element, style: &CssStyleDeclaration) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         let border: f64 = parse_pixels(&property(style, "border-top-width"));
@@ -126,6 +130,8 @@ impl SvgBuilder {
         if (!has_border && !has_background) || width <= 0.0 || height <= 0.0 {
             return;
         }
+        // SVG centres a stroke on the outline, but CSS draws a border inside the box. So shrink the rectangle by half
+        // the border.
         let inset = if has_border { border / 2.0 } else { 0.0 };
         let radius = parse_radius(&property(style, "border-top-left-radius"), width);
         let fill = if has_background { background } else { "none".to_owned() };
@@ -168,15 +174,16 @@ impl SvgBuilder {
         if width <= 0.0 {
             return;
         }
-        // Keep a leading space if something precedes this node, because the browser shows that space.
+        // The browser shows a leading space if other content precedes the text on its line, so keep that space. The
+        // content can be a sibling of this node, or a sibling of its inline parent.
         let parent = node.parent_node().filter(|_| property(style, "display") == "inline");
         let previous_sibling = node.previous_sibling().or_else(|| parent?.previous_sibling());
         if text.starts_with(char::is_whitespace) && previous_sibling.is_some() {
             collapsed_text.insert(0, ' ');
         }
         let size = parse_pixels(&property(style, "font-size")).max(1.0);
-        // The browser wraps long text. Estimate the number of lines from the height, and wrap the text into that many
-        // lines.
+        // The browser wraps long text, but SVG does not. Estimate the number of lines from the height, assuming 1.5
+        // times the font size per line, and wrap the text into that many lines.
         let line_count = ((height / (size * 1.5)).round() as usize).max(1);
         let line_height = height / line_count as f64;
         let lines = if line_count == 1 {
@@ -186,6 +193,7 @@ impl SvgBuilder {
         };
         for (index, line) in lines.into_iter().enumerate() {
             let middle = y + line_height * (index as f64 + 0.5);
+            // Stretch a single line to its width on the screen, in case the picture is later shown with another font.
             let length_attributes = if line_count == 1 {
                 format!(" textLength=\"{width:.2}\" lengthAdjust=\"spacingAndGlyphs\"")
             } else {
@@ -263,6 +271,7 @@ fn wrap_lines(text: &str, count: usize) -> Vec<String> {
         let length = line.chars().count() + 1 + word.chars().count();
         if line.is_empty() {
             line.push_str(word);
+        // A line may exceed the target by half of its last word. The last line takes all remaining words.
         } else if is_last || length <= target_length + word.chars().count() / 2 {
             line.push(' ');
             line.push_str(word);
