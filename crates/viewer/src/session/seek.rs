@@ -39,7 +39,6 @@ pub(crate) enum Goal {
 /// The action to take when a seek reaches its goal.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Arrival {
-    /// Do nothing.
     Silent,
     /// Do nothing yet, because the user may still be holding the scrubber.
     Scrubbing,
