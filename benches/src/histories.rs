@@ -1,4 +1,7 @@
-//! Random register histories, in which operations overlap and each takes effect at one instant.
+//! Random input for the benchmarks of linearizability checkers.
+//!
+//! A history lists the invocations and returns of operations on a register. In the histories generated here, operations
+//! overlap and each takes effect at one instant, so the histories are linearizable.
 
 use ringside_lab::checker::{Call, History, register};
 use todc_utils::linearizability::history::{Action, History as PeerHistory};
@@ -7,7 +10,7 @@ use crate::rng::Rng;
 
 /// The initial value of a register.
 pub(crate) const INITIAL: u32 = 0;
-/// The number of values of [`Values::Few`].
+/// The number of different values that [`Values::Few`] writes.
 const FEW_VALUE_COUNT: u64 = 8;
 
 /// The values that operations write.
@@ -15,11 +18,11 @@ const FEW_VALUE_COUNT: u64 = 8;
 pub(crate) enum Values {
     /// A different value per write, without compare-and-set.
     Unique,
-    /// One of eight values, and a third of the updates are compare-and-set.
+    /// Each write or compare-and-set picks one of eight values. A third of these operations are compare-and-set.
     Few,
 }
 
-/// An operation that took effect, with the value that it read.
+/// An operation that took effect, with the values that it read and wrote.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum RegisterOp {
     /// Read this value.
@@ -35,11 +38,12 @@ pub(crate) enum RegisterOp {
 pub(crate) struct RegisterRun {
     /// The operations in the order of invocation, each with its process.
     operations: Vec<(usize, RegisterOp)>,
-    /// The index of each operation twice: at its invocation and at its return.
+    /// The invocations and returns in order of time, as indices into `operations`. Each index occurs twice: first for
+    /// the invocation, and then for the return.
     events: Vec<usize>,
 }
 
-/// The progress of a process with its operation.
+/// How far a process has got with its current operation. The number is an index into `RegisterRun::operations`.
 #[derive(Clone, Copy, Debug)]
 enum Stage {
     Idle,
@@ -48,20 +52,22 @@ enum Stage {
 }
 
 impl RegisterRun {
-    /// Simulates a register. At each step a random process advances by one stage: it invokes an
-    /// operation, its operation takes effect, or it returns; so two thirds of the processes have an
-    /// open operation.
+    /// Simulates a register. At each step a random process advances by one stage: it invokes an operation, its
+    /// operation takes effect, or its operation returns. So on average, two thirds of the processes have an operation
+    /// in progress.
     pub(crate) fn simulate(values: Values, operations: usize, processes: usize) -> Self {
         let mut run = Self::default();
         let mut rng = Rng(operations as u64 * 31 + processes as u64);
         let mut stages = vec![Stage::Idle; processes];
         let mut register = INITIAL;
+        // A counter that supplies the values of `Values::Unique`.
         let mut written = INITIAL;
         while run.events.len() < 2 * operations {
             let process = (rng.bits() % processes as u64) as usize;
             stages[process] = match stages[process] {
                 Stage::Idle if run.operations.len() == operations => Stage::Idle,
                 Stage::Idle => {
+                    // The read is a placeholder. The real operation is drawn in the next stage, when it takes effect.
                     run.operations.push((process, RegisterOp::Read(INITIAL)));
                     run.events.push(run.operations.len() - 1);
                     Stage::Invoked(run.operations.len() - 1)
@@ -84,11 +90,14 @@ impl RegisterRun {
         run
     }
 
-    /// The same run with one stale read, the last that can be stale: it returns an earlier value that
-    /// no order of the operations explains.
+    /// Returns a copy of the run that is not linearizable, because one read returns an outdated value.
+    ///
+    /// It tries the reads from last to first. For each read it tries the values of up to 64 earlier writes, until
+    /// Ringside's checker reports a violation.
     pub(crate) fn with_stale_read(&self) -> Self {
         let reads = (0..self.operations.len()).rev();
         let reads = reads.filter(|&index| matches!(self.operations[index].1, RegisterOp::Read(_)));
+        // Each candidate is the index of a read, with a wrong value for that read.
         let broken = reads.flat_map(|read| {
             let earlier = self.operations[..read].iter().rev();
             earlier.filter_map(|(_, op)| op.written()).map(move |value| (read, value)).take(64)
@@ -105,9 +114,11 @@ impl RegisterRun {
         runs.into_iter().find(is_broken).expect("some answer is impossible")
     }
 
-    /// The run as a history of Ringside's checker, on `keys` keys, each with a copy of every operation.
+    /// Converts the run for Ringside's checker. Every operation is repeated on each key, and `keys` is the number of
+    /// keys.
     pub(crate) fn ours(&self, keys: u32) -> History<u32, u32> {
         let mut history = History::new();
+        // The ID of each operation on each key. It is `None` until the invocation is recorded.
         let mut ids = vec![None; self.operations.len() * keys as usize];
         for &operation in &self.events {
             let (process, op) = self.operations[operation];
@@ -115,6 +126,7 @@ impl RegisterRun {
                 let index = operation * keys as usize + key as usize;
                 match (ids[index], op) {
                     (None, op) => {
+                        // Each key gets its own processes.
                         let process = u64::from(key) * 1_000 + process as u64;
                         ids[index] = Some(history.invoke(process, key, op.call()));
                     }
@@ -126,11 +138,13 @@ impl RegisterRun {
         history
     }
 
-    /// The run as a history of the peer's checker.
+    /// Converts the run for the checker of the `todc_utils` crate, which the benchmark compares with Ringside's
+    /// checker.
     pub(crate) fn theirs(&self) -> PeerHistory<RegisterOp> {
         let mut is_open = vec![false; self.operations.len()];
         let actions = self.events.iter().map(|&operation| {
             let (process, op) = self.operations[operation];
+            // The first event of an operation is its invocation, and the second is its return.
             let returns = std::mem::replace(&mut is_open[operation], true);
             (process, if returns { Action::Response(op) } else { Action::Call(op) })
         });
@@ -138,7 +152,8 @@ impl RegisterRun {
     }
 }
 
-/// Draws the operation that takes effect now.
+/// Draws the operation that takes effect now. `register` is the current value, `written` is a value that no operation
+/// has written yet, and `bits` is a random number. Half of the operations are reads.
 fn draw_op(values: Values, register: u32, written: u32, bits: u64) -> RegisterOp {
     let value = (bits >> 8) % FEW_VALUE_COUNT;
     match (values, bits % 6) {
@@ -150,6 +165,7 @@ fn draw_op(values: Values, register: u32, written: u32, bits: u64) -> RegisterOp
 }
 
 impl RegisterOp {
+    /// Returns the value that the operation wrote, or `None` for a read.
     fn written(self) -> Option<u32> {
         match self {
             Self::Read(_) => None,

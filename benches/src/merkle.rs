@@ -1,4 +1,5 @@
-//! Hash trees: built from all entries, and updated after one key changed.
+//! Benchmarks of Ringside's Merkle tree against two other crates: building a tree from all entries, and updating it
+//! after one key has changed.
 
 use std::hint::black_box;
 
@@ -13,29 +14,33 @@ use twox_hash::XxHash3_64;
 use crate::comparison::Comparison;
 use crate::rng::Rng;
 
-/// The name of this group in the table.
+/// The name of these benchmarks in the table of results.
 pub(crate) const GROUP: &str = "merkle";
 
+/// How many times each implementation is timed.
 const ROUNDS: u32 = 12;
-/// The number of keys that change in a batch.
+/// The number of keys that one timed call changes.
 const UPDATES: u64 = 16;
-/// The whole ring.
+/// The whole ring. A range whose start equals its end wraps all the way around.
 const WHOLE: Range = Range { start: 0, end: 0 };
 
-/// A key's position and its entry's hash: every tree gets hashes that are computed already.
+/// A key's position on the ring, and the hash of the key's contents. Every tree gets these precomputed hashes, so that
+/// the benchmarks measure only the trees.
 type Entry = (u64, u64);
 
-/// Creates the comparisons, on trees of 2^10 and 2^16 leaves.
+/// Creates the comparisons, on trees of 2^10 and 2^16 leaves. In each comparison, the first closure runs Ringside's
+/// tree, and `against` adds another crate. Each closure returns the number of operations that it performed.
 pub(crate) fn comparisons() -> Vec<Comparison> {
     [10, 16].into_iter().flat_map(|depth| [build(depth), update(depth)]).collect()
 }
 
-/// Random entries, one per leaf.
+/// Returns 2^`depth` random entries, which is as many as the tree has leaves.
 fn entries(depth: u8) -> Vec<Entry> {
     let mut rng = Rng(u64::from(depth));
     (0..1 << depth).map(|_| (rng.bits(), rng.bits())).collect()
 }
 
+/// Returns the hashes of the random entries as bytes, which is the form of a leaf in `rs_merkle`.
 fn leaves(depth: u8) -> Vec<[u8; 8]> {
     entries(depth).into_iter().map(|(_, entry)| entry.to_le_bytes()).collect()
 }
@@ -87,6 +92,7 @@ fn update(depth: u8) -> Comparison {
             for _ in 0..UPDATES {
                 let (position, old) = &mut entries[(rng.bits() % count) as usize];
                 let new = rng.bits();
+                // A leaf is the XOR of its entries' hashes, so this removes the old hash and adds the new hash.
                 tree.toggle(*position, *old ^ new);
                 *old = new;
                 black_box(tree.root());
@@ -108,6 +114,7 @@ fn update(depth: u8) -> Comparison {
         let entries = entries(depth);
         let mut rng = Rng(1);
         let mut tree = search_tree(&entries);
+        // The tree computes its hashes lazily. Compute them now, so that this work is not timed.
         tree.root_hash();
         move || {
             for _ in 0..UPDATES {
@@ -120,7 +127,8 @@ fn update(depth: u8) -> Comparison {
     })
 }
 
-/// The fastest hash for `rs_merkle`: 64 bits, and no allocation to join two.
+/// XXH3 as the hash function of `rs_merkle`, to make that crate as fast as possible. A hash has only 64 bits, and two
+/// child hashes are combined without allocating.
 #[derive(Clone)]
 struct Xxh3;
 
@@ -156,6 +164,7 @@ impl SearchHasher<8, u64> for IdentityHasher {
     }
 }
 
+/// The tree of the `merkle_search_tree` crate, with positions as keys and 8-byte digests.
 type SearchTree = MerkleSearchTree<[u8; 8], u64, IdentityHasher, 8>;
 
 fn search_tree(entries: &[Entry]) -> SearchTree {

@@ -1,4 +1,4 @@
-//! The keys and values in a history file.
+//! The keys and values in a history file, which is a log of client operations in JSON or in EDN, Clojure's data format.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -13,7 +13,7 @@ use crate::read;
 
 /// A key or a value in a history file. It can represent any JSON or EDN value.
 ///
-/// The checkers only compare data: two equal data are the same register value.
+/// The checkers never interpret a datum. They only compare datums, and treat equal datums as the same key or value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Datum {
     /// `nil` or `null`: the value of a register before anything was written.
@@ -25,8 +25,8 @@ pub enum Datum {
     Int(i64),
     /// A string.
     Text(String),
-    /// Any other single token, as it is written: a keyword with its colon, a symbol, a character, or a number that is
-    /// not a 64-bit integer. In JSON it is written as a string.
+    /// Any other single token, stored as text: a keyword with its colon (`:ok`), a symbol, a character, or a number
+    /// that is not a 64-bit integer. In JSON it is written as a string.
     Word(String),
     /// A vector, list or array.
     List(Vec<Datum>),
@@ -52,7 +52,8 @@ impl Datum {
     }
 }
 
-/// Parses a datum that a user has typed. The syntax is EDN or JSON, except that a plain word is a string.
+/// Parses a datum that a user has typed. The syntax is EDN or JSON, but strings need no quotes: `blue` is the string
+/// "blue". Text that cannot be parsed also becomes a string, so this never fails.
 impl FromStr for Datum {
     type Err = Infallible;
 
@@ -61,6 +62,7 @@ impl FromStr for Datum {
             word.starts_with([':', '\\', '#', '+', '-'])
                 || word.starts_with(|character: char| character.is_ascii_digit())
         };
+        // `read::datum` is the EDN parser. It takes JSON's `null` and unquoted strings for symbols, which are `Word`s.
         Ok(match read::datum(text) {
             Some(Self::Word(word)) if word == "null" => Self::Nil,
             Some(Self::Word(word)) if !is_edn_literal(&word) => Self::Text(word),
@@ -103,11 +105,12 @@ impl<'de> Visitor<'de> for JsonVisitor {
     }
 
     fn visit_f64<E: Error>(self, number: f64) -> Result<Datum, E> {
-        // Floats represent every integer up to 2^53 exactly. The JSON parser also reads integers above 64 bits as
-        // floats. Those are rejected, because two different integers could round to the same float.
+        // Floats represent every integer up to 2^53 exactly, so a whole number in that range becomes an `Int`.
         if number.abs() <= (1_u64 << 53) as f64 && number.fract() == 0.0 {
             return Ok(Datum::Int(number as i64));
         }
+        // The JSON parser reads an integer of more than 64 bits as a float. Reject it, because two different integers
+        // could round to the same float.
         if number.abs() >= u64::MAX as f64 {
             return Err(E::custom(
                 "a number larger than 64 bits would lose digits: write it as a string",
@@ -186,7 +189,7 @@ impl Serialize for Datum {
             Self::List(list) => serializer.collect_seq(list),
             Self::Set(set) => serializer.collect_seq(set),
             Self::Map(map) => {
-                // JSON keys must be strings, but a map's keys can be any data, so each key is written as its text.
+                // JSON keys must be strings, but a map's key can be any datum, so each key is converted to a string.
                 let mut object = serializer.serialize_map(Some(map.len()))?;
                 for (key, datum) in map {
                     object.serialize_entry(&key.to_string(), datum)?;

@@ -1,4 +1,5 @@
-//! Histories: the operations that processes invoked, their results, and the order of both.
+//! Histories: logs of the operations that clients invoked, and of their results. As in Jepsen, a client is called a
+//! process.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -14,9 +15,10 @@ use crate::{Call, Completion, Operation, OperationId};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct History<K, V> {
     operations: Vec<Operation<K, V>>,
-    /// The operation that each event belongs to. An event's position is its index here, plus one.
+    /// For each event, the operation that it belongs to. An event is the invocation or the end of an operation. Its
+    /// position in the history is its index here, plus one.
     events: Vec<OperationId>,
-    /// The names of the named processes, by process number.
+    /// The names that [`Self::name_process`] has set, by process number.
     names: BTreeMap<u64, String>,
 }
 
@@ -29,7 +31,7 @@ pub enum Phase {
     Ok,
     /// The operation did not take effect and never will.
     Fail,
-    /// The client gave up without knowing whether the operation takes effect.
+    /// The client gave up, so the outcome is unknown. The name comes from Jepsen.
     Info,
 }
 
@@ -48,7 +50,7 @@ impl Phase {
 /// An event of a history: the invocation or the end of an operation.
 #[derive(Debug)]
 pub struct Event<'history, K, V> {
-    /// The number of the operation.
+    /// The ID of the operation.
     pub id: OperationId,
     /// The type of the event.
     pub phase: Phase,
@@ -68,9 +70,9 @@ impl<K, V> History<K, V> {
         Self { operations: Vec::new(), events: Vec::new(), names: BTreeMap::new() }
     }
 
-    /// Records that a process invokes an operation. Returns the operation's number, which the caller passes in later to
-    /// record the result. Until then the outcome is unknown. The value in a read's call is ignored: [`Self::ok_read`]
-    /// sets it.
+    /// Records that a process invokes an operation. Returns the operation's ID, which the caller passes in later to
+    /// record the result. Until then the outcome is unknown. If `call` is a read, any value in it is ignored, because
+    /// [`Self::ok_read`] sets the value later.
     pub fn invoke(&mut self, process: u64, key: K, call: Call<V>) -> OperationId {
         let id = OperationId(self.operations.len() as u32);
         let call = if matches!(call, Call::Read(_)) { Call::Read(None) } else { call };
@@ -80,6 +82,7 @@ impl<K, V> History<K, V> {
             key,
             call,
             invoked,
+            // `Info(None)` means that the operation has not ended.
             end: Completion::Info(None),
             modifies: None,
             is_partial: false,
@@ -110,19 +113,20 @@ impl<K, V> History<K, V> {
         }
     }
 
-    /// Records that a read found a tombstone as a sibling of its value; see [`Operation::is_partial`].
+    /// Marks a read as partial: the store returned a tombstone as a sibling of the value, but the history shows only
+    /// the value. See [`Operation::is_partial`].
     pub fn partial(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_partial = true;
     }
 
-    /// Records that the store does not order an operation after everything that its process had seen; see
-    /// [`Operation::is_unordered`].
+    /// Marks an operation as unordered: the store may treat the version that it read or wrote as concurrent with, or
+    /// older than, a version that the same process had already seen. See [`Operation::is_unordered`].
     pub fn unordered(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_unordered = true;
     }
 
-    /// Records that a write or a cas took effect. Does nothing if the operation already has a result, or if it is a
-    /// read; use [`Self::ok_read`] for reads.
+    /// Records that a write or a compare-and-set took effect. Does nothing if the operation already has a result, or if
+    /// it is a read; use [`Self::ok_read`] for reads.
     pub fn ok(&mut self, id: OperationId) {
         if self.get_open(id).is_some_and(|open| !matches!(open.call, Call::Read(_))) {
             self.record_end(id, Completion::Ok);
@@ -172,12 +176,12 @@ impl<K, V> History<K, V> {
         operation.describe(&self.process_name(operation.process))
     }
 
-    /// Returns the operations in the order of their invocations. An operation's number is its index.
+    /// Returns the operations in the order of their invocations. An operation's ID is its index in this slice.
     pub fn operations(&self) -> &[Operation<K, V>] {
         &self.operations
     }
 
-    /// Returns the operation whose number [`Self::invoke`] returned, or `None` if the number is unknown.
+    /// Returns the operation with this ID, or `None` if the history has no such operation.
     pub fn get(&self, id: OperationId) -> Option<&Operation<K, V>> {
         self.operations.get(id.0 as usize)
     }
@@ -207,6 +211,8 @@ impl<K, V> History<K, V> {
         self.events.len() as u32
     }
 
+    /// Ends an operation, unless it has already ended. `completion` builds the result from the position of the new
+    /// event.
     fn record_end(&mut self, id: OperationId, completion: impl FnOnce(u32) -> Completion) {
         if self.get_open(id).is_some() {
             let position = self.push_event(id);

@@ -1,12 +1,13 @@
-//! Lost updates: read-modify-writes that replaced the same version.
+//! Finds lost updates in a history, the log of the clients' operations. In this file, an *update* is a
+//! read-modify-write.
 //!
 //! A client reads a value, changes it and writes it back. If another client does the same concurrently, both replace
 //! the version that both have read, and neither sees the other's write. This is the phenomenon P4 of Berenson et al.,
 //! "A Critique of ANSI SQL Isolation Levels", 1995. A store with siblings keeps both updates, for its clients to merge.
 //! Any other store loses one, although it has acknowledged both.
 //!
-//! A lost update does not violate linearizability, which allows other operations between a read and a write. Only a cas
-//! prevents it. So updates are checked separately from [`crate::register`], which sees them as a read and a write.
+//! A lost update does not violate linearizability, which allows other operations between a read and a write. So this
+//! check is separate from [`crate::register`], which sees an update as an unrelated read and write.
 //!
 //! ```
 //! use ringside_checker::{Call, History, updates};
@@ -45,13 +46,14 @@ pub struct UpdateReport<K> {
     pub updates: u64,
     /// The number of updates that replaced a version which an earlier update had already replaced.
     pub conflicting: u64,
-    /// The number of other updates that read the same value as an earlier update, where that value was written several
-    /// times. The history does not show whether the two replaced the same version.
+    /// The number of updates that may or may not conflict. Each read the same value as an earlier update, but that
+    /// value was written several times, so the history does not show whether the two replaced the same version.
     pub undecided: u64,
     /// Whether any read returned siblings, which shows that the store keeps conflicting updates side by side.
     pub keeps_siblings: bool,
-    /// Whether a read after two conflicting updates returned a single value, which shows that one update was lost. If
-    /// neither this flag nor `keeps_siblings` is set, the history does not show what happened.
+    /// Whether an update was certainly lost: no read returned siblings, and a read after two conflicting updates
+    /// returned a single value. If neither this flag nor `keeps_siblings` is set, the history does not show whether the
+    /// store kept both updates.
     pub is_lost: bool,
     /// Two updates that replaced the same version, or `None` if there are none.
     pub witness: Option<UpdateWitness<K>>,
@@ -95,6 +97,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         if updates.is_empty() {
             continue;
         }
+        // `Origins` tells which of several writes of the same value a read returned.
         let origins = Origins::new(history, &ids, initial);
         let reads = ids.iter().map(|id| &operations[id.0 as usize]);
         let is_single_value = |read: &&Operation<K, V>| {
@@ -141,7 +144,10 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
     report
 }
 
-/// For each value of a key, the first update that replaced each version with that value.
+/// The versions of one key that updates have replaced, each with the first update that replaced it.
+///
+/// A version is identified by its value (the outer key) and by which write of that value created it (the inner key).
+/// The inner key is `None` if that write is unknown.
 struct ReplacedVersions<'history, V>(
     BTreeMap<&'history V, BTreeMap<Option<WriteNumber>, OperationId>>,
 );
@@ -149,9 +155,9 @@ struct ReplacedVersions<'history, V>(
 /// The conflict between an update and the earlier updates of its key.
 enum UpdateConflict<'history, V> {
     NoConflict,
-    /// An earlier update read the same value, but that value was written several times.
+    /// An earlier update read the same value, but that value was written several times, so the versions may differ.
     SameValue,
-    /// This earlier update replaced the same version, which has this value.
+    /// An earlier update replaced the same version. The fields are that update's write, and the version's value.
     SameVersion(OperationId, &'history V),
 }
 
@@ -160,8 +166,8 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
         Self(BTreeMap::new())
     }
 
-    /// Adds an update with the values that it read, and returns its conflict with earlier updates. The `initial` value
-    /// is ambiguous: every delete writes it, so a stale read of an old delete looks like a fresh read of a new one.
+    /// Records that `update` replaced the versions with these `values`, and returns its conflict with earlier updates.
+    /// `origin` tells which write of a value the update read, if that is known.
     fn add(
         &mut self,
         update: OperationId,
@@ -174,6 +180,8 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
             let versions = self.0.entry(value).or_default();
             let origin = origin(value);
             let first = *versions.entry(origin).or_insert(update);
+            // Every delete writes the `initial` value, so a stale read of an old delete looks like a fresh read of a
+            // new delete. For that value, even two different origins may therefore be the same version.
             let is_ambiguous = value == initial || versions.contains_key(&None);
             if matches!(conflict, UpdateConflict::SameVersion(..)) {
                 continue;
@@ -188,7 +196,7 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
     }
 }
 
-/// Lists the successful read-modify-writes as pairs of the write and the read, in the order in which they ended.
+/// Lists the successful updates as `(write, read)`, in the order in which their writes ended.
 fn acknowledged_updates<K, V>(
     history: &History<K, V>,
     ids: &[OperationId],

@@ -11,8 +11,8 @@ pub enum Scale {
     Linear,
     /// Positions are proportional to the logarithms of the values, which must be above zero.
     Log,
-    /// Nearly linear up to this value and logarithmic beyond it, so that one axis shows both zero and
-    /// values of several decades.
+    /// Nearly linear up to this value, called the knee, and logarithmic beyond it. So one axis can show both zero and
+    /// values that differ by several powers of ten.
     FromZero(f64),
 }
 
@@ -100,8 +100,8 @@ impl Axis {
         Self::linear(&name, Unit::Ms, (0.0, round_end(max_value, step)), step, format_tick)
     }
 
-    /// Builds a logarithmic axis of whole decades that contain the durations from `min_value` to `max_value`
-    /// milliseconds.
+    /// Builds a logarithmic axis for the durations from `min_value` to `max_value` milliseconds. Both ends are rounded
+    /// outwards to a power of ten, and each power of ten gets a tick.
     pub fn decades(name: &str, min_value: f64, max_value: f64) -> Self {
         let first_power = libm::log10(min_value.max(1e-3)).floor();
         let last_power = libm::log10(max_value.max(1e-3)).ceil().max(first_power + 1.0);
@@ -139,6 +139,7 @@ impl Axis {
     pub fn from_zero(name: &str, knee_ms: f64, to_ms: f64) -> Self {
         let scale = Scale::FromZero(knee_ms);
         let to = to_ms.max(knee_ms);
+        // Keep the ticks at least a ninth of the axis apart, so that their labels do not overlap.
         let min_gap = scale.transform(to) / 9.0;
         let mut ticks = vec![Tick { value: 0.0, text: "0".to_owned() }];
         let mut last_position = 0.0;
@@ -159,6 +160,7 @@ impl Axis {
         step: f64,
         format_tick: impl Fn(f64) -> String,
     ) -> Self {
+        // The tolerance of 1e-9 keeps a tick at either end from being lost to a rounding error.
         let first = (from / step - 1e-9).ceil() as i64;
         let last = (to / step + 1e-9).floor() as i64;
         let ticks = (first..=last).map(|number| {
@@ -197,13 +199,13 @@ pub fn format_value(unit: Unit, value: f64) -> String {
     }
 }
 
-/// Returns 1, 2 and 5 times each power of ten, from the first exponent to the last.
+/// Returns 1, 2 and 5 times each power of ten from 10^`first_exponent` to 10^`last_exponent`.
 fn ones_twos_fives(first: i32, last: i32) -> impl Iterator<Item = f64> {
     let decades = (first..=last).map(|power| libm::pow(10.0, f64::from(power)));
     decades.flat_map(|decade| [decade, decade * 2.0, decade * 5.0])
 }
 
-/// Rounds a step up to 1, 2 or 5 times a power of ten.
+/// Returns the smallest step between ticks that is at least `min_value`, and is 1, 2 or 5 times a power of ten.
 pub fn round_step(min_value: f64) -> f64 {
     let decade = libm::pow(10.0, libm::log10(min_value).floor());
     let steps = [1.0, 2.0, 5.0, 10.0].map(|factor| factor * decade);
@@ -228,6 +230,7 @@ fn format_compact(value: f64) -> String {
     if !text.contains('.') {
         return text;
     }
+    // `number` applies the decimal separator of the current language.
     number(text.trim_end_matches('0').trim_end_matches('.'))
 }
 

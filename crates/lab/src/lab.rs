@@ -16,15 +16,16 @@ use crate::scenario::Command;
 use crate::scenario::ScenarioError;
 use crate::scenario::{LatencyModel, Legs, Scenario, Service, Workload};
 
-/// The number of journal entries that are written before the observers read them. It is small, so that the entries are
-/// still in the processor's cache.
+/// The maximum number of journal entries that the cluster writes before the observers read them. It is small, so that
+/// the entries are still in the processor's cache when they are read.
 const ENTRIES_PER_SLICE: u64 = 512;
 /// The number of journal entries that are kept.
 pub(crate) const JOURNAL_CAPACITY: u64 = 20_000;
-/// The number of journal entries that a checkpoint keeps. A run that continues from the checkpoint writes new entries.
+/// The number of journal entries that a checkpoint keeps. A few are enough, because a run that continues from the
+/// checkpoint fills its journal again.
 const CHECKPOINT_JOURNAL_CAPACITY: u64 = 1_000;
-/// The number of timers per node that may fire without any effect before a step gives up. For scale, each node looks
-/// for hints to deliver once a second.
+/// [`Lab::step`] gives up after this many timers per node have fired without any effect. For scale, each node has a
+/// timer that looks for hints to deliver once a second.
 const IDLE_TIMERS_PER_NODE: u64 = 60;
 
 /// A run: a scenario with its seed, and the commands given to it.
@@ -34,13 +35,15 @@ const IDLE_TIMERS_PER_NODE: u64 = 60;
 #[derive(Clone, Debug)]
 pub struct Lab {
     pub(crate) run: Run,
+    /// Measures the run and finds its anomalies. It is always on.
     pub(crate) checker: RunChecker,
+    /// The observers that collect details for the app's views. They are on only if `interest` asks for details.
     pub(crate) observers: Observers,
-    /// The shares of the ring that nodes own.
+    /// The fraction of the ring that each node owns.
     pub(crate) shares: Shares,
     /// The number of entries that the observers have read.
     observed_entries: u64,
-    /// The observations that the caller asked for.
+    /// How much detail the caller wants to have recorded.
     interest: Interest,
 }
 
@@ -54,8 +57,8 @@ impl Lab {
         Run::open(scenario).map(Self::with_observers)
     }
 
-    /// Opens a link's run at time zero. Also returns the time at which the link was copied. Advancing to that time
-    /// replays all commands.
+    /// Opens the run that a shared link encodes, at time zero. Also returns the virtual time at which the link was
+    /// made. Advancing to that time replays all of the link's commands.
     ///
     /// # Errors
     ///
@@ -66,6 +69,7 @@ impl Lab {
 
     /// Attaches the checker and the observers to a run at time zero.
     fn with_observers(mut run: Run) -> Self {
+        // Make the cluster report observations: facts that the observers need, but that are not in the journal.
         run.cluster.watch();
         let cluster = &run.cluster;
         Self {
@@ -78,7 +82,7 @@ impl Lab {
         }
     }
 
-    /// Turns off the observations that the caller does not need, which saves time and memory. Call this before the run
+    /// Records only as much detail as `interest` asks for, which saves time and memory. Call this before the run
     /// begins.
     #[must_use]
     pub fn for_interest(mut self, interest: Interest) -> Self {
@@ -92,8 +96,10 @@ impl Lab {
         self
     }
 
-    /// Restarts the run at time zero in `scenario`, which must describe [the same run](Scenario::has_same_run). The
-    /// user's commands will be replayed, and the SLOs of the new scenario apply.
+    /// Returns a new run of `scenario` at time zero, which will replay this run's user commands.
+    ///
+    /// `scenario` may differ from the current scenario only in ways that [do not affect the
+    /// run](Scenario::has_same_run), such as its SLOs.
     ///
     /// # Errors
     ///
@@ -110,8 +116,8 @@ impl Lab {
         self.run.link().pack()
     }
 
-    /// Like [`Lab::link`], but checks the length and does not advance the run. If the run was stopped between two
-    /// events of one instant, the link opens at the end of that instant.
+    /// Like [`Lab::link`], but fails if the link is too long, and does not advance the run. If the run was stopped
+    /// between two events of one instant, the link opens at the end of that instant.
     ///
     /// # Errors
     ///
@@ -120,8 +126,8 @@ impl Lab {
         self.run.link().try_pack()
     }
 
-    /// Encodes the whole run as the text of a link, including future commands. The link opens at `furthest`, or at the
-    /// last command if that is later. The run does not advance.
+    /// Encodes the whole run as the text of a link, including the commands that lie in the future after a rewind. The
+    /// link opens at `furthest`, or at the last command if that is later. The run does not advance.
     ///
     /// # Errors
     ///
@@ -150,7 +156,7 @@ impl Lab {
         &self.run.workload
     }
 
-    /// Returns the service time of nodes and the capacity of their mailboxes.
+    /// Returns how long a node takes to handle a message, and how many messages it can queue.
     pub const fn service(&self) -> &Service {
         &self.run.service
     }
@@ -175,12 +181,12 @@ impl Lab {
         self.run.cluster.journal().digest()
     }
 
-    /// Returns the checklist tasks that the user has completed in this run.
+    /// Returns the tasks that the user has completed in this run, from the app's checklist of things to try.
     pub const fn tasks_done(&self) -> &SortedSet<Task> {
         self.observers.checklist.done()
     }
 
-    /// Returns the counters of the run.
+    /// Returns the summary statistics of the run so far.
     pub const fn summary(&self) -> &Summary {
         &self.checker.summary
     }
@@ -241,12 +247,13 @@ impl Lab {
         }
     }
 
-    /// Executes the next event, whenever it is due. Returns `false` if there is no event, or if only idle timers fire
-    /// for a long time. In the second case the virtual time has still advanced.
+    /// Executes the next event or command, and advances the virtual time to it. Returns `false` if there is none, or if
+    /// many timers fire without any effect. In the second case the virtual time has still advanced.
     pub fn step(&mut self) -> bool {
         let cluster = &self.run.cluster;
         let max_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
         let stepped = if let Some(at) = self.run.next_command_time() {
+            // If the cluster has no event before the next command, go to that command and execute it.
             if !self.run.cluster.step(at) {
                 self.run.cluster.advance(at, u64::MAX);
                 self.execute_next();
@@ -273,6 +280,7 @@ impl Lab {
         command.check(self.run.cluster.nodes().count() as u16)?;
         self.scenario().check_type(&command)?;
         let request = self.run.execute(&command)?;
+        // The command may complete a task on the checklist.
         self.observers.checklist.note(&command, request);
         self.run.add_command(command);
         self.observe(&mut |_| {});
@@ -284,7 +292,8 @@ impl Lab {
         self.run.cluster.journal().range(numbers)
     }
 
-    /// Lists the journal entries of the latest 20,000 outside interventions in the cluster, oldest first.
+    /// Lists the journal entries of the latest 20,000 interventions, oldest first. An intervention is a change to the
+    /// cluster from outside, such as a crash or a new setting.
     pub fn interventions(&self) -> impl DoubleEndedIterator<Item = &Entry> {
         self.observers.interventions.iter()
     }
@@ -294,7 +303,8 @@ impl Lab {
         self.run.cluster.in_flight()
     }
 
-    /// Returns the ring's tokens, clockwise. A position divided by 2^64 is the fraction of a turn from the top.
+    /// Returns the ring's tokens, clockwise. A token's position divided by 2^64 is its place as a fraction of the
+    /// circle.
     pub fn tokens(&self) -> &[Token] {
         self.run.cluster.ring().tokens()
     }
@@ -304,7 +314,8 @@ impl Lab {
         self.run.cluster.journal().written()
     }
 
-    /// Removes and returns the marks since the last call, oldest first. Only the latest 10,000 are sure to be kept.
+    /// Removes and returns the marks since the last call, oldest first. A mark is a notable event, such as a fault or a
+    /// stale read, for the timeline. If there are more than 10,000, the oldest may have been dropped.
     pub fn take_marks(&mut self) -> Vec<Mark> {
         self.checker.take_marks()
     }
@@ -312,7 +323,7 @@ impl Lab {
     /// Returns the same run at time zero. The user's commands will be replayed as it advances.
     #[must_use]
     pub fn at_start(&self) -> Self {
-        // A scenario that was opened once can be opened again.
+        // The scenario was valid when this run was opened, so the fallback is never used.
         let start =
             self.restart_with_scenario(self.run.scenario.clone()).unwrap_or_else(|_| self.clone());
         start.for_interest(self.interest)
@@ -331,26 +342,31 @@ impl Lab {
         }
     }
 
-    /// Adopts the future commands of `other`, which must have the same history up to this run's current time.
+    /// Replaces this run's user commands with those of `other`, so that this run replays them as it advances. Both runs
+    /// must have had the same commands up to this run's current time.
     pub(crate) fn with_commands_of(mut self, other: &Self) -> Self {
         self.run.set_commands(other.run.all_commands().to_vec());
+        // Also record the failure detector's phi for the same pair of nodes as `other` does.
         self.watch_phi(other.watched_phi());
         self
     }
 
+    /// Executes the next command that is scheduled or waiting to be replayed.
     fn execute_next(&mut self) {
         if let Some(UserCommand { command, request }) = self.run.execute_next() {
             self.observers.checklist.note(&command, request);
         }
     }
 
-    /// Passes new entries and observations to the observers, and drops old entries.
+    /// Passes the new journal entries and observations to the observers, and drops old entries. An observation is a
+    /// fact from the simulator that is not in the journal.
     fn observe(&mut self, sink: &mut dyn FnMut(&Entry)) {
         // Take the journal out of the run, so that the observers can be mutated while the journal is borrowed.
         let mut journal = std::mem::take(self.run.cluster.journal_mut());
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
         for entry in journal.since(self.observed_entries) {
+            // Keep both kinds in order. `observation.before` is the number of the entry that follows the observation.
             let is_earlier = |observation: &Observation| observation.before <= entry.number;
             while observations.as_slice().first().is_some_and(is_earlier) {
                 observations
@@ -370,10 +386,11 @@ impl Lab {
         let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
         journal.forget_before(self.observed_entries.saturating_sub(capacity));
         *self.run.cluster.journal_mut() = journal;
+        // Recompute the nodes' fractions of the ring, if the ring or N has changed.
         self.shares.follow(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }
 
-    /// Passes an observation to the observers. An observation is a fact from the simulator that is not in the journal.
+    /// Passes an observation to the checker, and to the observers if they are on.
     fn record_observation(&mut self, observation: Observation) {
         if self.interest.has_details() {
             self.observers.record(&observation);

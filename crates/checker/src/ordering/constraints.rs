@@ -1,15 +1,18 @@
-//! The ordering constraints that every valid order of a history must satisfy.
+//! The constraints on the order of a history's operations, for checking sequential and causal consistency.
 //!
-//! The first constraints are the order of each process, and that each write comes before the reads of its value. Then
-//! two rules are applied until they add nothing new. In the rules, `r` is a read of a write `w`, and `v` is another
-//! write of the same key:
+//! The input is a [`Problem`]: a list of steps, each of which is one operation. Steps are identified by their index. An
+//! order of the steps is valid if it keeps the order of each process, and each read returns the latest write.
+//!
+//! At first there are two kinds of constraints: the steps of a process stay in order, and each write comes before the
+//! reads of its value. Then two rules are applied until they add nothing new. In the rules, `r` is a read that returned
+//! the value of the write `w`, and `v` is another write of the same key. The first rule is on the left:
 //!
 //! ```text
 //!   v before r   ⇒   v before w          w before v   ⇒   r before v
 //! ```
 //!
-//! A cycle is a contradiction. For one process and unique values, the absence of a cycle also proves that a valid order
-//! exists (Bouajjani et al., "On Verifying Causal Consistency", POPL 2017).
+//! If the constraints form a cycle, no valid order exists. The converse holds if only one process's reads are checked
+//! and no value is written twice (Bouajjani et al., "On Verifying Causal Consistency", POPL 2017).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -23,11 +26,12 @@ pub(super) struct Constraints<'problem> {
     pub(super) problem: &'problem Problem,
     /// For each step, the write that it read from, if that is known.
     sources: &'problem [Option<Source>],
-    /// The process whose reads must be explained, or `None` for all processes.
+    /// The process whose reads must return the latest write, or `None` if this applies to all processes.
     process: Option<u64>,
-    /// For each step, the steps that must directly follow it, each with the reason.
+    /// The edges: for each step, the steps that must come after it, each with the reason.
     pub(super) successors: Vec<Vec<(usize, Why)>>,
-    /// For each step, whether a valid order must include it.
+    /// For each step, whether a valid order must include it. A write of unknown outcome may be left out, unless it is a
+    /// read's source.
     pub(super) is_required: Vec<bool>,
 }
 
@@ -35,6 +39,7 @@ pub(super) struct Constraints<'problem> {
 struct Closure {
     /// The length of each step's bit set, in 64-bit words.
     row_length: usize,
+    /// The bit sets of all steps, one after the other.
     bits: Vec<u64>,
 }
 
@@ -64,7 +69,8 @@ impl<'problem> Constraints<'problem> {
         Self { problem, sources, process, successors, is_required }
     }
 
-    /// Whether a step is a read or a cas whose value the order must explain.
+    /// Whether a step must find its value in the order: it is a read or a compare-and-set, by a process that is being
+    /// checked.
     pub(super) fn must_explain(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
         step.reads.is_some() && self.process.is_none_or(|process| process == step.process)
@@ -79,7 +85,8 @@ impl<'problem> Constraints<'problem> {
         counts
     }
 
-    /// Applies both rules until they add nothing new. Returns a cycle if the constraints contradict each other.
+    /// Applies both rules until they add nothing new. Returns `None` if there is no cycle, and otherwise the result of
+    /// `shortest_cycle`. Fails if the budget of time or memory runs out.
     pub(super) fn derive_precedences(
         &mut self,
         budget: &mut SearchBudget,
@@ -90,6 +97,7 @@ impl<'problem> Constraints<'problem> {
                 writes.entry(step.key).or_default().push(index);
             }
         }
+        // Charge for the transitive closure, which has one bit for each pair of steps.
         budget.spend_memory(self.successors.len() * self.successors.len().div_ceil(64))?;
         loop {
             let Some(closure) = self.closure(budget)? else {
@@ -114,16 +122,17 @@ impl<'problem> Constraints<'problem> {
     ) -> Result<bool, Exhausted> {
         let mut has_added = false;
         for (read, step) in self.problem.steps.iter().enumerate() {
-            // If a value was written several times, the read may have found it in a write other than the chosen source.
+            // If a value was written several times, `sources[read]` is only a guess, so the rules skip that read.
             let has_one_source = || self.problem.possible_sources(read).nth(1).is_none();
             let source = match self.sources[read] {
                 Some(source) if self.must_explain(read) && has_one_source() => source,
                 _ => continue,
             };
             let key_writes = writes.get(&step.key).map_or(&[][..], Vec::as_slice);
+            // The checks below are cheap, so four of them count as one unit of the budget.
             budget.spend(key_writes.len() / 4)?;
-            // If several writes are already ordered, only the nearest write needs a new edge. The others follow from
-            // it.
+            // Visit the writes backwards for the first rule, and forwards for the second. Then one edge often implies
+            // the next: if `v1` is before `v2`, the edge "`v2` before `w`" makes "`v1` before `w`" unnecessary.
             let mut last_added: Option<usize> = None;
             for offset in 0..key_writes.len() {
                 let other =
@@ -149,6 +158,8 @@ impl<'problem> Constraints<'problem> {
                     }
                 });
                 if !is_implied && !closure.is_before(earlier, later) {
+                    // Charge for the new edge. Even with a length of zero, this charges the fixed overhead of one
+                    // entry.
                     budget.spend_memory(0)?;
                     self.successors[earlier].push((later, why));
                     last_added = Some(other);
@@ -161,6 +172,7 @@ impl<'problem> Constraints<'problem> {
 
     /// Returns the transitive closure, or `None` if there is a cycle.
     fn closure(&self, budget: &mut SearchBudget) -> Result<Option<Closure>, Exhausted> {
+        // Sort the steps topologically with Kahn's algorithm. Steps on a cycle never enter `order`.
         let mut unvisited_predecessors = self.count_predecessors();
         let mut order: Vec<usize> = (0..unvisited_predecessors.len())
             .filter(|index| unvisited_predecessors[*index] == 0)
@@ -180,6 +192,7 @@ impl<'problem> Constraints<'problem> {
         }
         let row_length = order.len().div_ceil(64);
         let mut bits = vec![0_u64; order.len() * row_length];
+        // Go backwards, so that the bit set of each successor is complete before it is merged.
         for &index in order.iter().rev() {
             budget.spend(1 + self.successors[index].len() * row_length.div_ceil(16))?;
             for &(later, _) in &self.successors[index] {
@@ -192,8 +205,8 @@ impl<'problem> Constraints<'problem> {
         Ok(Some(Closure { row_length, bits }))
     }
 
-    /// Returns a shortest cycle, or an empty list if the problem has too many steps. That loses nothing, because the
-    /// caller searches again after shrinking the contradiction to a few steps.
+    /// Returns a shortest cycle, or an empty list if the problem has more than `MAX_STEPS` steps. The user still gets a
+    /// cycle, because `ordering::check` shrinks a contradiction to a few steps and then checks those steps again.
     fn shortest_cycle(&self, budget: &mut SearchBudget) -> Result<Vec<Precedence>, Exhausted> {
         const MAX_STEPS: usize = 200;
         let mut shortest: Vec<Precedence> = Vec::new();
@@ -203,6 +216,7 @@ impl<'problem> Constraints<'problem> {
         for start in 0..self.successors.len() {
             budget.spend(self.successors.len())?;
             let cycle = self.cycle_through(start);
+            // An empty `cycle` means that none was found, so it must not count as shorter.
             if shortest.is_empty() || (1..shortest.len()).contains(&cycle.len()) {
                 shortest = cycle;
             }
@@ -222,6 +236,7 @@ impl<'problem> Constraints<'problem> {
                 }
             }
         }
+        // Walk backwards from `start`. `take` clears each link, so the walk stops when it is back at `start`.
         let mut cycle = Vec::new();
         let mut later = start;
         while let Some((earlier, why)) = reached_from[later].take() {

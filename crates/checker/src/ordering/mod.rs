@@ -1,15 +1,18 @@
-//! Sequential consistency and causal memory: orders that keep each process's own order, and ignore real time.
+//! Checks a history, the log of the clients' operations, for sequential or causal consistency. Both models keep the
+//! order of operations within each client process, and ignore real time.
 //!
 //! - A history is *sequentially consistent* if one order of all operations keeps the order of each process and lets
 //!   every read return the latest write (Lamport, "How to Make a Multiprocessor Computer That Correctly Executes
 //!   Multiprocess Programs", 1979).
-//! - It is *causally consistent* if each process has such an order of its own reads and all writes, and that order also
-//!   puts every write after the writes that its writer had read (Ahamad et al., "Causal Memory", 1995).
+//! - It is *causally consistent* if, for each process, there is such an order of that process's reads and of all
+//!   writes. The order must also put every write after the writes that its writer had read (Ahamad et al., "Causal
+//!   Memory", 1995).
 //!
-//! Both questions are NP-complete in general, so the search has limits. A write of unknown outcome may take effect or not.
+//! Both checks are NP-complete in general, so the search has limits. An order may include or omit a write whose outcome
+//! is unknown. An order in which each read returns the latest write is said to *explain* the reads.
 //!
 //! ```
-//! use ringside_checker::ordering::{Model, Verdict, check};
+//! use ringside_checker::ordering::{Model, OrderingVerdict, check};
 //! use ringside_checker::register::SearchLimits;
 //! use ringside_checker::{Call, History};
 //!
@@ -22,8 +25,8 @@
 //!     history.ok_read(read, 0);
 //! }
 //! let verdict = |model| check(&history, &0, model, SearchLimits::default());
-//! assert!(matches!(verdict(Model::Sequential), Verdict::Contradicted(_)));
-//! assert!(matches!(verdict(Model::Causal), Verdict::Explained(_)));
+//! assert!(matches!(verdict(Model::Sequential), OrderingVerdict::Contradicted(_)));
+//! assert!(matches!(verdict(Model::Causal), OrderingVerdict::Explained(_)));
 //! ```
 
 mod causal;
@@ -43,7 +46,7 @@ use problem::{Problem, Source};
 pub enum Model {
     /// Sequential consistency.
     Sequential,
-    /// Causal memory.
+    /// Causal consistency, which Ahamad et al. call causal memory.
     Causal,
 }
 
@@ -77,10 +80,10 @@ pub struct Explanation {
 /// Operations that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OrderingContradiction {
-    /// The operations, by number.
+    /// The IDs of the operations.
     pub operations: Vec<OperationId>,
     /// Whether removing any one operation resolves the contradiction. Removing a write also removes the reads of its
-    /// value. The flag is `false` if shrinking reached a search limit.
+    /// value. The flag is `false` if a search limit was reached while the checker looked for operations to remove.
     pub is_minimal: bool,
     /// The reason why no order exists.
     pub cause: Cause,
@@ -119,9 +122,10 @@ pub enum Why {
     ProgramOrder,
     /// The later operation returns the value that the earlier operation wrote.
     ReadsFrom,
-    /// Both operations are writes. This read comes after the earlier write, but returns the value of the later write.
+    /// Both operations are writes. The read with this ID comes after `earlier`, but returns the value of `later`. So
+    /// `later` must have overwritten `earlier`.
     StillRead(OperationId),
-    /// The earlier operation reads a value that the later operation overwrites.
+    /// `earlier` reads a value that `later` overwrites, so the read must come first.
     NotYetReplaced,
 }
 
@@ -132,6 +136,7 @@ pub fn check<K: Ord, V: Ord>(
     model: Model,
     limits: SearchLimits,
 ) -> OrderingVerdict {
+    // A `Problem` holds the operations that may have taken effect. It calls each of them a step.
     let problem = Problem::from_history(history, initial);
     let is_cas = |id: &OperationId| {
         history.get(*id).is_some_and(|operation| matches!(operation.call, Call::Cas { .. }))
@@ -146,6 +151,7 @@ pub fn check<K: Ord, V: Ord>(
         Ok(Err(cause)) => cause,
         Err(exhausted) => return OrderingVerdict::Unknown(exhausted),
     };
+    // Shrink the contradiction: remove steps for as long as the remaining steps still contradict each other.
     let mut budget = SearchBudget::new(limits);
     let mut is_minimal = true;
     let minimal_steps = shrink(&problem.steps, problem::remove_with_readers, |steps| {
@@ -156,6 +162,7 @@ pub fn check<K: Ord, V: Ord>(
         matches!(verdict, Ok(Err(_)))
     });
     let operations = minimal_steps.iter().map(|step| step.id).collect();
+    // Check the remaining steps once more, to get a cause that mentions only those steps.
     match decide(&Problem::new(minimal_steps), model, &mut SearchBudget::new(limits)) {
         Ok(Err(minimal_cause)) => cause = minimal_cause,
         _ => debug_assert!(
@@ -169,6 +176,7 @@ pub fn check<K: Ord, V: Ord>(
 /// The result of a search. The outer error is a limit that was reached; the inner error is a contradiction.
 type SearchResult<T> = Result<Result<T, Cause>, Exhausted>;
 
+/// Returns the orders that explain all reads under `model`, or the reason why there are none.
 fn decide(
     problem: &Problem,
     model: Model,
@@ -177,6 +185,7 @@ fn decide(
     if let Some(read) = problem.unwritten_read() {
         return Ok(Err(Cause::Unwritten(read)));
     }
+    // For each read, the write that it must have read from, if only one write is possible.
     let sources = problem.certain_sources();
     match model {
         Model::Sequential => {
@@ -194,9 +203,11 @@ fn explain(
     process: Option<u64>,
     budget: &mut SearchBudget,
 ) -> SearchResult<Explanation> {
+    // Any previous search has ended, so this search can use the whole memory limit.
     budget.release_memory();
     let mut constraints = Constraints::new(problem, sources, process);
     if let Some(cycle) = constraints.derive_precedences(budget)? {
+        // An empty list means that there is a cycle, but the problem is too large to look for the shortest.
         return Ok(Err(if cycle.is_empty() { Cause::NoOrder } else { Cause::Cycle(cycle) }));
     }
     let Some(order) = search::find_order(&constraints, budget)? else {

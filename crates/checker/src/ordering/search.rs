@@ -1,4 +1,8 @@
-//! The search for an order that keeps all precedences and lets every read return the latest write.
+//! A backtracking search for an order of operations that satisfies the [`Constraints`], and in which every read returns
+//! the latest write.
+//!
+//! The operations are called steps, and are identified by their index. To place a step is to append it to the order.
+//! Keys and values are numbers, and no two keys share a value number.
 
 use std::collections::BTreeSet;
 
@@ -6,24 +10,26 @@ use super::constraints::Constraints;
 use crate::register::Exhausted;
 use crate::register::limits::SearchBudget;
 
-/// A partial order under construction, and the search state that follows from it.
+/// The beginning of a total order of the steps, and the search state that follows from it.
 struct Prefix<'search> {
     constraints: &'search Constraints<'search>,
-    /// The steps placed so far, each with the previous value of its key.
+    /// The steps placed so far. Each entry holds the step's index, and the value that its key had before the step.
     order: Vec<(usize, usize)>,
-    /// A bit set of the placed steps, followed by the current value of each key.
+    /// A bit set of the placed steps, followed by the current value of each key. Both are in one vector, so that the
+    /// search can easily remember the states that led nowhere.
     state: Vec<u64>,
     /// The index in `state` at which the values of the keys begin.
     values_offset: usize,
     /// For each step, the number of its predecessors that are not placed yet.
     unplaced_predecessors: Vec<u32>,
-    /// The unplaced steps whose predecessors are all placed, sorted by the position at which they returned.
+    /// The unplaced steps whose predecessors are all placed. Each entry holds the time at which the step returned, and
+    /// its index. So the search first tries the steps that returned first.
     ready: BTreeSet<(u32, usize)>,
-    /// For each value, the number of required reads of it that are not placed yet.
+    /// For each value, the number of unplaced steps that are required and must read this value.
     unplaced_reads: Vec<u32>,
     /// For each value, the number of writes of it that are not placed yet.
     unplaced_writes: Vec<u32>,
-    /// The number of required steps that are not placed yet.
+    /// The number of unplaced steps that are required. A write of unknown outcome may be optional.
     unplaced_required: usize,
 }
 
@@ -59,6 +65,7 @@ pub(super) fn find_order(
                 untried_writes: prefix.next_steps(true).rev().collect(),
             });
         }
+        // Place the next untried write. If the latest choice point has none left, backtrack to the one before it.
         loop {
             let Some(choice_point) = choice_points.last_mut() else { return Ok(None) };
             while prefix.order.len() > choice_point.prefix_length {
@@ -87,6 +94,7 @@ impl<'search> Prefix<'search> {
         let mut prefix = Self {
             constraints,
             order: Vec::new(),
+            // No step is placed yet, and the initial value of key `k` has the number `k`.
             state: std::iter::repeat_n(0, values_offset).chain(0..key_count as u64).collect(),
             values_offset,
             unplaced_predecessors: constraints.count_predecessors(),
@@ -112,16 +120,19 @@ impl<'search> Prefix<'search> {
         self.next_steps(false).next()
     }
 
-    /// Lists the steps that can be placed next: either the writes, or the steps that only read.
+    /// Lists the steps that can be placed next: the steps that write if `are_writes` is set, and otherwise the steps
+    /// that only read.
     fn next_steps(&self, are_writes: bool) -> impl DoubleEndedIterator<Item = usize> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
             let value = self.state[self.values_offset + step.key] as usize;
+            // `must_explain` is true if the step reads, and belongs to a process whose reads are being checked.
             let must_explain = self.constraints.must_explain(index);
             if step.writes.is_some() != are_writes || (must_explain && step.reads != Some(value)) {
                 return false;
             }
-            // A write must not overwrite a value that a read still needs, unless another write can restore the value.
+            // A write must not overwrite a value that a read still needs, unless another write can restore the value. A
+            // compare-and-set is itself one of these reads, so it must not count against itself.
             let own_reads = u32::from(must_explain && self.constraints.is_required[index]);
             !are_writes
                 || self.unplaced_reads[value] == own_reads
@@ -145,6 +156,7 @@ impl<'search> Prefix<'search> {
         }
     }
 
+    /// Places a step at the end of the order.
     fn push(&mut self, index: usize) {
         let step = &self.constraints.problem.steps[index];
         let value = &mut self.state[self.values_offset + step.key];
@@ -161,6 +173,7 @@ impl<'search> Prefix<'search> {
         }
     }
 
+    /// Removes the last step from the order, which undoes `push`.
     fn pop(&mut self) {
         let Some((index, value)) = self.order.pop() else {
             unreachable!("only a step in the order is taken back")

@@ -1,4 +1,6 @@
-//! Builds a history by pairing each invocation in a file with its result.
+//! Builds a [`History`] from the events in a log file, by pairing each invocation of an operation with its result.
+//!
+//! As in Jepsen, a client is called a process, and the process that injects faults is called the nemesis.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,13 +11,15 @@ use crate::{Call, Datum, History, OperationId, Phase};
 
 /// An invocation that has no result yet.
 struct OpenCall {
+    /// The operation's ID in the history that is being built.
     operation: OperationId,
     /// The operation's ID in the file, if it has one.
     id: Option<Datum>,
     key: Datum,
     line: u32,
     time: Option<Time>,
-    /// The time and line of the latest invocation among the operations that had ended before this line.
+    /// The value of `HistoryBuilder::latest_invocation` when this invocation was read. If this operation ends before
+    /// that time, the file's lines contradict its times.
     preceding_invocation: Option<(Time, u32)>,
 }
 
@@ -26,13 +30,15 @@ pub(super) struct Events {
     /// The line and the process of the first event that does not belong to a client, such as a nemesis event.
     first_non_client: Option<(u32, Datum)>,
     non_client_count: u32,
-    /// The names of the fields that were ignored in events without a key.
+    /// The names of the unrecognised fields of invocations that have no key. One of them may be the key, so they are
+    /// reported to the user.
     ignored_fields: BTreeSet<String>,
 }
 
 impl Events {
-    /// Adds the event on a line of the file.
+    /// Adds the event `datum`, which was found on `line` of the file.
     pub(super) fn add(&mut self, line: u32, datum: Datum) -> Result<(), ReadError> {
+        // The outer error is a malformed event. The inner `Err` is a valid event that is not a client's operation.
         match EventFields::new(line, datum).map_err(|problem| ReadError { line, problem })? {
             Ok(mut fields) => {
                 self.ignored_fields.extend(std::mem::take(&mut fields.ignored_fields));
@@ -51,6 +57,8 @@ impl Events {
         if self.from_clients.is_empty() {
             return Err(self.no_operations_error());
         }
+        // `Checked` and `Lines` both keep the order of the lines. `Lines` also erases the times, so that `check_times`
+        // cannot reject the file.
         match order {
             EventOrder::Checked => {}
             EventOrder::Lines => self.from_clients.iter_mut().for_each(|fields| fields.time = None),
@@ -58,7 +66,7 @@ impl Events {
         }
         let keys_in_values = keys_in_values(&self.from_clients)?;
         let mut builder = HistoryBuilder {
-            // Few files have read-modify-writes, and only those files need the IDs of ended operations.
+            // Only a read-modify-write refers to an earlier operation by its ID, so other files can skip that index.
             has_read_modify_writes: self
                 .from_clients
                 .iter()
@@ -68,7 +76,7 @@ impl Events {
         for mut fields in self.from_clients {
             let line = fields.line;
             let (key, value) = if keys_in_values {
-                // A failed operation's value need not be a pair. Often it is the reason for the failure.
+                // The value of a failed operation may be an error message instead of a pair. Then it has no key.
                 fields.split_value().map_or((None, None), |(key, value)| (Some(key), Some(value)))
             } else {
                 (fields.key.take(), fields.value.take())
@@ -117,12 +125,14 @@ impl Events {
 }
 
 /// Whether the file puts each key inside the value, as `[key value]`. In such a file every invocation has a pair, even
-/// a read whose result is not known yet.
+/// a read, which has `[key nil]`. Fails if the invocations have their keys in different places.
 fn keys_in_values(events: &[EventFields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
     let locations: Vec<(KeyLocation, u32)> =
         invocations.map(|event| (event.key_location(), event.line)).collect();
     let uses = |wanted_location| locations.iter().any(|(location, _)| *location == wanted_location);
+    // An invocation with neither a key nor a value shows that the file has no keys, and describes a single register.
+    // Any pairs in it are then ordinary values.
     if uses(KeyLocation::NoValue) && !uses(KeyLocation::Field) {
         return Ok(false);
     }
@@ -146,15 +156,15 @@ struct HistoryBuilder {
     lines: Vec<u32>,
     /// The operations of each process that have no result yet.
     open_calls: BTreeMap<u64, Vec<OpenCall>>,
-    /// For each process, the invocation line and the result line of its last ended operation.
+    /// For each process, the invocation line and the result line of its last ended operation, for error messages.
     last_ended_lines: BTreeMap<u64, (u32, u32)>,
     /// The numbers assigned to the processes that the file identifies by name.
     process_numbers: BTreeMap<Datum, u64>,
     /// Whether any write in the file is part of a read-modify-write.
     has_read_modify_writes: bool,
-    /// The latest operation with each ID. It is filled only if the file has read-modify-writes.
+    /// The latest operation with each of the file's IDs. It is filled only if the file has read-modify-writes.
     by_id: BTreeMap<Datum, OperationId>,
-    /// The time and line of the latest invocation among the operations that have ended.
+    /// The latest time at which any ended operation was invoked, with the line of that invocation.
     latest_invocation: Option<(Time, u32)>,
 }
 
@@ -181,6 +191,7 @@ impl HistoryBuilder {
     ) -> Result<(), String> {
         let EventFields { line, process, function, id, modifies, time, .. } = fields;
         let process = self.process_number(process);
+        // Operations without a key all use the key `nil`.
         let key = key.unwrap_or_default();
         let call = function.into_call(value)?;
         let open_calls = self.open_calls.entry(process).or_default();
@@ -211,9 +222,10 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Records that a write modifies the result of the read with the given ID.
+    /// Records that `write` is the second half of a read-modify-write. `read` is the file's ID of the first half.
     fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
         if let Some(read) = self.by_id.get(read) {
+            // `modifies` sets the write's `modifies` field if the two operations fit, and otherwise does nothing.
             self.history.modifies(write, *read);
         }
         if self.history.operations()[write.0 as usize].modifies.is_some() {
@@ -263,6 +275,8 @@ impl HistoryBuilder {
                 "this is the result of a {name}, but line {line} invoked a {invoked}"
             ));
         }
+        // Copy two flags into the history. A partial read also found a tombstone. An unordered operation read or wrote
+        // a version that may not include everything that its process had seen.
         if is_partial {
             self.history.partial(operation);
         }
@@ -278,6 +292,7 @@ impl HistoryBuilder {
                 self.history.ok_read(operation, value);
             }
             (Phase::Ok, invoked) => {
+                // The result of a write need not repeat the value. If it does, the value must match the invocation.
                 let value = value.filter(|value| *value != Datum::Nil);
                 if value
                     .is_some_and(|value| function.into_call(Some(value)).as_ref() != Ok(invoked))
@@ -295,8 +310,11 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Rejects an operation that is listed after another operation but, by the timestamps, ended before that operation
-    /// began. Smaller disagreements are normal, because a program reads the clock shortly before it writes the line.
+    /// Rejects `call` if the file lists its invocation after another operation's result, but the timestamps say that
+    /// `call` ended before that other operation began. Smaller disagreements are accepted, because a program reads the
+    /// clock shortly before it writes the line.
+    ///
+    /// Also updates `latest_invocation`, for checking later operations.
     fn check_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
         if let (Some((began, other_line)), Some(end)) = (&call.preceding_invocation, end)
             && end < began
@@ -335,7 +353,8 @@ impl HistoryBuilder {
             (Some(_), Some(_), _) => {
                 Err(format!("this result matches several open operations of process {}", name()))
             }
-            // In a failed result, the apparent key may really be the reason for the failure.
+            // A failed result may hold an error message where the key should be. If the process has only one open
+            // operation, the result must belong to that operation.
             (None, _, [_]) if id.is_none() && phase != Phase::Ok => Ok(0),
             (None, _, [open_call]) if id.is_none() => Err(format!(
                 "this is a result for key {}, but process {} invoked an operation on key {} on line {}",

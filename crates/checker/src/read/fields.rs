@@ -1,10 +1,13 @@
-//! The fields of an event, and what they mean for a register.
+//! Parses one event of a Jepsen-style log, such as `{:process 0, :type :invoke, :f :write, :value 3}`.
+//!
+//! An event is the invocation or the result of an operation on a register. `process` is the client, and `f` is the
+//! function that it calls, such as read, write or cas (compare-and-set).
 
 use std::collections::BTreeMap;
 
 use crate::{Call, Datum, Phase};
 
-/// The kind of operation that an event's `function_name` field names.
+/// The kind of operation that an event's `f` field names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Function {
     Read,
@@ -26,6 +29,7 @@ impl Function {
         })
     }
 
+    /// Combines the function with the event's value. Fails with a message for the user if the value does not fit.
     pub(super) fn into_call(self, value: Option<Datum>) -> Result<Call<Datum>, String> {
         match self {
             Self::Read => Ok(Call::Read(None)),
@@ -52,8 +56,8 @@ pub(super) enum KeyLocation {
     Value,
     /// The event has no key field, and its value is not a pair.
     NotInValue,
-    /// The event is a read or a delete with neither a key field nor a value. This rules out that the file has its keys
-    /// inside the values.
+    /// The event is a read or a delete with neither a key field nor a value. In a file with its keys inside the values,
+    /// even a read would have `[key nil]`, so this file is not of that kind.
     NoValue,
 }
 
@@ -69,6 +73,7 @@ pub(super) enum Time {
 }
 
 impl Time {
+    /// Parses a time. Text counts as a date if a hyphen follows its first four characters, as in `2026-01-31`.
     fn new(datum: Datum) -> Option<Self> {
         match datum {
             Datum::Int(number) => Some(Self::Number(number as f64)),
@@ -86,17 +91,19 @@ impl Time {
 pub(super) struct EventFields {
     pub(super) line: u32,
     pub(super) process: Datum,
+    /// The event's `type` field: whether this is an invocation, or which kind of result it is.
     pub(super) phase: Phase,
     pub(super) function: Function,
     pub(super) key: Option<Datum>,
     pub(super) value: Option<Datum>,
     /// The ID of the operation, if the file has IDs.
     pub(super) id: Option<Datum>,
-    /// The ID of the read whose result this write modifies.
+    /// If this write is the second half of a read-modify-write, the ID of the read.
     pub(super) modifies: Option<Datum>,
     /// Whether this read found a tombstone as a sibling of its value.
     pub(super) is_partial: bool,
-    /// Whether the store does not order this operation after everything that its process had seen.
+    /// Whether the store may treat this operation's version as concurrent with, or older than, a version that the same
+    /// process had already seen.
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
     /// The names of the unrecognised fields, if this is an invocation without a key. One of them may be the key.
@@ -104,8 +111,8 @@ pub(super) struct EventFields {
 }
 
 impl EventFields {
-    /// Parses the fields of an event. Returns `Ok(Err(process))` for an event that does not belong to a client, such as
-    /// a nemesis event.
+    /// Parses the fields of an event. Returns `Ok(Err(process))` for an event that is not a client's operation, such as
+    /// an event of the nemesis, which is Jepsen's fault injector.
     ///
     /// # Errors
     ///
@@ -135,6 +142,7 @@ impl EventFields {
         let is_partial = take_flag("partial");
         let is_unordered = take_flag("unordered");
         let is_name = |datum: &Datum| matches!(datum, Datum::Text(_) | Datum::Word(_));
+        // Some tools have no `f` field, and put the function's name in `op`. Then `op` is not an ID.
         let function_name = fields.take("f").or_else(|| id.take_if(|id| is_name(id)));
         let function_name = parse_name(function_name, "f");
         let function = function_name
@@ -142,7 +150,7 @@ impl EventFields {
             .ok()
             .and_then(|function_name| Function::from_name(function_name));
         if phase == Phase::Info && function.is_none() {
-            // This is a tool's log entry, for example about a fault that it injected.
+            // An `info` event without a register function is just a log message, for example about an injected fault.
             return Ok(Err(process));
         }
         if value.as_ref().is_some_and(is_transaction) {
@@ -196,7 +204,8 @@ impl EventFields {
         if is_tuple { KeyLocation::Value } else { KeyLocation::NotInValue }
     }
 
-    /// Splits the value into a key and a value, or returns `None` if it has no key.
+    /// Takes the value out of the event, and splits `[key value]` into its two parts. For a cas, `[key from to]`
+    /// becomes `key` and `[from to]`. Returns `None` if the value has neither form.
     pub(super) fn split_value(&mut self) -> Option<(Datum, Datum)> {
         match self.value.take()? {
             Datum::List(mut list) if list.len() == 3 && self.function == Function::Cas => {
@@ -208,10 +217,11 @@ impl EventFields {
     }
 }
 
-/// An event's map, with access to its fields by name. The names are strings or keywords. Keywords may share a
-/// namespace, which is taken from the `process` field.
+/// An event's map, with access to its fields by name. A name is a JSON string (`"process"`) or an EDN keyword
+/// (`:process`).
 struct FieldMap {
     map: BTreeMap<Datum, Datum>,
+    /// The prefix that all keywords are assumed to share, such as `op/` if the map has `:op/process`. Usually empty.
     namespace: String,
 }
 
@@ -234,6 +244,7 @@ impl FieldMap {
         names.filter(|name| !NON_KEY_FIELDS.contains(name)).map(str::to_owned).collect()
     }
 
+    /// Removes a field from the map, and returns its value.
     fn take(&mut self, name: &str) -> Option<Datum> {
         let keyword = self.map.remove(&Datum::Word(format!(":{}{name}", self.namespace)));
         keyword.or_else(|| self.map.remove(&Datum::Text(name.to_owned())))
@@ -285,7 +296,7 @@ fn is_transaction(value: &Datum) -> bool {
     matches!(value, Datum::List(list) if !list.is_empty() && list.iter().all(is_operation))
 }
 
-/// Whether a value looks like the balances in a bank test: a map from account numbers to integers.
+/// Whether a value looks like the balances in Jepsen's bank test: a map from account numbers to integers.
 fn is_balances(value: &Datum) -> bool {
     let is_number = |datum: &Datum| match datum {
         Datum::Int(_) => true,

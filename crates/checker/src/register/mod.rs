@@ -1,14 +1,20 @@
-//! Linearizability of registers with read, write and cas.
+//! Checks whether a history, the log of the clients' operations, is linearizable. Each key is a register with read,
+//! write and cas (compare-and-set). Writes and cas operations are both called updates.
 //!
 //! Every operation that took effect must have done so at one instant between its invocation and its return, such that
 //! each read returns the value last written (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent
 //! Objects", 1990). Failed operations are ignored. An update of unknown outcome took effect at any time after its
 //! invocation, or never. A read of unknown outcome is ignored.
 //!
-//! Keys are checked one by one, which is valid because linearizability is local (section 3.1 of that paper). If all
-//! written values of a key differ and there is no cas, the zone check decides in O(n log n) time. Otherwise the zone
-//! check is applied to the values that were written once, which may already contradict each other. If they do not, a
-//! search decides, unless it reaches its [`SearchLimits`] first.
+//! Keys are checked one by one, which is valid because a history is linearizable if each of its keys is (section 3.1 of
+//! that paper). There are two algorithms:
+//!
+//! - The *zone check* compares the time intervals in which the register must have held each value. It takes O(n log n)
+//!   time, but can decide only if all written values differ and there is no cas.
+//! - The *search* tries orders of the operations. It decides any history, unless it reaches its [`SearchLimits`] first.
+//!
+//! Before a search, the zone check runs on just the values that were written once, because it may find a violation
+//! there.
 
 mod initial;
 pub(crate) mod limits;
@@ -122,6 +128,8 @@ pub fn check_by_search<K: Ord + Clone, V: Ord + Display>(
     RegisterReport { keys: reports.collect() }
 }
 
+/// Checks the operations `ids`, which all use `key`. If `preferred` is the zone check and it cannot decide, uses the
+/// search.
 fn check_key<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     key: &K,
@@ -160,7 +168,7 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
 /// A verdict whose witness is not yet minimised and described.
 enum Decision {
     Linearizable,
-    /// These operations are not linearizable by themselves.
+    /// These operations are already not linearizable, even without the rest of the history.
     Violated(Vec<RegisterOp>),
     Unknown(Exhausted),
 }
@@ -176,8 +184,8 @@ fn decide(ops: &[RegisterOp], method: Method, budget: &mut SearchBudget) -> Deci
     }
 }
 
-/// Shrinks a set of operations that is not linearizable, for as long as it stays so. Also returns whether the result is
-/// minimal.
+/// Removes operations from `suspects`, which is not linearizable, for as long as the remaining operations are still not
+/// linearizable. Also returns whether the result is minimal, which is `false` if a search reached its limit.
 fn minimise(
     all_updates: &UpdateIndex,
     suspects: &[RegisterOp],
@@ -195,16 +203,18 @@ fn minimise(
         }
     };
     let suspects = shortest_prefix(suspects, &mut is_broken);
+    // Removing an update also removes the operations that may have read its value. Otherwise those reads would look
+    // like violations of their own.
     let without = |subset: &[RegisterOp], range| all_updates.remove_with_dependents(subset, range);
     let ops = crate::shrink::shrink(&suspects, without, is_broken);
     (ops, is_minimal)
 }
 
-/// Returns the shortest prefix of a non-linearizable list of operations that is itself not linearizable. The result
-/// also includes the updates of every value that the prefix observes.
+/// Finds the shortest prefix of `ops` that is not linearizable, by binary search. `ops` itself must not be
+/// linearizable.
 ///
-/// Linearizability is closed under prefixes. So operations that begin after the first unexplainable return do not
-/// matter, unless they wrote a value that the prefix observes.
+/// Each prefix is extended with every update that wrote a value which the prefix reads. A violation in such a prefix
+/// remains in every longer prefix, which is why a binary search works.
 fn shortest_prefix(
     ops: &[RegisterOp],
     mut is_broken: impl FnMut(&[RegisterOp]) -> bool,

@@ -1,4 +1,8 @@
-//! The input of the zone check and of the search: the operations on one key, with each value replaced by a number.
+//! The input of both linearizability checkers, `zones` and `search`: the operations on one key, with each value
+//! replaced by a number. This file also helps to shrink a violation to a small subset of the operations.
+//!
+//! An update is a write or a cas (compare-and-set). An operation *observes* the value that it finds in the register.
+//! Times are positions in the history, the list of all invocations and returns.
 
 use ringside_sorted::SortedSet;
 use ringside_sorted::sort_by;
@@ -18,6 +22,7 @@ pub(super) const INITIAL: ValueId = 0;
 pub(super) enum Effect {
     Read(ValueId),
     Write(ValueId),
+    /// The expected value and the new value.
     Cas(ValueId, ValueId),
 }
 
@@ -64,6 +69,7 @@ pub(super) fn register_ops<K, V: Ord>(
     ids: &[OperationId],
     initial: &V,
 ) -> Vec<RegisterOp> {
+    // `may_count` is true unless the operation is known to have failed.
     let unfailed_ids = ids.iter().filter(|id| history.operations()[id.0 as usize].may_count());
     let mut values: Vec<&V> = Vec::with_capacity(ids.len());
     for &id in unfailed_ids.clone() {
@@ -102,8 +108,9 @@ pub(super) fn register_ops<K, V: Ord>(
 /// A sound subset of a linearizable history is linearizable too: remove the other operations from a valid order, and
 /// all reads still find the same values. So if a sound subset is not linearizable, neither is the whole history.
 ///
-/// An update cannot be the source of an operation's value if it began after the operation returned, or if another
-/// update in the subset came entirely between the two.
+/// An update cannot have written the value that a read observes if the update began after the read returned. The same
+/// is true if it was certainly overwritten: another update in the subset began after it had returned, and returned
+/// before the read began.
 pub(super) struct UpdateIndex {
     /// The updates that wrote each value, in the order of their invocations.
     updates: BTreeMap<ValueId, Vec<RegisterOp>>,
@@ -156,8 +163,9 @@ impl UpdateIndex {
         }
     }
 
-    /// Returns the update that a subset must contain to show where an operation's value came from. This is the last
-    /// update of that value that began before the operation returned, or else the first later update.
+    /// Returns the update that a subset must contain to show where the value that `op` observes came from. This is the
+    /// last update of that value that began before `op` returned. If all updates of the value began later, it is the
+    /// first of them.
     fn source_update(&self, op: &RegisterOp) -> Option<&RegisterOp> {
         let updates = self.updates.get(&op.effect.observed()?)?;
         let begun_count = updates.partition_point(|update| update.invoked < op.returned);
@@ -166,11 +174,14 @@ impl UpdateIndex {
     }
 }
 
-/// The updates that a subset omits, by value. Each entry holds the position at which an update began, and the last
-/// position at which that update, or an earlier omitted update of the value, may still have been current.
+/// For each value, the updates that wrote it but are not in a subset, in the order of their invocations.
+///
+/// Each entry is `(invoked, until)`. `invoked` is the position at which the update began. `until` is the position by
+/// which updates in the subset had certainly overwritten this update and all earlier entries.
 struct OmittedUpdates(BTreeMap<ValueId, Vec<(u32, u32)>>);
 
 impl OmittedUpdates {
+    /// Indexes `omitted_updates`. The updates of each value, and also `subset`, must be in the order of invocation.
     fn new<'ops>(
         omitted_updates: impl Iterator<Item = &'ops RegisterOp>,
         subset: &[RegisterOp],
@@ -184,6 +195,7 @@ impl OmittedUpdates {
         let mut omitted: BTreeMap<ValueId, Vec<(u32, u32)>> = BTreeMap::new();
         for op in omitted_updates {
             let Some(value) = op.effect.written() else { continue };
+            // A successful update overwrites the value of `op` if it begins after `op` has returned.
             let next = subset.partition_point(|later| later.invoked <= op.returned);
             let updates = omitted.entry(value).or_default();
             let until = updates.last().map_or(0, |(_, until)| *until);
@@ -197,6 +209,7 @@ impl OmittedUpdates {
         let updates = op.effect.observed().and_then(|value| self.0.get(&value));
         updates.is_some_and(|updates| {
             let begun_count = updates.partition_point(|(invoked, _)| *invoked < op.returned);
+            // The last entry that began in time is enough, because its `until` covers the earlier entries too.
             begun_count.checked_sub(1).is_some_and(|index| updates[index].1 > op.invoked)
         })
     }
@@ -208,7 +221,8 @@ pub(super) fn count_values(ops: &[RegisterOp]) -> usize {
     values.max().unwrap_or(INITIAL) as usize + 1
 }
 
-/// Returns the chosen operations and, transitively, every update that wrote a value that they observe.
+/// Returns the chosen operations, plus every update that wrote a value which they observe. An added cas observes a
+/// value too, so this repeats until nothing more is added.
 pub(super) fn with_source_updates(
     ops: &[RegisterOp],
     is_chosen: impl Fn(&RegisterOp) -> bool,

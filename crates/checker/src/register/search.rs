@@ -1,27 +1,31 @@
-//! The general checker: a search for an order of the operations that explains every result (Wing and
-//! Gong, "Testing and Verifying Concurrent Objects", 1993), which remembers visited states (Lowe,
+//! The general linearizability checker for a register: a search for an order of the operations that explains every
+//! result (Wing and Gong, "Testing and Verifying Concurrent Objects", 1993). The search remembers visited states (Lowe,
 //! "Testing for Linearizability", 2017, section 4).
 //!
-//! The remaining events form a doubly linked list. An operation may come next if its invocation is before the first
-//! return in the list. Taking an operation removes it from the list, and backtracking puts it back. Four rules prune
-//! the search without losing any linearization:
+//! An *update* is a write or a compare-and-set. A read or a compare-and-set *observes* the value that it finds. An
+//! operation is *certain* if it is known to have taken effect. To *take* an operation is to append it to the order.
+//!
+//! The invocations and returns of the remaining operations form a doubly linked list, in order of time. An operation
+//! may come next if its invocation is before the first return in the list. Taking an operation removes it from the
+//! list, and backtracking puts it back. Four rules prune the search without losing any linearization:
 //!
 //! - A read of the current value is taken as soon as it may come next, because it changes nothing.
 //! - An update of unknown outcome is taken only if the next operation observes its value. Otherwise the update might as
 //!   well never take effect.
-//! - If several equal updates may come next, only the update that returns first is tried, because equal updates can be
-//!   swapped. So for overlapping writes of a few values, the search visits one state for each count of each value, not
-//!   one for each set of writes.
+//! - If several updates with the same effect may come next, only the update that returns first is tried, because such
+//!   updates can be swapped. For example, with ten overlapping writes of 1, it matters only how many are taken, and not
+//!   which.
 //! - Two paths that reach the same set of taken operations and the same value are equivalent, so only the first path is
 //!   followed.
 //!
 //! Three more rules look ahead, at the remaining operations that observe or write each value:
 //!
-//! - A value is not overwritten if a remaining operation observes it and returns before any other update can write it
-//!   again. If every value is written once, this leaves almost no choice. If there are few values, it reveals a stale
-//!   read before the search has tried every order of the overlapping operations.
+//! - The current value is not overwritten if a remaining operation observes it, and no update could restore the value
+//!   before that operation returns. If every value is written once, this rule leaves almost no choice. If there are few
+//!   values, it reveals a stale read before the search has tried every order of the overlapping operations.
 //! - If no remaining operation observes the current value, a write of another unobserved value is taken at once.
-//! - All values that no remaining operation observes are equivalent.
+//! - Two states count as equal if they differ only in the current value, and no remaining operation observes either
+//!   value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,7 +48,7 @@ pub(super) enum SearchOutcome {
 /// The furthest point that a failed search reached.
 #[derive(Debug, Default)]
 pub(super) struct DeadEnd {
-    /// The position of the return that no order could get past.
+    /// The position, among all events of the history, of the return that no order could get past.
     pub(super) position: u32,
     /// The order that got furthest. It is recorded only for histories short enough for a person to read.
     pub(super) order: Vec<RegisterOp>,
@@ -58,24 +62,26 @@ pub(super) fn search(ops: &[RegisterOp], budget: &mut SearchBudget) -> SearchOut
     search_with(ops, true, budget)
 }
 
-/// Searches without looking ahead, to find the order that gets furthest. Looking ahead would abandon that order before
-/// it reaches the operation that fails. Use this only for a few operations.
+/// Searches without looking ahead, to find the order that gets furthest before an operation fails. With lookahead, the
+/// search would abandon that order early. This is slow, so use it only for a few operations.
 pub(super) fn search_furthest(ops: &[RegisterOp], budget: &mut SearchBudget) -> SearchOutcome {
     search_with(ops, false, budget)
 }
 
 fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget) -> SearchOutcome {
     let observed = SortedSet::from_unsorted(ops.iter().filter_map(|op| op.effect.observed()));
+    // Any previous search has ended, so this search can use the whole memory limit.
     budget.release_memory();
     let is_observed =
         |op: &RegisterOp| op.effect.written().is_none_or(|value| observed.contains(&value));
+    // Leave out the updates of unknown outcome whose values nobody observes.
     let ops: Vec<RegisterOp> =
         ops.iter().filter(|op| op.is_certain() || is_observed(op)).copied().collect();
     Search::new(&ops, looks_ahead).run(budget)
 }
 
-/// The head of the linked list. The invocation of operation `i` is entry `2 * i + 1`, and its return is entry
-/// `2 * i + 2`.
+/// The sentinel entry that marks both ends of the linked list. The invocation of operation `i` is entry `2 * i + 1`,
+/// and its return is entry `2 * i + 2`. So an odd entry is an invocation, and belongs to operation `entry / 2`.
 const HEAD: usize = 0;
 
 const fn call_entry(op: usize) -> usize {
@@ -91,16 +97,16 @@ struct Choice {
     op: usize,
     /// The register's value before the update.
     previous_value: ValueId,
-    /// Whether an operation still had to observe that value.
+    /// The value of `Search::needs_observer` before the update.
     needed_observer: bool,
     /// The number of operations that were taken before the update.
     taken_count: usize,
 }
 
-/// Among equal updates that may come next, the update that returns first.
+/// Among the updates that may come next and have the same effect, the update that returns first.
 #[derive(Clone, Copy, Default)]
 struct FirstOfKind {
-    /// The round in which this entry was set. An entry from an earlier round is out of date.
+    /// The value of `Search::round` when this record was set. A record from an earlier round is out of date.
     round: u64,
     op: usize,
 }
@@ -113,17 +119,17 @@ struct Search<'ops> {
     /// For each entry of the linked list, the next entry.
     next: Vec<usize>,
     previous: Vec<usize>,
-    /// For each operation, a number that identifies its effect. Equal updates have the same kind.
+    /// For each operation, its kind: a number that identifies its effect, such as "write 1".
     kind_of: Vec<usize>,
     /// For each kind, the update that returns first among the updates that may come next.
     first_of_kind: Vec<FirstOfKind>,
-    /// The number of times that the first update of each kind has been determined.
+    /// The number of calls of `begin_choice`. Increasing it invalidates all of `first_of_kind` without clearing it.
     round: u64,
-    /// For each operation, its index in one of the two bit sets below.
+    /// For each operation, its index in `taken_certain` or in `taken_uncertain`.
     bit_index: Vec<usize>,
     /// A bit set of the taken operations that certainly took effect.
     taken_certain: Vec<u64>,
-    /// The number of leading words of that bit set in which every bit is set.
+    /// The number of leading words of `taken_certain` in which every bit is set.
     full_prefix_length: usize,
     /// A bit set of the taken operations whose outcome is unknown.
     taken_uncertain: Vec<u64>,
@@ -131,7 +137,7 @@ struct Search<'ops> {
     taken: Vec<usize>,
     /// The number of operations that certainly took effect.
     certain_count: usize,
-    /// The number of those operations that are not taken yet.
+    /// The number of certain operations that are not taken yet.
     certain_remaining: usize,
     /// The register's current value.
     value: ValueId,
@@ -144,6 +150,7 @@ struct Search<'ops> {
 impl<'ops> Search<'ops> {
     fn new(ops: &'ops [RegisterOp], looks_ahead: bool) -> Self {
         let mut events: Vec<(u32, usize)> = Vec::with_capacity(2 * ops.len());
+        // The numbers of certain and of uncertain operations so far.
         let mut counts = [0, 0];
         let mut bit_index = Vec::with_capacity(ops.len());
         let mut kinds = BTreeMap::new();
@@ -201,6 +208,7 @@ impl<'ops> Search<'ops> {
             if let Err(exhausted) = budget.step() {
                 return SearchOutcome::Exhausted(exhausted);
             }
+            // At an invocation, try to take its operation next.
             if entry != HEAD && entry % 2 == 1 {
                 let op = entry / 2;
                 if !self.may_come_next(op) {
@@ -220,6 +228,8 @@ impl<'ops> Search<'ops> {
                 }
                 continue;
             }
+            // The scan has reached a return, so no other operation may come next. Undo the last choice, and continue
+            // with the entry after it.
             self.record_dead_end(entry);
             let Some(choice) = choices.pop() else { return SearchOutcome::DeadEnd(self.furthest) };
             self.undo(&choice);
@@ -229,15 +239,16 @@ impl<'ops> Search<'ops> {
         SearchOutcome::Explained
     }
 
-    /// Determines the first update of each kind among the updates that may come next. Returns the first entry of the
-    /// list.
+    /// Prepares to choose the next update, by filling `first_of_kind`. Returns the first entry of the list, where the
+    /// scan for candidates starts.
     fn begin_choice(&mut self) -> usize {
         self.round += 1;
         let mut entry = self.next[HEAD];
         while entry != HEAD && entry % 2 == 1 {
             let op = entry / 2;
             let first = &mut self.first_of_kind[self.kind_of[op]];
-            // Updates of unknown outcome tie, so the update that began first stays.
+            // All updates of unknown outcome have the same `returned`, so among them `<` keeps the update that was
+            // invoked first.
             if first.round < self.round || self.ops[op].returned < self.ops[first.op].returned {
                 *first = FirstOfKind { round: self.round, op };
             }
@@ -246,7 +257,8 @@ impl<'ops> Search<'ops> {
         self.next[HEAD]
     }
 
-    /// Whether an update whose invocation is before the first return may come next.
+    /// Whether the pruning rules allow `op` as the next choice. A read is never a choice, because `take_forced_ops`
+    /// takes the reads.
     fn may_come_next(&self, op: usize) -> bool {
         let fits = match self.ops[op].effect {
             Effect::Read(_) => false,
@@ -257,7 +269,8 @@ impl<'ops> Search<'ops> {
             && (!self.looks_ahead || self.passes_lookahead(op))
     }
 
-    /// Whether the remaining operations can still observe their values if this update is taken.
+    /// Whether the lookahead allows this update. It must not overwrite a value that a remaining operation still needs.
+    /// If its outcome is unknown, a remaining operation must also observe the value that it writes.
     fn passes_lookahead(&self, op: usize) -> bool {
         let Some(written) = self.ops[op].effect.written() else { return true };
         (written == self.value || self.remaining.may_overwrite(self.value, op))
@@ -324,7 +337,8 @@ impl<'ops> Search<'ops> {
                 self.take(entry / 2);
                 self.value = op.effect.written().unwrap_or(self.value);
             }
-            // A removed entry still links to its successor, but that may be its own return, which is removed too.
+            // A removed entry still links to its old successor. That successor may be the return of the operation that
+            // was just taken, so skip the entries of taken operations.
             entry = self.next[entry];
             while entry != HEAD && self.remaining.is_taken((entry - 1) / 2) {
                 entry = self.next[entry];
@@ -386,8 +400,10 @@ impl<'ops> Search<'ops> {
     }
 
     /// Packs the state that the rest of the search depends on: the taken operations, and the current value if a
-    /// remaining operation observes it. Leading full words and trailing empty words of the bit set are left out, so
-    /// that a state of a long history is no larger than a state of a short history.
+    /// remaining operation observes it.
+    ///
+    /// `taken_certain` begins with words that are all ones, and ends with words that are all zeros. Only the words in
+    /// between are stored, so that the state stays small even for a long history.
     fn packed_state(&self) -> Box<[u64]> {
         let taken_count = self.certain_count - self.certain_remaining;
         let mut counted = self.full_prefix_length * 64;
@@ -399,6 +415,7 @@ impl<'ops> Search<'ops> {
             });
         let significant_bits: Vec<u64> = significant_bits.copied().collect();
         let is_unobserved = self.looks_ahead && !self.remaining.is_observed(self.value);
+        // `u64::MAX` stands for any unobserved value. Otherwise the lowest bit holds `needs_observer`.
         let value = if is_unobserved {
             u64::MAX
         } else {

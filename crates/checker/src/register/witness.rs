@@ -1,4 +1,4 @@
-//! Witnesses: a small set of operations that contradict each other, with an explanation.
+//! Witnesses: a small set of operations that proves that a history is not linearizable, with an explanation in English.
 
 use std::fmt::Display;
 
@@ -8,14 +8,14 @@ use super::search::{self, SearchOutcome};
 use super::zones::{self, ZoneConflict, ZonePair};
 use crate::{Call, History, Operation, OperationId};
 
-/// Operations of one key that no order explains, whatever the other operations are.
+/// A few operations on one key that cannot be linearized, whatever the other operations of the history are.
 ///
-/// The operations form a smaller history that is not linearizable, and they are sound evidence against the whole
-/// history. For each value that they observe, the witness includes the last write of that value. It also includes every
-/// other write of the value, unless that write began too late or was certainly overwritten.
+/// Leaving out a write could make a correct read look wrong. So for each value that these operations read, the witness
+/// includes the last write of that value that began before the read ended. It also includes every other write of the
+/// value, unless that write began after the read or was certainly overwritten before the read.
 ///
-/// If the witness is minimal, it becomes linearizable when any one operation is removed, together with the operations
-/// that depend on that operation's value.
+/// If the witness is minimal, removing any one operation makes it linearizable. Removing a write also removes the
+/// operations that read its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegisterWitness {
     /// The operations, in the order of their invocations.
@@ -24,7 +24,7 @@ pub struct RegisterWitness {
     pub contradiction: Contradiction,
     /// The contradiction as a sentence, without its full stop.
     pub why: String,
-    /// Whether the search limits allowed trying to remove each operation.
+    /// Whether the witness is known to be minimal. This is `false` if a search limit was reached while shrinking it.
     pub is_minimal: bool,
 }
 
@@ -45,7 +45,8 @@ pub enum Contradiction {
         /// The write.
         write: OperationId,
     },
-    /// Two values, A and B, must each have come before the other, and no other write of A or B explains this.
+    /// Two values, A and B, must each have come before the other: `first` and `then` put A before B, but `second` and
+    /// `again` put B before A. No other write of A or B explains this.
     TwoOrders {
         /// An operation on value A, or `None` if A is the initial value.
         first: Option<OperationId>,
@@ -58,15 +59,17 @@ pub enum Contradiction {
     },
     /// No order explains all results, and the contradiction cannot be reduced to two values.
     NoOrder {
-        /// The valid partial order that gets furthest.
+        /// The operations that could be put in a valid order before the search got stuck, in the attempt that got
+        /// furthest.
         order: Vec<OperationId>,
-        /// The operation that must come next but cannot.
+        /// The operation that must come next but cannot, or `None` if the search reached a limit.
         stuck: Option<OperationId>,
     },
 }
 
 impl RegisterWitness {
-    /// Builds the witness for operations that are not linearizable.
+    /// Builds the witness for `ops`, which are not linearizable. `all_updates` indexes all writes and compare-and-sets
+    /// of the key, including those outside `ops`.
     pub(super) fn new<K: PartialEq, V: Ord + Display>(
         history: &History<K, V>,
         initial: &V,
@@ -76,6 +79,8 @@ impl RegisterWitness {
         limits: SearchLimits,
     ) -> Self {
         let explainer = WitnessExplainer { history, initial, all_updates };
+        // The zone check gives the most specific explanations, but applies only if no value in `ops` is written twice
+        // and there is no compare-and-set.
         let conflict = if zones::applies(ops) { zones::explain(ops) } else { None };
         let (contradiction, why) = match conflict {
             Some(ZoneConflict::NeverWritten { read }) => explainer.explain_never_written(read),
@@ -119,7 +124,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         let writes_the_value = |call: &Call<V>| {
             call.written().is_some_and(|value| Some(value) == operation.call.observed())
         };
-        // A write that began after the read ended cannot be the source of its value, whether it failed or not.
+        // Look for a failed write of the value, for which `may_count` is false. A write that began after the read ended
+        // cannot be the source of the read's value, so it is not worth mentioning.
         let is_failed_source = |write: &Operation<K, V>| {
             write.key == operation.key
                 && !write.may_count()
@@ -160,6 +166,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         (Contradiction::BeforeItsWrite { read: read.id, write: write.id }, why)
     }
 
+    /// Explains a [`Contradiction::TwoOrders`]. The fields of `pair` correspond to the fields of that variant, in
+    /// order.
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
         let first = pair.first.map(|op| op.id);
         let then = pair.then.id;
@@ -185,6 +193,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         (Contradiction::TwoOrders { first, then, second, again }, why)
     }
 
+    /// Explains a [`Contradiction::NoOrder`], by searching for the order that gets furthest.
     fn explain_no_order(
         &self,
         ops: &[RegisterOp],

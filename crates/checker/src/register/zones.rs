@@ -1,11 +1,14 @@
 //! The zone check of Gibbons and Korach ("Testing Shared Memories", 1997, section 4.1). It decides in O(n log n) time
 //! whether a register is linearizable, if all its written values differ.
 //!
-//! A write and the reads that returned its value form a cluster. In a linearization, the operations of a cluster are
-//! consecutive. The value had certainly been written by the cluster's first end, and had certainly not been overwritten
-//! at the cluster's last beginning. If the first end is before the last beginning, the register holds the value for the
-//! whole interval between them (a forward zone). Otherwise it holds the value at some time in that interval (a backward
-//! zone):
+//! A write and the reads that returned its value form a *cluster*. In a linearization, the operations of a cluster are
+//! consecutive. A cluster's *first end* is the earliest time at which one of its operations ended, and its *last
+//! beginning* is the latest time at which one of them began. Times are positions in the list of all events.
+//!
+//! The value was certainly written by the first end, and was certainly not overwritten before the last beginning. The
+//! interval between these two times is the cluster's *zone*. If the first end comes first, the register holds the value
+//! throughout the zone (a forward zone). Otherwise it holds the value at some time in the zone (a backward zone). It is
+//! a violation if two forward zones overlap, or if a backward zone lies within a forward zone:
 //!
 //! ```text
 //!   |--write 1--|                        |--read 1--|
@@ -18,7 +21,7 @@
 //!
 //! The paper covers only completed operations. Here a write of unknown outcome is treated as a write that never ends.
 //! If its value was never read, its zone has no end and so lies within no other zone. If its value was read, the
-//! cluster's first end is the end of a read, and the write must have taken effect before then anyway.
+//! cluster's first end is the end of a read. That is correct, because the write took effect before that read ended.
 
 use ringside_sorted::{sort_by_key, sort_few_by_key};
 
@@ -38,18 +41,18 @@ pub(super) enum ZoneConflict {
 /// The operations that put each of two clusters, A and B, before the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ZonePair {
-    /// The first operation of A to end, or `None` if A belongs to the initial value.
+    /// The first operation of A to end, or `None` if A is the cluster of the initial value, which precedes everything.
     pub(super) first: Option<RegisterOp>,
-    /// An operation of B that began after `first` ended.
+    /// An operation of B that began after `first_end_of_a` ended. This puts A before B.
     pub(super) then: RegisterOp,
     /// The first operation of B to end.
     pub(super) second: RegisterOp,
-    /// An operation of A that began after `second` ended.
+    /// An operation of A that began after `first_end_of_b` ended. This puts B before A.
     pub(super) again: RegisterOp,
 }
 
-/// Whether the zone check can decide these operations: there is no cas, and no value was written twice. The initial
-/// value counts as written once.
+/// Whether the zone check can decide these operations: there is no cas (compare-and-set), and no value was written
+/// twice. The initial value counts as written once.
 pub(super) fn applies(ops: &[RegisterOp]) -> bool {
     unique_values(ops).into_iter().all(|is_unique| is_unique)
 }
@@ -79,6 +82,7 @@ struct Cluster {
     write: Option<RegisterOp>,
     first_to_end: Option<RegisterOp>,
     last_to_begin: Option<RegisterOp>,
+    /// Whether this is the cluster of the register's initial value, which counts as written at position zero.
     is_initial: bool,
 }
 
@@ -106,7 +110,7 @@ impl Cluster {
         self.first_end() < self.last_begin()
     }
 
-    /// Lists the operations that bound the zone, and the write.
+    /// Lists the write, and the two operations whose end and beginning bound the zone.
     fn bounds(&self) -> impl Iterator<Item = RegisterOp> {
         let first = if self.is_initial { None } else { self.first_to_end };
         [self.write, first, self.last_to_begin].into_iter().flatten()
@@ -123,6 +127,7 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let mut forward: Vec<&Cluster> =
         clusters.iter().filter(|cluster| cluster.is_forward()).collect();
     sort_by_key(&mut forward, |cluster| cluster.first_end());
+    // The zones are sorted by their starts, so if any two overlap, two neighbours overlap.
     let overlapping = forward.windows(2).filter(|pair| pair[1].first_end() < pair[0].last_begin());
     let mut conflicts: Vec<Vec<RegisterOp>> =
         overlapping.map(|pair| bounding_ops(pair[0], pair[1])).collect();
@@ -165,6 +170,7 @@ fn clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterOp>> {
     Ok(clusters)
 }
 
+/// Lists the operations that show a conflict between two clusters, in the order of invocation and without duplicates.
 fn bounding_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
     let mut ops: Vec<RegisterOp> = a.bounds().chain(b.bounds()).collect();
     sort_few_by_key(&mut ops, |op| op.id);
@@ -187,8 +193,8 @@ pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>>
     check(&ops.iter().filter(has_unique_value).copied().collect::<Vec<_>>())
 }
 
-/// Classifies the contradiction in the few operations that [`check`] returned. In a pair, cluster A is the cluster
-/// whose value had certainly been written first.
+/// Classifies the contradiction in the few operations that [`check`] returned. In a [`ZonePair`], A is the cluster with
+/// the earlier first end.
 pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
     let clusters = match clusters(ops) {
         Ok(clusters) => clusters,
@@ -206,6 +212,7 @@ pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
         for &b in &order {
             let cluster_a = &clusters[a as usize];
             let cluster_b = &clusters[b as usize];
+            // A pair conflicts only if each cluster has an operation that ended before an operation of the other began.
             if a == b
                 || cluster_a.first_end() >= cluster_b.last_begin()
                 || cluster_b.first_end() >= cluster_a.last_begin()

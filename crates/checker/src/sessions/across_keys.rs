@@ -1,16 +1,22 @@
-//! Monotonic writes and writes follow reads over several keys.
+//! Checks two session guarantees across keys: *monotonic writes* and *writes follow reads*.
 //!
-//! Both guarantees order a write after everything that its session had written or read before, on any key. A session
-//! that sees the write must see those earlier writes too:
+//! A session is one client process. Monotonic writes orders a write after the earlier writes of its session, on any
+//! key. Writes follow reads orders it after the writes that its session had read. Call those earlier writes its
+//! *predecessors*. A session that sees a write must see its predecessors too. Here process 1 does not:
 //!
 //! ```text
 //! 0  |-write x=1-| |-write y=2-|
 //! 1                               |-read y=2-| |-read x: nothing-|
 //! ```
 //!
-//! Process 1 has seen `y=2`, and by monotonic writes that came after `x=1`. So its read of `x` must return 1 or a newer
-//! value, if its reads are monotonic. A value is certainly older if its write ended before the other write began. As
-//! with every contradiction here, it shows that two guarantees cannot both hold.
+//! Process 1 has seen `y=2`, and `x=1` is a predecessor of that write. So its read of `x` must return 1 or a newer
+//! value. A value counts as older than 1 only if its write ended before the write of 1 began.
+//!
+//! This argument assumes that the reads of process 1 are monotonic. So a violation shows only that either the checked
+//! guarantee or *monotonic reads* is broken.
+//!
+//! Times are positions in the history, the list of all invocations and returns. An operation of unknown outcome returns
+//! at `u32::MAX`.
 
 use ringside_sorted::{sort_by, sort_by_key};
 use std::collections::BTreeMap;
@@ -20,18 +26,21 @@ use super::versions::{KeyOps, SessionOp, VersionId};
 use super::{Guarantee, SessionWitness};
 use crate::{Completion, History, OperationId};
 
-/// An operation that a session did on a key before a write, with the version that it had of that key.
+/// An operation by which a session wrote or read a version. That version is a predecessor of the session's later
+/// writes.
 #[derive(Clone, Copy)]
 struct EarlierOp {
+    /// The position from which the version is a predecessor, because the operation has returned.
     returned: u32,
     /// The position at which the write of the version began.
     began: u32,
+    /// The operation that wrote or read the version.
     id: OperationId,
-    /// The write of the version.
+    /// The write of the version. For monotonic writes, this is the same operation as `id`.
     write: OperationId,
 }
 
-/// A write that a session has seen, and the read that found it.
+/// Another session's write that a session has seen, and the read that returned it.
 #[derive(Clone, Copy)]
 struct SeenWrite {
     key: usize,
@@ -39,18 +48,20 @@ struct SeenWrite {
     read: OperationId,
 }
 
-/// A guarantee over several keys.
+/// The checker of one guarantee across keys.
 pub(super) struct AcrossKeys<'keys, K> {
+    /// Each key with its operations. Elsewhere in this file, a key is identified by its index in this slice.
     keys: &'keys [(&'keys K, KeyOps)],
     guarantee: Guarantee,
     /// The write of each version of each key.
     writers: Vec<BTreeMap<VersionId, SessionOp>>,
-    /// The operations of each session on each key, by their ends. Each entry has the newest version so far.
+    /// For each session and key index, the operations that create predecessors, sorted by `returned`. Each entry
+    /// describes the newest version that the session had written or read by then.
     earlier: BTreeMap<(u64, usize), Vec<EarlierOp>>,
 }
 
 impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
-    /// Collects what the guarantee, which must be one of the two, orders before later writes.
+    /// Indexes the predecessors. `guarantee` must be monotonic writes or writes follow reads.
     pub(super) fn new(keys: &'keys [(&'keys K, KeyOps)], guarantee: Guarantee) -> Self {
         let writers: Vec<BTreeMap<VersionId, SessionOp>> = keys
             .iter()
@@ -59,6 +70,8 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         let mut earlier: BTreeMap<(u64, usize), Vec<EarlierOp>> = BTreeMap::new();
         for (index, (_, key)) in keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.returned != u32::MAX) {
+                // `version(true)` is the version that the operation wrote, and `version(false)` is the version that it
+                // read.
                 let version = op.version(guarantee == Guarantee::MonotonicWrites);
                 let Some(write) = version.and_then(|version| writers[index].get(&version)) else {
                     continue;
@@ -71,6 +84,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         }
         for list in earlier.values_mut() {
             sort_by_key(list, |earlier_op| earlier_op.returned);
+            // If an entry's version is older than the previous entry's version, carry the newer version forward.
             for index in 1..list.len() {
                 if list[index].began < list[index - 1].began {
                     let returned = list[index].returned;
@@ -81,11 +95,12 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         Self { keys, guarantee, writers, earlier }
     }
 
-    /// Returns the first read that is older than what its session had seen on another key.
+    /// Finds the first read that misses a predecessor of a write which its session had seen on another key.
     pub(super) fn find_violation<V: Display>(
         &self,
         history: &History<K, V>,
     ) -> Option<SessionWitness<K>> {
+        // Visit each read twice, in order of time. When it begins, check it. When it returns, record what it saw.
         let mut boundaries: Vec<(u32, usize, &SessionOp)> = Vec::new();
         for (index, (_, key)) in self.keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
@@ -93,8 +108,8 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
             }
         }
         sort_by_key(&mut boundaries, |(position, ..)| *position);
-        // The last writes of each other session that a session has seen, on two different keys: one of them is on
-        // another key than the next read.
+        // For each reading session and each writing session, the latest writes that the reader has seen, on up to two
+        // different keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
         let mut seen: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
         for (position, index, op) in boundaries {
             let seen = seen.entry(op.process).or_default();
@@ -111,6 +126,7 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
             if let Some(&write) = write.filter(|write| write.process != op.process) {
                 let seen = seen.entry(write.process).or_default();
                 seen.push(SeenWrite { key: index, write, read: op.id });
+                // Keep the newest write, and the newest write on any other key.
                 sort_by_key(seen, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
                 let newest = seen[0].key;
                 let other = seen.iter().position(|seen_write| seen_write.key != newest);
@@ -123,7 +139,8 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         None
     }
 
-    /// Returns what came before a write that a session has seen, if what it reads now is older.
+    /// Checks the read `op` against a write that its session has seen. If `op` returned a version that is older than a
+    /// predecessor of that write, returns the predecessor and the seen write.
     fn older(
         &self,
         index: usize,
@@ -133,10 +150,13 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
         let earlier = self.earlier.get(&(seen.write.process, index))?;
         let before = earlier.partition_point(|earlier_op| earlier_op.returned < seen.write.invoked);
         let earlier = earlier[..before].last()?;
+        // The interval in which the version that `op` read was written. `source_span` is set if several writes could
+        // have written it, and covers all of them.
         let written = op.source_span.or(self.keys[index].1.write_spans[op.read? as usize])?;
         (written.end < earlier.began).then_some((*earlier, *seen))
     }
 
+    /// Builds the evidence for a violation: the operations involved, and a sentence that explains why `op` is wrong.
     fn witness<V: Display>(
         &self,
         history: &History<K, V>,

@@ -1,4 +1,7 @@
-//! The explanation of how a few operations break a guarantee.
+//! Explains in English how a few operations on one key break a session guarantee, such as read your writes.
+//!
+//! The operations put constraints on the order of the key's versions. A guarantee is broken if these constraints form a
+//! cycle, so the explanation describes each constraint of a shortest cycle.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -8,31 +11,35 @@ use super::versions::{INITIAL, KeyOps, SessionOp, VersionId};
 use super::without_version_order::{OrderingRule, placeholder_write, rules};
 use crate::{History, OperationId};
 
-/// A constraint: one version is no newer than another one, for a reason.
+/// An edge in the graph of versions: `older` must come before `newer`, or be the same version.
 struct Constraint {
     older: VersionId,
     newer: VersionId,
     why: Reason,
 }
 
+/// The reason for a [`Constraint`].
 #[derive(Clone, Copy)]
 enum Reason {
     /// The older version is the one that the register began with.
     Beginning,
-    /// A cas found the older version and wrote the newer one.
+    /// A compare-and-set found the older version and wrote the newer version.
     Cas(OperationId),
-    /// A rule orders the versions of two operations.
+    /// The first operation ended before the second began, so the rule orders their versions.
     OrderingRule(OrderingRule, Subject, Subject),
 }
 
-/// An operation, or the unknown write of the value that it found.
+/// An operation that a constraint refers to.
 #[derive(Clone, Copy)]
 struct Subject {
     id: OperationId,
+    /// If set, the constraint is not about the read `id` itself, but about the write of the value that it returned.
+    /// That write has no ID here, because several writes wrote the value.
     is_origin: bool,
 }
 
-/// Describes a cycle of constraints, one after the other. The operations must be few.
+/// Describes a cycle of constraints, with one clause for each constraint. `ops` must be short, because all pairs of
+/// operations are compared.
 pub(super) fn describe_cycle<K, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -53,6 +60,7 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
         let older = name(edge.older);
         let newer = name(edge.newer);
         match edge.why {
+            // Two version IDs may stand for the same write, so say "newer" only if they certainly differ.
             Reason::Beginning if key.differ(edge.older, edge.newer) => {
                 format!("the register began with {older}, so {newer} is newer")
             }
@@ -90,7 +98,7 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
         .join("; ")
 }
 
-/// Lists all constraints, pair by pair.
+/// Lists all constraints that `ops` put on the order of versions.
 fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
     let mut edges = Vec::new();
     for op in ops {
@@ -101,8 +109,12 @@ fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
             edges.push(Constraint { older, newer, why: Reason::Cas(op.id) });
         }
     }
+    // `rules` returns the guarantee itself, and the rule that it is checked against: either monotonic reads, or the
+    // real-time order of writes (`Time`).
     for rule in rules(guarantee) {
         let own = ops.iter().map(|op| (*op, false));
+        // If a read's value has several possible writes, `placeholder_write` makes up one write that spans them all.
+        // The boolean in each pair becomes `Subject::is_source_write`.
         let origins = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
         let all: Vec<(SessionOp, bool)> =
             if rule == OrderingRule::Time { own.chain(origins).collect() } else { own.collect() };
@@ -124,7 +136,8 @@ fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
     edges
 }
 
-/// Returns the shortest cycle that begins with a constraint of the guarantee itself.
+/// Returns the shortest cycle whose first constraint comes from `guarantee`. A cycle without such a constraint would
+/// not show that this guarantee is broken.
 fn shortest_cycle<'edges>(
     key: &KeyOps,
     edges: &'edges [Constraint],
@@ -136,7 +149,8 @@ fn shortest_cycle<'edges>(
             && key.differ(edge.older, edge.newer)
     };
     let cycles = edges.iter().filter(is_own).filter_map(|own| {
-        // The constraint by which each version was first reached from the newer one.
+        // Search breadth-first for a path from `first_edge.newer` back to `first_edge.older`. `reached` holds the edge
+        // by which the search first reached each version.
         let mut reached: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
         let mut open = vec![own.newer];
         while !open.is_empty() && !reached.contains_key(&own.older) {

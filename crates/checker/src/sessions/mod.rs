@@ -1,9 +1,10 @@
 //! The four session guarantees (Terry, Demers, Petersen, Spreitzer, Theimer and Welch, "Session
 //! Guarantees for Weakly Consistent Replicated Data", 1994), for registers.
 //!
-//! A session is a process. Within a session, an operation *precedes* another operation on the same key if it took
-//! effect and ended before the other began. A version is a written value or the register's initial value. Writing
-//! `x <= y` for "y is x or comes after it", the guarantees are:
+//! The input is a history, the log of the clients' operations. A session is one client, which a history calls a
+//! process. Within a session, an operation *precedes* another operation on the same key if it took effect and ended
+//! before the other began. A version is a written value or the register's initial value. Writing `x <= y` for "y is x
+//! or comes after it", the guarantees are:
 //!
 //! | guarantee | when in one session | there must be |
 //! |---|---|---|
@@ -12,40 +13,48 @@
 //! | monotonic writes | a write of x precedes a write of y | x <= y |
 //! | writes follow reads | a read of x precedes a write of y | x <= y |
 //!
-//! A cas from a to b is a read of a and a write of b at once. An update of unknown outcome counts if an
-//! operation found its value, and precedes nothing.
+//! A cas (compare-and-set) from a to b is a read of a and a write of b at once. A write of unknown outcome is treated
+//! as having taken effect only if some operation read its value. It never precedes another operation, because it has no
+//! known end.
 //!
 //! The meaning of `x <= y` depends on what is known about the versions:
 //!
 //! - [`check_with_version_order`] takes the order of the versions (their vectors or timestamps) from its caller. Each
 //!   guarantee is then checked exactly, by its row in the table.
-//! - [`check`] has the history alone. The versions of a register are in some order that the clients do not see;
-//!   a guarantee is broken if no order is possible:
-//!   - The first version is the oldest, and a cas writes a version right after the one that it found.
-//!   - *Read your writes* and *monotonic reads* are checked against the order in which versions were
-//!     written: of two writes that did not overlap, the later one wrote the newer version.
-//!   - *Monotonic writes* and *writes follow reads* define what that order must be, so they cannot be
-//!     checked against it. They are checked against the order in which the sessions' reads found versions,
-//!     which is evidence only if reads are monotonic. So the verdict is weaker,
-//!     [`GuaranteeVerdict::Contested`]: this guarantee and monotonic reads do not both hold.
+//! - [`check`] has only the history, which does not show the order of the versions. It collects constraints on that
+//!   order, and reports a guarantee as broken if no order satisfies them:
+//!   - The initial version is the oldest, and a cas writes a version right after the version that it found.
+//!   - *Read your writes* and *monotonic reads* are checked against the order in which versions were written: of two
+//!     writes that did not overlap, the later write has the newer version.
+//!   - *Monotonic writes* and *writes follow reads* are claims about the order of writes, so their check cannot assume
+//!     that order. They are checked against the order in which each session read the versions, which is evidence only
+//!     if reads are monotonic. So a violation gives the weaker verdict [`GuaranteeVerdict::Contested`]: either this
+//!     guarantee or monotonic reads is broken.
 //!
-//!   A guarantee is broken if one of its rows is part of a cycle of such constraints between two versions
-//!   or more. A history without a cycle does not prove that the store keeps the guarantee: it proves that
-//!   the clients could not notice.
+//! A guarantee is broken if the constraints form a cycle through at least two versions, and one constraint in the cycle
+//! comes from the guarantee's row in the table. If there is no cycle, the store may still break the guarantee, but the
+//! clients could not have noticed.
 //!
-//! The table is applied key by key. That is enough for read your writes and monotonic reads, because a read shows one
-//! key. Monotonic writes and writes follow reads also order writes on different keys, which [`check`] checks as well: a
-//! session that has seen a write must see the earlier writes on the other keys.
+//! The table is applied key by key. That is enough for read your writes and monotonic reads, because a read returns
+//! only one key. Monotonic writes and writes follow reads also order writes on different keys, so [`check`] also checks
+//! that a session which has seen a write sees the earlier writes on the other keys.
 //!
 //! # Values that were written more than once
 //!
 //! A delete writes "no value", and there may be many deletes. If a read's value could come from several writes,
-//! [`check`] reports a broken guarantee only if it is broken for all of them. Otherwise the guarantee holds if it holds
-//! for the last of these writes before the read, or if the key is linearizable. If neither is true, the result is
-//! [`GuaranteeVerdict::Undecided`].
+//! [`check`] reports a broken guarantee only if it is broken whichever write the read saw. Otherwise it assumes that
+//! each such read saw the latest of those writes. If the guarantee holds under that assumption, or if the key is
+//! linearizable, the guarantee holds. In any other case the result is [`GuaranteeVerdict::Undecided`].
 //!
-//! A read that returned siblings counts as a read of a version that was written with one of them. A history does not
-//! record which writes a sibling includes, so for such a key a guarantee that nothing contradicts is undecided.
+//! A read that returned siblings is treated like a read with several possible writes: the writes of its siblings. A
+//! history does not record which earlier writes a sibling replaces. So if no violation is found on such a key, the
+//! result is undecided.
+//!
+//! # Unordered operations
+//!
+//! A history can mark an operation as *unordered*. This means that the store may treat the operation's version as
+//! concurrent with, or older than, a version that the same process had already seen. The values alone may not reveal
+//! this, so the mark can also make the result undecided.
 
 mod across_keys;
 mod explanation;
@@ -96,7 +105,7 @@ impl Guarantee {
         }
     }
 
-    /// The guarantee relates an earlier and a later operation. Returns whether each of the two is a write.
+    /// Each guarantee relates an earlier operation to a later operation. Returns `(earlier_is_write, later_is_write)`.
     const fn pair_is_write(self) -> (bool, bool) {
         match self {
             Self::ReadYourWrites => (true, false),
@@ -125,7 +134,7 @@ pub enum GuaranteeVerdict<K> {
     Undecided {
         /// The key on which the guarantee is undecided.
         key: K,
-        /// The operation that prevents a decision.
+        /// The operation that prevents a decision. It is usually a read, but can also be an unordered write.
         read: OperationId,
         /// The reason as a sentence, without its full stop.
         why: String,
@@ -166,8 +175,8 @@ impl<K> SessionReport<K> {
 
     /// Whether a guarantee is kept, or `None` if that is unknown.
     ///
-    /// A read guarantee counts as kept only if both write guarantees hold too, because an apparent violation of a write
-    /// guarantee may really be a violation of the read guarantee.
+    /// Read your writes and monotonic reads count as kept only if the other two guarantees hold too. A contested
+    /// verdict on one of those two may really be caused by a read that returned an old version.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let write_guarantees_hold = || {
             let write_verdicts =
@@ -220,12 +229,14 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     let by_key = history.by_key();
     let key_ops =
         |ids: &[OperationId], assumption| KeyOps::new(history, ids, initial, &siblings, assumption);
+    // With `Placeholder`, a read that has several possible writes is not assumed to have seen any particular one.
     let keys: Vec<(&K, KeyOps)> = by_key
         .iter()
         .map(|(key, ids)| (*key, key_ops(ids, SourceAssumption::Placeholder)))
         .collect();
     let register_report = OnceCell::new();
-    // A linearizable key keeps all four guarantees.
+    // A linearizable key keeps all four guarantees, which settles some otherwise undecided cases. That check is
+    // expensive, so it runs only on demand, and at most once.
     let is_linearizable = |index: usize| {
         let check_registers = || register::check(history, initial, SearchLimits::default());
         register_report.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable
@@ -242,12 +253,15 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         } else {
             smallest_witness.map(|witness| verdict_for_witness(history, witness))
         };
+        // If there is no violation, look for a key on which the history shows too little to say that the guarantee
+        // holds.
         let find_undecided = || {
             let mut keys = by_key.iter().zip(&keys).enumerate();
             keys.find_map(|(index, ((key, ids), (_, ops)))| {
                 let find_unordered = || {
                     let operation = ops.first_unordered(history, guarantee.constrains_writes())?;
-                    // Only the store knows when a write of unknown outcome took effect. The history does not record it.
+                    // An unordered operation makes the key undecided, unless the key is linearizable and all its
+                    // outcomes are known. The history does not record when a write of unknown outcome took effect.
                     let has_known_outcome = |id: &OperationId| {
                         history
                             .get(*id)
@@ -256,6 +270,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                     (!(ids.iter().all(has_known_outcome) && is_linearizable(index)))
                         .then(|| unordered_verdict(history, key, operation))
                 };
+                // `ambiguity` is set if the write that some read saw cannot be identified.
                 let Some(ambiguity) = ops.ambiguity else { return find_unordered() };
                 let holds_assuming = |assumption| {
                     let ops = key_ops(ids, assumption);
@@ -278,11 +293,10 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     SessionReport { judgements: verdicts }
 }
 
-/// Returns the verdict for a witness against a read guarantee, which is normally that the guarantee is broken.
+/// Returns the verdict for a witness against read your writes or monotonic reads, which is normally `Broken`.
 ///
 /// The verdict is undecided if the witness has reads by two processes, and one of those reads is marked as unordered.
-/// Then no single session shows a violation. The run that wrote the history checks each session separately, with more
-/// information.
+/// The witness assumes that all versions have one order, but the two processes may have read concurrent versions.
 fn verdict_for_witness<K: Clone, V: Display>(
     history: &History<K, V>,
     witness: SessionWitness<K>,
@@ -320,7 +334,7 @@ fn minimal_witness<K: Clone, V: Ord + Display>(
     SessionWitness { key: key.clone(), operations, why }
 }
 
-/// Returns an undecided verdict for an operation that the store does not order after everything its process had seen.
+/// Returns an undecided verdict that blames an operation which the history marks as unordered.
 fn unordered_verdict<K: Clone, V: Display>(
     history: &History<K, V>,
     key: &K,
@@ -338,6 +352,7 @@ fn unordered_verdict<K: Clone, V: Display>(
     GuaranteeVerdict::Undecided { key: key.clone(), read: operation, why }
 }
 
+/// Returns an undecided verdict that blames a read whose write cannot be identified.
 fn ambiguous_verdict<K: Clone, V: Display>(
     history: &History<K, V>,
     key: &K,

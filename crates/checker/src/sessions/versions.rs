@@ -1,4 +1,8 @@
-//! The versions that the operations on one key wrote and read.
+//! Works out which version each operation on a key wrote or read, for checking session guarantees.
+//!
+//! Each write creates a new version, even if it repeats a value. A history, the log of all invocations and returns,
+//! records only the value that a read returned. If that value does not identify one write, the read gets a
+//! *placeholder* version, whose write is unknown. Times are positions in the history.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +21,7 @@ pub(super) struct Span {
     pub(super) end: u32,
 }
 
-/// An operation that took effect, or an update that may have.
+/// An operation that took effect, or a write or compare-and-set that may have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SessionOp {
     pub(super) id: OperationId,
@@ -66,8 +70,10 @@ pub(super) enum SourceAssumption {
 #[derive(Debug)]
 pub(super) struct KeyOps {
     pub(super) ops: Vec<SessionOp>,
+    /// Why the write that some read saw cannot be identified, or `None` if every read's write is known.
     pub(super) ambiguity: Option<Ambiguity>,
-    /// For each version, the numbers of its values. A version that stands for a read of siblings has several values.
+    /// For each version, the IDs of its values, which `add_writes` assigns. A version has one value, except that the
+    /// placeholder for a read of siblings has the values of all the siblings.
     values: Vec<Vec<u32>>,
     /// For each version, the span of its write, or `None` if the write is not known.
     pub(super) write_spans: Vec<Option<Span>>,
@@ -106,17 +112,21 @@ impl KeyOps {
             let Some(value) = operations[op.id.0 as usize].call.observed() else {
                 continue;
             };
-            // A delete is a write of the initial value.
+            // A partial read also found a tombstone, which the history leaves out of its value. A delete is a write of
+            // the initial value, so add the initial value as another sibling.
             let mut sibling_values: Vec<&V> = siblings(value).iter().collect();
             if is_partial {
                 sibling_values.extend(sibling_values.is_empty().then_some(value));
                 sibling_values.push(initial);
             }
             let is_written = |value: &&V| writes.contains_key(value);
-            // A value that was written several times, but only after the read returned, counts as never written.
+            // If a value was written several times, but only after the read returned, it counts as never written. A
+            // value with a single write always gets that write's version.
             let has_source = |(_, writes): &&(u32, Vec<Write>)| {
                 writes.len() == 1 || possible_sources(writes, &op).next().is_some()
             };
+            // There are three cases: the read returned one written value, or siblings that were all written, or a value
+            // that nobody wrote.
             let (read, span) = if let Some((number, writes)) =
                 writes.get(value).filter(|_| !is_partial).filter(has_source)
             {
@@ -152,7 +162,8 @@ impl KeyOps {
         key
     }
 
-    /// Adds the operations, with the versions that they wrote. Returns the number and the writes of each value.
+    /// Fills `ops` with the operations that did not fail, and gives each write a version. Returns, for each written
+    /// value, a new ID and the writes of that value.
     fn add_writes<'history, K, V: Ord>(
         &mut self,
         history: &'history History<K, V>,
@@ -167,6 +178,7 @@ impl KeyOps {
             writes.push(Write { version, span });
             version
         };
+        // The initial value counts as written before the history begins.
         write(self, initial, Span { begin: 0, end: 0 });
         for &id in ids {
             let operation = &history.operations()[id.0 as usize];
@@ -188,8 +200,10 @@ impl KeyOps {
         writes
     }
 
-    /// Returns the first operation that took effect and is marked as unordered. Looks at writes if `is_write` is set,
-    /// and otherwise at reads.
+    /// Returns the first operation that took effect and that the history marks as unordered. The store may treat such
+    /// an operation's version as concurrent with, or older than, a version that the same client had already seen.
+    ///
+    /// Looks at writes if `is_write` is set, and otherwise at reads.
     pub(super) fn first_unordered<K, V>(
         &self,
         history: &History<K, V>,
@@ -204,8 +218,9 @@ impl KeyOps {
         suspects.find(|op| op.returned != u32::MAX || is_observed(op)).map(|op| op.id)
     }
 
-    /// Records the first ambiguity of the key. A repeated value is replaced by any other kind of ambiguity, because an
-    /// assumption about the source can resolve only repeated values.
+    /// Records an ambiguity, unless the key already has one. As an exception, any other kind of ambiguity replaces
+    /// `RepeatedValue`. A [`SourceAssumption`] can resolve only repeated values, so the caller must learn of the other
+    /// kinds.
     fn record_ambiguity(&mut self, ambiguity: Ambiguity) {
         let is_replaceable = matches!(self.ambiguity, None | Some(Ambiguity::RepeatedValue(_)));
         if self.ambiguity.is_none()
@@ -257,7 +272,8 @@ impl KeyOps {
         self.values.len() as u32
     }
 
-    /// Whether two versions certainly differ.
+    /// Whether two versions certainly differ. A placeholder may stand for any version with the same value, so it
+    /// certainly differs only from versions with other values.
     pub(super) fn differ(&self, one: VersionId, other: VersionId) -> bool {
         let is_known = |version: VersionId| self.write_spans[version as usize].is_some();
         let values = |version: VersionId| &self.values[version as usize];
@@ -267,7 +283,8 @@ impl KeyOps {
     }
 }
 
-/// Returns the writes that an operation may have read: the other writes that began before it returned.
+/// Returns the writes that `op` may have read: those that began before `op` returned. A compare-and-set cannot read its
+/// own write.
 fn possible_sources<'writes>(
     writes: &'writes [Write],
     op: &SessionOp,
@@ -287,8 +304,8 @@ fn covering_span(spans: impl Iterator<Item = Span>) -> Option<Span> {
     })
 }
 
-/// Returns the operations that took effect: the successful operations and, transitively, the updates of unknown outcome
-/// whose versions they read.
+/// Returns the operations that took effect. These are the successful operations, plus each write of unknown outcome
+/// whose version was read by an operation that took effect.
 pub(super) fn effective_ops(ops: &[SessionOp]) -> Vec<SessionOp> {
     let uncertain_ops = ops.iter().enumerate().filter(|(_, op)| op.returned == u32::MAX);
     let writers: BTreeMap<VersionId, usize> =

@@ -1,10 +1,11 @@
-//! Checks a guarantee when the order of the versions is unknown. It looks for cycles of ordering constraints between
-//! versions, without trying every order.
+//! Checks a session guarantee, such as read your writes, on one key whose order of versions is unknown. Instead of
+//! trying every order, it collects constraints of the form "version x is not newer than version y", and looks for a
+//! cycle. A session is one client process.
 //!
-//! The constraints are the edges of a graph of versions. Each guarantee, and also the real-time order of writes,
-//! constrains every pair of operations in which one ended before the other began. One edge per pair would be too many,
-//! so the graph has a chain of extra vertices, called moments. When an operation ends, an edge leads from its version
-//! into the chain. When an operation begins, an edge leads from the chain to its version:
+//! The constraints are the edges of a graph of versions. A rule can add a constraint for every pair of operations in
+//! which one ended before the other began. One edge per pair would be too many, so the graph has a chain of extra
+//! vertices, called moments. When an operation ends, an edge leads from its version into the chain. When an operation
+//! begins, an edge leads from the chain to its version:
 //!
 //! ```text
 //!    write of 1 ends      write of 2 ends
@@ -16,12 +17,12 @@
 //!    read of 2 begins     read of 3 begins
 //! ```
 //!
-//! Two versions that each lead to the other are in one strongly connected component (Tarjan,
-//! "Depth-First Search and Linear Graph Algorithms", 1972).
+//! Versions on a common cycle are in the same strongly connected component, so cycles are found with Tarjan's algorithm
+//! ("Depth-First Search and Linear Graph Algorithms", 1972).
 //!
-//! If a read's value could come from several writes, the read gets a placeholder version. That version was written
-//! between the start of the first of these writes and the end of the last, so every constraint on it also applies to
-//! the real version.
+//! If a read's value could come from several writes, the read gets a placeholder version. The placeholder counts as
+//! written between the start of the first of these writes and the end of the last. So every constraint on the
+//! placeholder is true, whichever write the read really saw.
 
 use ringside_sorted::{sort_by, sort_by_key};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,7 +39,8 @@ pub(super) enum OrderingRule {
     Time,
 }
 
-/// Returns the two rules used to check a guarantee: the guarantee itself, and the rule that it is checked against.
+/// Returns the two rules that add constraints when a guarantee is checked. The first is the guarantee itself. The
+/// second is assumed to be true, and provides the constraints that the guarantee could contradict.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
     let reference_rule = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
@@ -71,6 +73,7 @@ impl OrderingRule {
         }
     }
 
+    /// Each rule relates an earlier operation to a later operation. Returns `(earlier_is_write, later_is_write)`.
     const fn pair_is_write(self) -> (bool, bool) {
         match self {
             Self::Session(guarantee) => guarantee.pair_is_write(),
@@ -86,8 +89,9 @@ struct Boundary {
     is_end: bool,
 }
 
-/// Looks for a cycle that includes a constraint of the guarantee itself, and returns the operations on its versions. If
-/// there are several cycles, it picks the cycle with the fewest operations.
+/// Looks for a cycle in which at least one constraint comes from `guarantee`. Returns the operations that read or wrote
+/// the versions in that cycle's component. If several components have such a cycle, picks the one with the fewest
+/// operations.
 ///
 /// `ops` may be a subset of the operations on the key.
 pub(super) fn find_cycle(
@@ -95,10 +99,12 @@ pub(super) fn find_cycle(
     ops: &[SessionOp],
     guarantee: Guarantee,
 ) -> Option<Vec<SessionOp>> {
+    // Leave out the writes of unknown outcome that nobody read.
     let ops = &effective_ops(ops)[..];
     let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key.version_count() as usize];
     // The register's initial version is older than all other versions.
     edges[INITIAL as usize] = (INITIAL + 1..key.version_count()).collect();
+    // A compare-and-set writes a newer version than it read.
     for op in ops {
         if let (Some(read), Some(written)) = (op.read, op.written) {
             edges[read as usize].push(written);
@@ -146,8 +152,8 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
     boundaries.into_iter().map(|(_, boundary)| boundary).collect()
 }
 
-/// Lists the operations on the versions of a component. For each update of unknown outcome among them, it also lists
-/// the reads that prove that the update took effect.
+/// Lists the operations that read or wrote a version in `component`. For each write of unknown outcome among them, it
+/// also lists the reads of its version, which prove that the write took effect.
 fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| components[version as usize] == component;
     let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();
@@ -170,6 +176,7 @@ fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Ve
 /// Adds the constraints of a rule as chains of moments: one chain per session, or a single chain for the time rule.
 fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: OrderingRule) {
     let (earlier_is_write, later_is_write) = rule.pair_is_write();
+    // The last moment of each chain, by the scope of the chain.
     let mut chains: BTreeMap<Option<u64>, u32> = BTreeMap::new();
     for Boundary { op, is_end } in boundaries {
         let chain = rule.scope(op);
@@ -192,7 +199,8 @@ fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: Ordering
 /// The maximum number of earlier versions, per session and component, that a new version is compared with.
 const MAX_COMPARED_VERSIONS: usize = 8;
 
-/// Lists the components in which a constraint of the guarantee connects two different versions.
+/// Lists the components that break the guarantee. In such a component, the guarantee orders two different versions,
+/// although each of them can be reached from the other.
 fn violating_components(
     key: &KeyOps,
     boundaries: &[Boundary],
@@ -200,8 +208,9 @@ fn violating_components(
     guarantee: Guarantee,
 ) -> Vec<u32> {
     let (earlier_is_write, later_is_write) = guarantee.pair_is_write();
-    // A sample of the versions that each session has read or written so far in each component. If all versions are
-    // known, two different versions are enough, because at least one of them differs from the next version.
+    // A sample of the versions that each session has read or written so far in each component. Without placeholders, a
+    // sample of two would be enough, because one of two different versions always differs from the next version. A
+    // placeholder may be equal to several versions, so the sample is larger.
     let mut session_versions: BTreeMap<(u64, u32), Vec<VersionId>> = BTreeMap::new();
     let mut violating = Vec::new();
     for Boundary { op, is_end } in boundaries {
@@ -224,7 +233,7 @@ fn violating_components(
     violating
 }
 
-/// Returns the number of the strongly connected component of each vertex.
+/// Returns the ID of the strongly connected component of each vertex, using Tarjan's algorithm.
 fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     const NONE: u32 = u32::MAX;
     let count = edges.len();
@@ -233,6 +242,7 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     let mut component = vec![NONE; count];
     let mut next_index = 0;
     let mut next_component = 0;
+    // Tarjan's stack: the visited vertices that are not in a component yet.
     let mut path: Vec<usize> = Vec::new();
     for root in 0..count {
         if index[root] != NONE {

@@ -1,4 +1,4 @@
-//! What each node holds of a key.
+//! The values that each node stores for a key, and their description. This is the result of a `show` command.
 
 use ringside_language::{count, text};
 use ringside_store::NodeId;
@@ -13,13 +13,13 @@ use crate::lab::Lab;
 /// The replicas of a key, and the values that each node holds for the key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyHoldings {
-    /// The type of the key, or `None` if it holds ordinary values.
+    /// Whether the key is a counter or a set, or `None` if it holds ordinary values.
     pub data_type: Option<DataType>,
     /// The replicas, in the order of the ring.
     pub replicas: Vec<NodeId>,
-    /// The members, by number.
+    /// The values on every member of the cluster, in the order of the node IDs.
     pub nodes: Vec<NodeHolding>,
-    /// The hints of the key.
+    /// The hints that nodes keep for this key.
     pub hints: Vec<Hint>,
 }
 
@@ -28,33 +28,34 @@ pub struct KeyHoldings {
 pub struct NodeHolding {
     /// The node.
     pub node: NodeId,
-    /// Whether it runs.
+    /// Whether the node is running.
     pub is_up: bool,
-    /// Its values, without tombstones.
+    /// The node's values, without tombstones.
     pub values: Vec<String>,
-    /// Whether it has only tombstones.
+    /// Whether the node has only tombstones for the key.
     pub is_deleted: bool,
 }
 
-/// The values that a node keeps for a replica.
+/// A hint: the values that one node keeps for a replica that it could not reach.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hint {
-    /// The node that keeps them.
+    /// The node that keeps the hint.
     pub holder: NodeId,
-    /// The replica.
+    /// The replica that the hint will be delivered to.
     pub replica: NodeId,
     /// The values. There are none for a delete.
     pub values: Vec<String>,
 }
 
 impl Lab {
-    /// Returns what each node holds of a key now.
+    /// Returns the values that each node currently stores for a key.
     pub fn holdings_of(&self, key: &str) -> KeyHoldings {
         let key = self.key(key);
         let members = self.members();
         let replicas = self.cluster().preference_list(&key).to_vec();
         let mut nodes = Vec::new();
         let mut hints = Vec::new();
+        // A person in a typed example has a hidden coordinator node. It is not a member, but it can keep hints.
         for view in self.cluster().nodes_and_people() {
             for (replica, siblings, _) in view.disk.hints().of_key(&key) {
                 hints.push(Hint { holder: view.id, replica, values: values_of(siblings) });
@@ -62,6 +63,7 @@ impl Lab {
             if members.contains(&view.id) {
                 let siblings = view.disk.get(&key);
                 let values = match siblings {
+                    // On a replica, a counter that nobody has changed shows as 0 and not as nothing.
                     None if replicas.contains(&view.id) => values_of_key(&key, &Siblings::new()),
                     _ => siblings.map(values_of).unwrap_or_default(),
                 };
@@ -74,7 +76,7 @@ impl Lab {
 }
 
 impl KeyHoldings {
-    /// Whether a node is a replica, or holds the key all the same.
+    /// Whether a node is worth mentioning: it is a replica, or it stores the key without being a replica.
     pub fn has_part(&self, held: &NodeHolding) -> bool {
         self.replicas.contains(&held.node) || held.is_deleted || !held.values.is_empty()
     }
@@ -97,7 +99,8 @@ impl KeyHoldings {
             .join("; ")
     }
 
-    /// Names the replicas if there are other nodes, those that are down, and the hints.
+    /// Returns the sentences that accompany the values. They name the replicas (unless every node is a replica), the
+    /// nodes that are down, and the hints.
     pub(super) fn remarks(&self, key: &str) -> Vec<String> {
         let mut sentences = Vec::new();
         if self.replicas.len() < self.nodes.len() {
@@ -123,7 +126,8 @@ impl KeyHoldings {
     }
 }
 
-/// Names the clock of each version of a key that a member holds, or its timestamp if the last write wins.
+/// Returns a sentence for each version of a key in the cluster. The sentence gives the version's vector clock, or its
+/// timestamp under last write wins.
 pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
     let key = lab.key(key);
     let cluster = lab.cluster();
@@ -133,8 +137,11 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
             || text!("the tombstone").to_owned(),
             |value| describe_value(value.as_str()),
         );
+        // The dot identifies the write itself, and `past` holds the writes that it replaces. `past` consists of a
+        // vector, plus any dots `beyond` that vector.
         let Dot { actor, counter } = version.dot;
         let mut clock = version.past.to_vector();
+        // Only counters and sets have a `state`. They are merged, so their timestamps decide nothing.
         let sentence = if cluster.settings().versions.order == Order::LastWriteWins
             && version.state.is_none()
         {
@@ -143,7 +150,8 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
             clock.raise(actor, counter);
             text!("The clock of {name} is {clock}.", clock = notation(clock.iter()))
         } else {
-            // One vector would claim that it had seen the writes between.
+            // There is a gap, so list the dots separately. If the write A3 has seen only A1, the clock `[(A,3)]` would
+            // wrongly claim that it has seen A2.
             let beyond = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
             let dots = beyond.chain([(actor, counter)]);
             text!(

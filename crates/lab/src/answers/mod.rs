@@ -1,5 +1,6 @@
-//! The answers of a run: the result of each request that a person or the schedule made, with an explanation if the
-//! result is surprising.
+//! The answers of a run: the result of each request that the user made or the scenario scheduled, with an explanation
+//! if the result is surprising. Requests of the background workload get no answers. A `show` command, which lists the
+//! values of a key on each node, gets an answer too.
 //!
 //! ```
 //! use ringside_lab::answers::answers_of;
@@ -10,7 +11,7 @@
 //!     {"do": {"get": {"key": "x"}}}
 //! ]}"#).unwrap();
 //! let answers = answers_of(scenario).unwrap();
-//! assert_eq!([&answers[0].words, &answers[1].words], ["ok", "v1"]);
+//! assert_eq!([&answers[0].summary, &answers[1].summary], ["ok", "v1"]);
 //! ```
 
 mod holdings;
@@ -70,12 +71,12 @@ pub struct RequestResult {
     pub request: RequestId,
     /// The kind of operation.
     pub operation: Operation,
-    /// The value of a write, or the amount or member of an update.
+    /// The value of a write. For an update of a counter this is the amount, and for an update of a set the member.
     pub value: Option<String>,
     /// Whether the request succeeded, as far as the client knows.
     pub status: Status,
-    /// The values that a read returned, without tombstones. For a counter this is its number, and for a set its
-    /// members.
+    /// The values that a read returned, without tombstones. A read of a counter returns the count, and a read of a set
+    /// returns the members.
     pub values: Vec<String>,
 }
 
@@ -117,7 +118,7 @@ impl Answer {
         }
     }
 
-    /// Returns the question with its result as a sentence: `Ann reads x: v1.`
+    /// Describes the request and its result in a sentence: `Ann reads x: v1.`
     pub fn sentence(&self) -> String {
         match &self.subject {
             AnswerSubject::Request(_) => {
@@ -139,14 +140,17 @@ impl Answer {
 /// Returns an error that names the invalid field of the scenario.
 pub fn answers_of(scenario: Scenario) -> Result<Vec<Answer>, ScenarioError> {
     let end = Instant::ZERO + scenario.duration;
+    // Save time by recording only client operations, and not the details that the app's views need.
     let mut lab = Lab::open(scenario)?.for_interest(Interest::Operations);
     let mut recorder = Recorder::new(&lab);
+    // `advance` returns `false` when it stops early for a `show` command.
     while !recorder.advance(&mut lab, end, u64::MAX, &mut |_| {}) {}
     Ok(recorder.answers(&lab))
 }
 
 /// Formats a value for a sentence. Adds quotes if the value could be mistaken for several values or for no value.
 fn describe_value(value: &str) -> String {
+    // `client_text` makes any text safe to show in a sentence, even if it is empty or right-to-left.
     let shown = client_text(value);
     let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
     let is_ambiguous = value.contains([' ', ',', ';']) || value == text!("nothing");
@@ -161,7 +165,8 @@ fn describe_values(values: &[String]) -> String {
     list(&values.iter().map(|value| describe_value(value)).collect::<Vec<_>>())
 }
 
-/// Returns the values of the siblings without tombstones, the number of a counter, or the members of a set.
+/// Returns the values of the siblings, without tombstones. For a counter it returns the count, and for a set the
+/// members.
 fn values_of(siblings: &Siblings) -> Vec<String> {
     match siblings.state() {
         Some(state) => state.values(),

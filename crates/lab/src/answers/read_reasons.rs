@@ -1,6 +1,7 @@
 //! Explains why a read returned its result.
 //!
-//! The oracle decides whether a read is stale. This file only finds the writes that explain the result.
+//! The run's checker has already found the read's anomalies, such as staleness. This file finds the writes that caused
+//! the result, and describes them. Each `explain_*` method returns a sentence, or `None` if its case does not apply.
 
 use ringside_language::text;
 use ringside_sim::{ClientId, EntryKind};
@@ -22,6 +23,7 @@ const MAX_COMPARED_READS: usize = 10;
 
 /// Explains a successful read, using the requests on its key that began before the read ended.
 pub(super) struct ReadExplainer<'run> {
+    /// The read to explain.
     record: &'run RequestRecord,
     result: &'run Siblings,
     earlier_requests: &'run [&'run RequestRecord],
@@ -37,11 +39,13 @@ impl<'run> ReadExplainer<'run> {
         result: &'run Siblings,
         earlier_requests: &'run [&'run RequestRecord],
     ) -> Self {
+        // `frame` returns the state of the request at the time of its answer.
         let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
         Self { record, result, earlier_requests, voters, result_context: result.context() }
     }
 
-    /// Explains the result. `is_history_complete` is true if the key has no requests besides the known earlier requests.
+    /// Explains the result of a read of an ordinary key. `is_history_complete` is true if `earlier_requests` omits no
+    /// earlier request on the key. Only then is it safe to say that nobody has written the key.
     pub(super) fn reasons(&self, anomalies: &[Anomaly], is_history_complete: bool) -> Vec<String> {
         let missed = if anomalies.iter().any(Anomaly::is_stale) {
             self.explain_missed_write()
@@ -75,6 +79,7 @@ impl<'run> ReadExplainer<'run> {
             (!anomalies.is_empty())
                 .then(|| format!("{}.", capitalised(&describe_anomalies(anomalies))))
         });
+        // The updates that the result includes. `surprise_among` describes one whose effect a user would not expect.
         let applied_writes: Vec<&RequestRecord> = self
             .writes()
             .filter(|write| write.dot.is_some_and(|dot| self.result_context.contains(dot)))
@@ -139,7 +144,8 @@ impl<'run> ReadExplainer<'run> {
     fn result_includes(&self, version: &Version) -> bool {
         let is_last_write_wins = self.record.order == Some(Order::LastWriteWins);
         match self.result.iter().next() {
-            // Last write wins and registers keep only one version, so compare the ranks.
+            // Under last write wins, or in a linearizable register (`rank > 0`), a key keeps only the version that
+            // sorts last, so compare the sort keys. Counters and sets, which have a `state`, are merged instead.
             Some(found) if found.state.is_none() && (is_last_write_wins || found.rank > 0) => {
                 found.last_write_rank() >= version.last_write_rank()
             }
@@ -174,6 +180,7 @@ impl<'run> ReadExplainer<'run> {
             .iter()
             .rev()
             .filter(|other| other.has_ended_by(self.record.invoked));
+        // Only a successful read has `found` any versions.
         ended_requests.filter(|other| other.found().is_some()).take(MAX_COMPARED_READS).find_map(|read| {
             let newer = read.found()?.iter().find(|version| !self.result_includes(version))?;
             Some(text!(
@@ -199,6 +206,8 @@ impl<'run> ReadExplainer<'run> {
         let is_repeated = ClientId::of(later.request) == ClientId::of(earlier.request)
             && later.value == earlier.value;
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
+            // Only with dotted version vectors do siblings prove that one writer had not seen the other write. In any
+            // other case, just say what the clocks show.
             _ if later.order != Some(Order::Dotted) => {
                 text!(
                     "Siblings: the clock of {write} does not cover the clock of {other}.",
@@ -229,7 +238,8 @@ impl<'run> ReadExplainer<'run> {
         })
     }
 
-    /// Names an acknowledged write that last write wins dropped, although the winning writer had not seen it.
+    /// Under last write wins, names an acknowledged write that lost to another write, although the winning writer had
+    /// not seen it.
     fn explain_dropped_write(&self) -> Option<String> {
         let winning_version = self
             .result

@@ -1,4 +1,6 @@
-//! Records the requests of a run while it advances.
+//! Records the requests of a run while it advances, and turns each into an [`Answer`]: its result, with an explanation.
+//!
+//! The recorder also carries out the scenario's `show` commands, which list the values of a key on each node.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -21,16 +23,18 @@ use crate::scenario::Command;
 /// The maximum number of earlier requests on a key that are examined to explain a read.
 const MAX_EARLIER_REQUESTS: usize = 200;
 
-/// Records the requests that people and the schedule make. It ignores the requests of the workload.
+/// Records the requests that the user makes or the scenario schedules. It ignores the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
     records: Vec<RequestRecord>,
     record_indices: BTreeMap<RequestId, usize>,
-    /// The scenario's future requests in order of time, each with its index in the scenario's events.
+    /// The scenario's future commands, other than `show`, in order of time. Each has its index in the scenario's
+    /// events.
     pending_requests: VecDeque<(Instant, usize, Command)>,
     /// The scenario's future `show` commands, in the same form.
     pending_shows: VecDeque<(Instant, usize, Command)>,
     show_answers: Vec<Answer>,
+    /// The rule that currently orders versions, or `None` if other settings also affect their order.
     version_order: Option<Order>,
     has_workload: bool,
 }
@@ -62,7 +66,8 @@ impl Recorder {
         self.has_workload
     }
 
-    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command.
+    /// Advances the run like [`Lab::advance_with`], but also returns early after a `show` command. Returns `true` if
+    /// the run has reached `until`.
     pub fn advance(
         &mut self,
         lab: &mut Lab,
@@ -81,6 +86,7 @@ impl Recorder {
             && let Command::Show(key) | Command::ShowClocks(key) = &command
         {
             let holdings = lab.holdings_of(key);
+            // The remarks name the replicas, the nodes that are down, and the hints.
             let mut remarks = holdings.remarks(key);
             if matches!(command, Command::ShowClocks(_)) {
                 remarks.extend(clocks(lab, key));
@@ -132,7 +138,8 @@ impl Recorder {
         }
     }
 
-    /// Removes and returns the scenario's event that made a request. Returns `None` if the user made the request.
+    /// Finds the scheduled command that caused a request, removes it from `pending_commands`, and returns it with its
+    /// index in the scenario's events. Returns `None` if the request was not scheduled, but made by the user.
     fn take_event(
         &mut self,
         now: Instant,
@@ -143,6 +150,7 @@ impl Recorder {
         let mut due_events = self.pending_requests.iter().take_while(|(at, ..)| *at == now);
         let position = due_events.position(|(.., command)| match command {
             Command::Retry(person) => person.client() == client,
+            // A preload writes a key's starting value, using a client that is located at a node.
             Command::Preload { key: preloaded_key, .. } => {
                 preloaded_key == key && client.node().is_some()
             }
@@ -162,6 +170,7 @@ impl Recorder {
         let mut answers = Vec::new();
         for record in self.records.iter().filter(|record| !record.is_preload) {
             let key_records = &records_by_key[record.key.as_str()];
+            // Find the requests that began before this request ended, or at the same instant as this request.
             let end = key_records.partition_point(|other| {
                 !record.has_ended_by(other.invoked) || other.invoked == record.invoked
             });
@@ -186,6 +195,7 @@ impl Recorder {
             Status::Failed => text!("failed").to_owned(),
             Status::Unknown => text!("unknown").to_owned(),
         };
+        // First explain a failure or a missing reply, if there was one.
         let mut sentences = reasons::of_outcome(record);
         if let Some(found) = record.found() {
             let anomalies = lab.checker.anomalies.for_request(record.request);
@@ -222,7 +232,8 @@ fn example_line(lab: &Lab, event_index: usize) -> Option<u32> {
     lab.scenario().example.as_ref()?.lines.get(event_index).copied()
 }
 
-/// Returns the rule that orders versions, or `None` if clock truncation or a register also affects the order.
+/// Returns the rule that orders versions, such as last write wins, if that rule alone decides. Returns `None` if vector
+/// clocks are truncated or keys are linearizable registers, because both also affect the order.
 fn plain_version_order(settings: &Settings) -> Option<Order> {
     let is_exact = settings.versions.truncation.is_none() && !settings.quorum.register;
     is_exact.then_some(settings.versions.order)

@@ -1,4 +1,5 @@
-//! The history of a run as JSON lines, written while the run advances.
+//! Exports the history of a run, which is the log of its clients' invocations and results, as JSON lines. The lines are
+//! written while the run advances.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -20,7 +21,7 @@ use crate::observers::metrics::Write as Seen;
 use crate::observers::verdict::{had_no_effect, latest_wins};
 use crate::scenario::Scenario;
 
-/// The process that expires values. No client has this number.
+/// The imaginary client to which the history attributes the expiry of values. No real client has this number.
 const EXPIRY_PROCESS: u64 = 1 << 16;
 
 /// Writes the history of all keys as the run's clients saw it, in the JSON lines format that [`ringside_checker::read`]
@@ -28,18 +29,18 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 ///
 /// The run maps to the format as follows:
 ///
-/// - Each client is a process.
-/// - A put writes its text. The workload's values are unique already. The user's values get a number appended, so that
-///   two puts of the same text differ: `blue#3` is the user's third put in the run.
+/// - Each client is a process, as in Jepsen.
+/// - A put is a write. The checkers work best with unique values, and the workload's values are unique already. The
+///   user's values get a number appended: `blue#3` is the user's third put in the run.
 /// - A delete writes `null`, which is also the initial value of a key.
 /// - A read that found siblings returns a list of values.
-/// - When a value expires, process 65536 writes `null` at an unknown time after the put.
+/// - If a value has a time to live, process 65536 writes `null` at an unknown time after the put.
 /// - A read-modify-write is a read followed by a write. The write's `modifies` field names the read.
 /// - A result is `partial` if the read found a tombstone beside a value.
-/// - A result is `unordered` if the store does not order the operation after every version of the key that its client
-///   had seen. It is also `unordered` if that order is unknown, because the client got no answer.
+/// - A result is `unordered` if the versions that it read or wrote do not include or replace every version of the key
+///   that its client had seen. A write that got no answer is also `unordered` if its client had seen any version.
 ///
-/// The transcript keeps the operations in progress and the unique names of the user's values.
+/// A transcript does not keep the lines that it has written. It keeps only the state that it needs for later lines.
 #[derive(Clone, Debug)]
 pub struct Transcript {
     next_operation_id: u32,
@@ -48,7 +49,8 @@ pub struct Transcript {
     user_put_count: u64,
     /// The unique name of each value that the user has put, by request.
     names_by_request: BTreeMap<RequestId, String>,
-    /// The same names by key and dot. A name is added once its write has a dot.
+    /// The same names by key and dot, for naming the versions that reads return. A name is added once the coordinator
+    /// has given its write a dot.
     names_by_dot: BTreeMap<(Key, Dot), String>,
     /// Whether all values have a time to live.
     has_default_ttl: bool,
@@ -56,7 +58,8 @@ pub struct Transcript {
     seen_versions: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
     /// Whether a key keeps only one version, regardless of which versions its writer had seen.
     latest_wins: bool,
-    /// The latest read that ended. The put of a read-modify-write directly follows its read.
+    /// The latest read that ended. The put of a read-modify-write directly follows its read, so one read is enough to
+    /// fill in `modifies`.
     last_read: Option<(RequestId, OperationId)>,
 }
 
@@ -71,7 +74,7 @@ struct OpenOperation {
     expiry: Option<OperationId>,
 }
 
-/// The value of a register.
+/// The value of a key in the history. In JSON it is `null`, a string, or an array of strings.
 #[derive(Clone, Debug, Serialize)]
 #[serde(untagged)]
 enum Datum {
@@ -120,7 +123,9 @@ impl Transcript {
                 };
                 let process = u64::from(ClientId::of(*request).0);
                 let key = key.clone();
+                // `Info(None)` means that the operation has not ended.
                 let end = Completion::Info(None);
+                // If this put is part of a read-modify-write, find its read.
                 let read = ClientId::modified_by(*request);
                 let read = self.last_read.filter(|(request, _)| Some(*request) == read);
                 let modifies = read.map(|(_, id)| id);
@@ -128,6 +133,7 @@ impl Transcript {
                     process,
                     key,
                     call,
+                    // The position is not written to the file, so any number will do.
                     invoked: 0,
                     end,
                     modifies,
@@ -162,6 +168,7 @@ impl Transcript {
             }
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 let has_default_ttl = settings.deletes.default_ttl.is_some();
+                // A put that is still in progress may get the new time to live, so it needs an expiry too.
                 if has_default_ttl && !self.has_default_ttl {
                     self.begin_expiry_of_open_puts(file)?;
                 }
@@ -173,7 +180,8 @@ impl Transcript {
         Ok(())
     }
 
-    /// Returns a name for a put's value that is unique among the puts of its key.
+    /// Returns a unique name for a put's value. If the user made the put, it also records the name in
+    /// `names_by_request`.
     fn unique_value_name(&mut self, request: RequestId, text: &str) -> String {
         if !ClientId::of(request).is_user() {
             return text.to_owned();
@@ -200,8 +208,8 @@ impl Transcript {
         }
     }
 
-    /// Records the versions that a client has received. Returns whether they replace every version that the client had
-    /// seen when its operation began.
+    /// Records the versions that a client has received. Returns whether they include or replace every version that the
+    /// client had seen when its operation began.
     fn record_seen_versions(
         &mut self,
         request: RequestId,
@@ -210,6 +218,7 @@ impl Transcript {
     ) -> bool {
         let latest_wins = self.latest_wins;
         let is_replaced = |older: &Arc<Version>| {
+            // `Seen` wraps a version with the rule that decides which versions replace it.
             let older = Seen::new(older, latest_wins);
             versions.iter().any(|version| older.is_replaced_by(version))
         };
@@ -222,6 +231,7 @@ impl Transcript {
         open.seen_versions.iter().all(is_replaced)
     }
 
+    /// Writes the line that ends an operation, and the line that ends its expiry if it has one.
     fn write_completion(
         &mut self,
         request: RequestId,
@@ -252,13 +262,15 @@ impl Transcript {
                 Phase::Fail
             }
             _ => {
+                // The write may or may not have taken effect. The format calls this outcome `info`.
                 open.operation.is_unordered = !open.seen_versions.is_empty();
                 Phase::Info
             }
         };
         write_line(file, open.id, phase, &open.operation)?;
         let Some(expiry) = open.expiry else { return Ok(()) };
-        // No client is notified of an expiry.
+        // No client learns when a value expires, so the outcome of the expiry is unknown. But if the put failed, there
+        // is no value to expire, and the expiry fails too.
         let phase = if phase == Phase::Fail { phase } else { Phase::Info };
         write_line(file, expiry, phase, &expiry_operation(&open.operation))
     }

@@ -1,4 +1,7 @@
-//! Descriptions of interventions.
+//! Describes interventions: changes to the cluster from outside, such as a crash, a partition or a new setting.
+//!
+//! `text!` is like `format!`, but translates its text. In `text!("..." in "link")`, the second string gives translators
+//! the context. `count!` picks the singular or the plural text, and replaces `#` with the number.
 
 use ringside_language::{count, number, text};
 use ringside_random::Latency;
@@ -7,7 +10,7 @@ use ringside_store::{Duration, NodeId, Settings};
 
 use super::{describe_levels, joined, list, setting_changes};
 
-/// Describes an intervention.
+/// Describes an intervention in a clause, such as "B restarted from its disk".
 #[expect(clippy::too_many_lines, reason = "one arm for each intervention")]
 pub fn describe_intervention(intervention: &Intervention) -> String {
     match intervention {
@@ -99,6 +102,7 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
                 share = share * 100.0
             )
         }
+        // Chaos injects random faults, with an intensity from 0 to 1.
         Intervention::Chaos(dial) if *dial > 0.0 => {
             text!("chaos is at {dial}: faults strike at random", dial = number(&dial.to_string()))
         }
@@ -148,7 +152,7 @@ pub(crate) fn describe_coordinator_choice(choice: CoordinatorChoice) -> &'static
     }
 }
 
-/// Lists one or two links by name, or gives only their number if there are more.
+/// Describes one or two links by their ends, as in "A to B". For any other number, gives only the count: "6 links".
 pub(crate) fn describe_links(links: &[(NodeId, NodeId)]) -> String {
     if links.is_empty() || links.len() > 2 {
         return text!("{count} links", count = links.len());
@@ -158,6 +162,8 @@ pub(crate) fn describe_links(links: &[(NodeId, NodeId)]) -> String {
     list(&names)
 }
 
+/// Describes the legs that have their own latency. The four legs are a write (`w`), its acknowledgement (`a`), a read
+/// (`r`) and its answer (`s`).
 fn describe_legs(legs: &Legs) -> String {
     let describe_leg = |leg: &Option<Latency>| leg.as_ref().map(describe_mean_latency);
     let parts = [

@@ -1,4 +1,6 @@
 //! Formats numbers, times and lists.
+//!
+//! The imported function `number` applies the decimal separator of the current language, and `thousands` groups digits.
 
 use std::fmt::Display;
 
@@ -29,8 +31,10 @@ fn two_units(small_units: u64, [large_name, small_name]: [&str; 2]) -> String {
     }
 }
 
-/// Formats a configured duration with at most two decimals: `500 ms`, `1.5 s`, `100 s`, `3 h`. It uses the largest unit
-/// in which the value is exact. If there is none, it rounds the value in the largest unit that fits.
+/// Formats a duration from a setting, with at most two decimals: `500 ms`, `1.5 s`, `100 s`, `3 h`.
+///
+/// It uses the largest unit in which the value is at least 1, below 10,000, and exact with two decimals. If there is no
+/// such unit, it rounds the value in the largest unit in which the value is at least 1.
 pub fn configured_duration(duration: Duration) -> String {
     const UNITS: [(u64, &str); 6] = [
         (86_400_000_000, "d"),
@@ -88,7 +92,8 @@ pub fn percent(share: f64) -> String {
     text!("{number}%", number = rounded(number, decimals))
 }
 
-/// Shortens a text to `max_chars` characters by cutting out its middle, because values often share a prefix.
+/// Shortens a text to `max_chars` characters by replacing its middle with an ellipsis. The end is kept because values
+/// often share a prefix, and differ only at the end.
 pub fn shortened(text: &str, max_chars: usize) -> String {
     let char_count = text.chars().count();
     if char_count <= max_chars {
@@ -103,14 +108,15 @@ pub fn shortened(text: &str, max_chars: usize) -> String {
         .collect()
 }
 
-/// Shortens an error message that quotes a file, because the quoted words and lines may have any length.
+/// Limits the length of each word of an error message, and of the whole message. A message may quote words and lines
+/// from a user's file, and those can have any length.
 pub fn shortened_message(message: &str) -> String {
     let words: Vec<String> = message.split(' ').map(|word| shortened(word, 300)).collect();
     shortened(&words.join(" "), 1_000)
 }
 
-/// Formats a share of cases as `3 of 41`, or as `0.75%` from a hundred cases on. With fewer cases, a percentage would
-/// suggest too much precision.
+/// Formats `part` as a share of `cases`: as `3 of 41` if there are fewer than 100 cases (`READS_FOR_A_RATE`), and
+/// otherwise as a percentage. With few cases, a percentage would suggest too much precision.
 pub fn share_of(part: u64, cases: u64) -> String {
     if cases < READS_FOR_A_RATE {
         return text!("{part} of {cases}");
@@ -129,8 +135,8 @@ pub fn fixed(number: f64, decimals: u8) -> String {
     without_minus_zero(&format!("{number:.*}", usize::from(decimals)))
 }
 
-/// Removes the minus sign from a formatted zero, and localises the number. Negative zero does occur: it is the sum of
-/// an empty list of floats.
+/// Turns a formatted `-0` or `-0.0` into a plain zero, and applies the decimal separator of the current language.
+/// Negative zero does occur, because in Rust the sum of an empty list of floats is `-0.0`.
 fn without_minus_zero(text: &str) -> String {
     number(match text.strip_prefix('-') {
         Some(digits) if digits.chars().all(|character| matches!(character, '0' | '.')) => digits,
@@ -145,7 +151,7 @@ pub fn count(number: impl Into<u64>, noun: &str) -> String {
     format!("{} {noun}{plural}", thousands(number))
 }
 
-/// Returns a time in milliseconds as a duration, rounded to microseconds.
+/// Converts a number of milliseconds to a [`Duration`], rounded to microseconds.
 pub fn duration(ms: f64) -> Duration {
     Duration::from_us((ms * 1e3).round() as u64)
 }

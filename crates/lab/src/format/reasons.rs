@@ -1,4 +1,6 @@
-//! Turns the error codes of the store, the cluster and the metrics into sentences.
+//! Turns the error codes of the crates below `lab` into messages for the user.
+//!
+//! `text!` is like `format!`, but translates its text into the user's language.
 
 use ringside_checker::register::Exhausted;
 use ringside_language::text;
@@ -11,7 +13,7 @@ use ringside_store::{
     DurationFault, ParseDurationError, ParseNodeIdError, QuorumError, SettingsBound,
 };
 
-/// An error that can explain itself in the reader's language.
+/// An error that can be described in the user's language.
 pub trait Reason {
     /// Returns the reason as a clause: "node B is already stopped".
     fn reason(&self) -> String;
@@ -19,6 +21,8 @@ pub trait Reason {
 
 impl Reason for ParseNodeIdError {
     fn reason(&self) -> String {
+        // The translated message gives A, B and C as examples. If this cluster's nodes have other names, use the
+        // error's English message, which lists those names.
         if *self.first_names() != ["A", "B", "C"] {
             return self.to_string();
         }
@@ -119,6 +123,7 @@ impl Reason for ClusterError {
                 text!("{one} and {other} are not replicas of any common key")
             }
             Self::SelfLink(node) => text!("node {node} has no link to itself"),
+            // A clogged link holds back its messages until it is unclogged.
             Self::IsClogged(from, to) => text!("the link from {from} to {to} is already clogged"),
             Self::NotClogged(from, to) => text!("the link from {from} to {to} is not clogged"),
             Self::NotInFlight(MessageId(id)) => text!("message {id} is not in flight"),
@@ -130,6 +135,7 @@ impl Reason for ClusterError {
                 text!("message {id} is a request or a reply, which the network never duplicates")
             }
             Self::WrongType(error) => error.reason(),
+            // A swizzle is a fault that isolates several nodes one by one, and then reconnects them in another order.
             Self::NoSwizzle => {
                 text!("a swizzle needs at least one node, and no node twice").to_owned()
             }
@@ -161,6 +167,7 @@ impl Reason for LatencyError {
                 text!("{field} is {value}, but must be a number above zero")
             }
             Self::BoundsReversed => text!("min is above max").to_owned(),
+            // Unlike the other values of `field`, "the delay" is not the name of a field, so it is translated.
             Self::TooLong { field: "the delay" } => {
                 text!("{field} is above 1,000 days", field = text!("the delay"))
             }
@@ -194,12 +201,14 @@ impl Reason for DelayError {
     }
 }
 
+// An error in the input of the WARS model, which predicts staleness from the delays of the four legs W, A, R and S.
 impl Reason for WarsError {
     fn reason(&self) -> String {
         match self {
             Self::Size { field, value, most } => {
                 text!("{field} is {value}, but must be from 1 to {most}")
             }
+            // A layout assigns the nodes that hold a key to regions. `layouts` is the name of the input field.
             Self::Layout { nodes, n } => {
                 format!("layouts: {}", text!("a layout has {nodes} nodes, but n is {n}"))
             }
@@ -238,6 +247,7 @@ impl Reason for SloFault {
             Self::Window(window) => text!("{window} ms is not between a minute and 30 days"),
             Self::TooMany(count) => text!(
                 "{count} SLOs, but the maximum is {OBJECTIVES_MAX}",
+                // The placeholder's name is part of the key under which the translations are stored.
                 OBJECTIVES_MAX = MAX_SLO_TARGETS
             ),
             Self::NoBudget => text!("must be above 0, or there is no error budget").to_owned(),

@@ -1,4 +1,8 @@
-//! The texts for SLOs: their indicators, states, alerts and runbook.
+//! The texts for SLOs.
+//!
+//! An SLO sets a target for an *indicator*, which is a measurement such as the stale-read rate. Indicators are measured
+//! over a sliding *window* of time. An *alert rule* fires if an indicator is above a limit, either at once or after it
+//! has lasted for some time. The *runbook* lists what an operator should then check.
 
 use ringside_language::{number, text};
 use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severity, Standing};
@@ -39,7 +43,8 @@ fn indicator_phrase(indicator: Indicator) -> String {
     }
 }
 
-/// Returns a clause which says that the indicator had nothing to measure in the period that an alert rule covers.
+/// Returns a clause which says that there was nothing to measure. A rule that fires at once looks at the whole window,
+/// and any other rule looks at the latest part of the window.
 fn describe_no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
     if indicator == Indicator::LostWrites {
         return text!("no write was acknowledged or lost in that time");
@@ -55,16 +60,17 @@ fn describe_no_events(indicator: Indicator, lasting: Lasting) -> &'static str {
     }
 }
 
-/// Returns the name of a severity: "fine", "warning", "page".
+/// Returns the name of an alert's severity: "fine", "warning", or "page" as in paging an operator.
 pub fn severity_name(severity: Severity) -> &'static str {
     match severity {
         Severity::Fine => text!("fine"),
         Severity::Warning => text!("warning"),
+        // The string after `in` tells translators which meaning of the word is intended.
         Severity::Page => text!("page" in "an alert"),
     }
 }
 
-/// Returns the name of an SLO target's standing: "fine", "above target".
+/// Returns the name of a standing, which is the current status of an SLO target: "fine", "above target".
 pub fn standing_name(standing: Standing) -> &'static str {
     match standing {
         Standing::NoData => text!("no data"),
@@ -103,6 +109,7 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
     match (rule.lasting, value) {
         (Lasting::Within { ms }, _) => {
             let phrase = indicator_phrase(indicator);
+            // A short run can scale down the durations of its rules. `compression` is the factor.
             let needed = format_duration(ms / compression);
             let lasted = format_duration(above_ms);
             text!(
@@ -110,18 +117,21 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
                  {needed}"
             )
         }
+        // The rate is still above the limit, so the alert can only have ended because there are too few reads.
         (_, Some(value)) if indicator == Indicator::StaleReadRate && value > rule.above => {
             text!("the window has too few reads for a rate").to_owned()
         }
         (_, Some(value)) => {
             let phrase = indicator_phrase(indicator);
             let value = indicator_value(indicator, value);
+            // After rounding, the two texts can be equal. Avoid "fell to 1%, below 1%".
             if value == limit {
                 text!("{phrase} fell to {value}, which is not above {limit}")
             } else {
                 text!("{phrase} fell to {value}, below {limit}")
             }
         }
+        // Only the convergence time can have events but no value.
         (_, None) if has_events => {
             text!("no write converged, and the pending writes were only just acknowledged")
                 .to_owned()
@@ -132,7 +142,7 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
 
 /// Formats a quantile as a percentile: "p99.9".
 fn format_percentile(quantile: f64) -> String {
-    // Rounded, because 0.07 * 100 is not 7.
+    // Round to six decimals, because in floating point 0.07 * 100 is 7.000000000000001.
     format!("p{}", number(&((quantile * 1e8).round() / 1e6).to_string()))
 }
 
@@ -150,7 +160,7 @@ fn format_share(value: f64) -> String {
 /// Formats a time in milliseconds: "0.24 ms", "340 ms", "2.1 s", "3 min 20 s", "2 h 5 min".
 fn format_duration(ms: f64) -> String {
     let seconds = ms / 1_000.0;
-    // Each bound is the value from which rounding would need the next format.
+    // The bounds allow for rounding. For example, 999.7 ms would round to "1000 ms", so it is shown as "1 s".
     if ms < 9.995 {
         format!("{} ms", format_decimal(ms, 2))
     } else if ms < 99.95 {
@@ -180,6 +190,7 @@ fn format_decimal(value: f64, decimals: usize) -> String {
     if !text.contains('.') {
         return text;
     }
+    // `number` applies the decimal separator of the current language.
     number(text.trim_end_matches('0').trim_end_matches('.'))
 }
 

@@ -1,4 +1,8 @@
-//! An inquiry checks the outcomes of a script one by one, until it finds an outcome with a given anomaly.
+//! Answers a [`Question`] by model checking: can a given anomaly, such as a stale read, happen?
+//!
+//! A [`Script`] is a few operations on one key, and an *outcome* is one combination of their results. An [`Inquiry`]
+//! goes through the outcomes of all interleavings, until it finds an outcome with the anomaly. A *step* of an
+//! interleaving begins an operation, delivers a message, or causes a fault.
 
 use std::sync::Arc;
 
@@ -20,7 +24,7 @@ use crate::story::{Look, Moment, Step, Story};
 pub enum ModelCheckResult {
     /// The anomaly happens in no interleaving within the scope.
     Never {
-        /// The total number of states.
+        /// The number of states that the search explored.
         states: u32,
         /// The operations, nodes and faults that the search covered.
         scope: Box<Scope>,
@@ -54,7 +58,7 @@ pub struct ShortestRun {
     pub at: Instant,
     /// The key that the operations use.
     pub key: String,
-    /// The operation that shows the anomaly, or `None` if it is not known.
+    /// The operation that shows the anomaly, or `None` if that operation is not known.
     pub request: Option<RequestId>,
     /// Sentences that describe the run's starting state. Empty for the default starting state.
     pub start: Vec<String>,
@@ -62,7 +66,8 @@ pub struct ShortestRun {
     pub moves: Vec<(Instant, String)>,
     /// Whether any step is a fault, such as a crash or a lost message.
     pub has_faults: bool,
-    /// Whether no starting state has a shorter run. This is `false` if the search reached a limit before it could tell.
+    /// Whether this run is known to be the shortest from any starting state. This is `false` if the search reached a
+    /// limit before it could tell.
     pub is_shortest: bool,
 }
 
@@ -75,14 +80,14 @@ pub struct Inquiry {
 }
 
 impl Inquiry {
-    /// Prepares a search over the interleavings of the question's default operations.
+    /// Prepares a search over the interleavings of the question's default script.
     pub fn new(setup: &ModelSetup, question: Question, limits: Limits) -> Self {
         Self::of_script(setup, question.script(), question, limits)
     }
 
-    /// Prepares a search over the interleavings of a scenario's first scheduled requests that could show the anomaly,
-    /// on the scenario's own nodes. If the scenario has no such requests, the search uses the question's default
-    /// operations with the scenario's settings.
+    /// Prepares a search that uses the scenario's own nodes and scheduled requests. It picks the earliest few requests
+    /// that could show the anomaly. If the scenario has no such requests, the search uses the question's default script
+    /// with the scenario's settings.
     ///
     /// # Errors
     ///
@@ -94,11 +99,13 @@ impl Inquiry {
         limits: Limits,
     ) -> Result<Self, ModelCheckError> {
         let (setup, script, checked_requests) =
+            // The last argument tells whether a disk can be lost, which requires a crash.
             match Script::of_scenario(lab.scenario(), question, faults.crashes > 0) {
                 Some(script) => {
                     let checked_requests = script.operations.len();
                     (ModelSetup::of_scenario_nodes(lab)?, script, checked_requests)
                 }
+                // Model checking does not support counters and sets.
                 None if lab.scenario().has_data_types() => return Err(ModelCheckError::DataTypes),
                 None => (ModelSetup::of_run(lab)?, question.script(), 0),
             };
@@ -108,6 +115,8 @@ impl Inquiry {
     }
 
     fn of_script(setup: &ModelSetup, script: Script, question: Question, limits: Limits) -> Self {
+        // Clients may never notice a lost write, so for that question the contents of the disks are part of the
+        // outcome.
         let script = if question == Question::LostWrite { script.watching_disks() } else { script };
         let scope = Scope::new(setup, &script, question);
         Self { question, scope, search: OutcomeSearch::new(setup, script, limits) }
@@ -123,13 +132,16 @@ impl Inquiry {
         &self.scope
     }
 
-    /// Explores up to `max_states` more states, or replays one run. Returns the result once it is known.
+    /// Continues the search by up to `max_states` states, and checks a new outcome if it finds one. Returns the result
+    /// once it is known, and otherwise `None`.
     pub fn advance(&mut self, max_states: u32) -> Option<ModelCheckResult> {
         let progress = self.search.advance(max_states);
         let states = self.search.states();
         match progress {
             Ok(SearchProgress::Searching) => None,
             Ok(SearchProgress::Outcome(replay)) => {
+                // If this outcome does not have the anomaly, `?` returns `None`, and the search continues with the next
+                // call.
                 let request = self.question.shown_by(&replay.lab)?.request;
                 let moves = replay.moves.len() as u32;
                 Some(match self.build_shortest_run(*replay, request) {
@@ -163,6 +175,7 @@ impl Inquiry {
         request: Option<RequestId>,
     ) -> Result<ShortestRun, ModelCheckError> {
         let at = replay.lab.now();
+        // The replay holds back messages to control their order. Release them, so that the shared run can continue.
         replay.release_all();
         let [n, r, w] = self.search.setup().sizes();
         let anomaly = self.question.describe();
@@ -224,6 +237,7 @@ impl ModelCheckResult {
                     "The shortest such run takes # steps."
                 )
             }
+            // No step is a fault, so the sentence counts the steps as messages.
             Self::Possible { moves, .. } => {
                 count!(
                     *moves,
@@ -250,7 +264,8 @@ impl ShortestRun {
         url_fragment(&self.link, Some(&self.key), self.request)
     }
 
-    /// Returns the run's scenario, with a story that describes each step.
+    /// Returns the run's scenario with a story, which is a sequence of captions that the app shows as the run plays.
+    /// There is one caption for each step, and a last one for the anomaly.
     ///
     /// # Errors
     ///

@@ -1,4 +1,7 @@
-//! Replays an interleaving as an ordinary run, in which commands hold each message until its turn.
+//! Replays an interleaving that the model checker's explorer has found, as an ordinary simulated run.
+//!
+//! The explorer has no clock, and delivers messages in any order. To get the same order in the simulator, the replay
+//! holds each message between nodes when it is halfway to its receiver, and releases it when its step comes.
 
 use ringside_model_checker::{Answer, MessageRef, Run, RunStep};
 use ringside_sim::{
@@ -24,17 +27,21 @@ pub struct Replay {
     pub moves: Vec<(Instant, String)>,
     /// Whether any step is a fault.
     pub(super) has_faults: bool,
-    /// The time that a message takes.
+    /// The time that every message takes, if it is not held.
     message_delay: Duration,
-    /// For each operation that has begun, its request ID and, once it has ended, the dots of the versions in its
-    /// answer. A failed operation has an empty list of dots.
+    /// The progress of each operation of the script:
+    ///
+    /// - `None` if it has not begun.
+    /// - `Some((request, None))` while it is in progress.
+    /// - `Some((request, Some(dots)))` once it has ended. `dots` identifies the versions in its answer, and is empty if
+    ///   the operation failed.
     operations: Vec<Option<(RequestId, Option<Vec<Dot>>)>>,
     /// The messages that the operations have sent between nodes, in the order of sending.
     messages: Vec<InFlight>,
 }
 
 impl Replay {
-    /// Replays a run that the explorer found. `lab` must be in the starting state.
+    /// Replays `run`, an interleaving that the explorer found. `lab` must be in the starting state.
     ///
     /// # Errors
     ///
@@ -74,6 +81,8 @@ impl Replay {
         }
     }
 
+    /// Carries out one step of the interleaving, and records its description. Returns `None` if the simulated cluster
+    /// does not allow the step.
     fn apply_move(&mut self, script: &Script, step: RunStep) -> Option<()> {
         let has_held_write = |node: NodeId| {
             self.held_messages().any(|message| {
@@ -82,8 +91,8 @@ impl Replay {
         };
         self.moves.push((self.lab.now(), text::of_move(script, step, has_held_write)));
         self.has_faults |= !matches!(step, RunStep::Begin { .. } | RunStep::Deliver(_));
-        // Messages are held halfway, so a released message needs half a delay to arrive. A new request or a duplicate
-        // needs a whole delay.
+        // The number of half delays to wait until the step has had its effect. Messages are held halfway, so a released
+        // message needs half a delay to arrive. A new request or a duplicate needs a whole delay.
         let half_delays = match step {
             RunStep::Begin { operation, through } => {
                 let scripted = &script.operations[operation];
@@ -93,6 +102,7 @@ impl Replay {
                     scripted.value.as_deref(),
                     through,
                 );
+                // The first `?` is for a refused command, and the second for a command that made no request.
                 self.operations[operation] = Some((self.lab.command(command).ok()??, None));
                 2
             }
@@ -114,7 +124,8 @@ impl Replay {
         };
         self.wait_half_delays(half_delays);
         self.hold_new_messages()?;
-        // Replies are not held. Wait until the reply arrives, so that the next operation begins after this one ends.
+        // Replies to clients are not held. Wait until the reply arrives, so that the next operation begins after this
+        // operation has ended.
         if self.lab.in_flight().any(|message| message.kind == MessageKind::Reply) {
             self.wait_half_delays(2);
         }
@@ -132,7 +143,7 @@ impl Replay {
         Some(())
     }
 
-    /// Holds the messages that were just sent, once they are halfway.
+    /// Advances the run until the messages that were just sent are halfway, and then holds them.
     fn hold_new_messages(&mut self) -> Option<()> {
         let new_messages = self.record_new_messages();
         self.wait_half_delays(1);
@@ -153,7 +164,8 @@ impl Replay {
         new_messages.iter().map(|message| message.id).collect()
     }
 
-    /// Advances the run by `half_delays` times half a message delay. Background messages are dropped, so that none arrives.
+    /// Advances the run by `half_delays` times half a message delay. Background messages, such as gossip, are dropped,
+    /// because the explorer does not model them.
     fn wait_half_delays(&mut self, half_delays: u8) {
         for _ in 0..half_delays {
             let background = self
@@ -183,6 +195,7 @@ impl Replay {
         while !self.lab.advance_with(until, u64::MAX, &mut record_answer) {}
     }
 
+    /// Executes a command. Returns `None` if the command is refused.
     fn execute(&mut self, command: Command) -> Option<()> {
         self.lab.command(command).ok().map(drop)
     }
@@ -191,12 +204,14 @@ impl Replay {
         self.lab.in_flight().filter(|message| message.held.is_some())
     }
 
+    /// Returns the simulator's ID of a message that the explorer refers to.
     fn find_message(&self, sent: MessageRef) -> Option<MessageId> {
         let request = self.operations[sent.operation].as_ref()?.0;
         let identity = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
         let mut matching = self.messages.iter().filter(|message| {
             (message.from, message.to, message.kind, message.request) == identity
         });
+        // Several messages can match. `sent.earlier` is the number of matching messages before this one.
         matching.nth(sent.earlier).map(|message| message.id)
     }
 }

@@ -1,4 +1,7 @@
-//! The scope of a search: the cases that it covers, and therefore the cases for which "never" holds.
+//! Describes the scope of a model-checking search: the cases that it covers. A result of "this anomaly never happens"
+//! is true only for those cases.
+//!
+//! A search tries all interleavings of a [`Script`], which is a few operations on one key.
 
 use ringside_language::{count, text};
 use ringside_model_checker::{Faults, Through};
@@ -49,8 +52,8 @@ impl Scope {
         }
     }
 
-    /// Adds the parts of a scenario that the search does not cover. `checked_requests` is the number of scheduled requests that it
-    /// does cover.
+    /// Adds to `left_out` the parts of a scenario that the search does not cover. `checked_requests` is the number of
+    /// the scenario's scheduled requests that are in the script.
     pub(super) fn add_scenario_omissions(&mut self, scenario: &Scenario, checked_requests: usize) {
         let commands = || scenario.events.iter().map(|event| &event.command);
         let mut clauses = Vec::new();
@@ -82,6 +85,7 @@ impl Scope {
         if is_lossy || network.loss > 0.0 || network.duplication > 0.0 {
             clauses.push(text!("the network\u{2019}s rates of loss and duplication").to_owned());
         }
+        // Put the scenario's omissions before the general omissions.
         self.left_out.splice(0..0, clauses);
     }
 
@@ -114,6 +118,7 @@ fn describe_operation(scripted: &ScriptedOperation) -> String {
         Operation::Get => text!("{who} reads"),
         _ => text!("{who} writes"),
     };
+    // `through` says which nodes may coordinate the operation.
     match scripted.through {
         Through::Any => clause,
         Through::Another => text!("{words} through another node", words = clause),
@@ -157,6 +162,8 @@ fn describe_faults(faults: Faults, loses_disks: bool) -> Vec<String> {
     clauses
 }
 
+/// Describes the starting states. No time passes during a search, so whatever depends on time, such as the effect of
+/// clock skew, is covered by beginning in several states.
 fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> {
     let store = &setup.store;
     let mut clauses = vec![match script.initial_value {
@@ -167,6 +174,7 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
         clauses.push(text!(
             "all writes are closer together than the clocks differ, or all are further apart"
         ));
+    // `register` means that keys are linearizable registers.
     } else if setup.has_skew() && store.quorum.register {
         clauses.push(text!("the slowest and the fastest clock take part"));
     } else if setup.has_skew() {
@@ -186,9 +194,11 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
     clauses.into_iter().map(str::to_owned).collect()
 }
 
+/// Lists the behaviours that an ordinary run with these settings can have, but that the search does not cover.
 fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -> Vec<String> {
     let store = &setup.store;
     let latest_wins = store.versions.order == Order::LastWriteWins && !store.quorum.register;
+    // Each entry holds whether the omission applies, and its description.
     let omissions = [
         (true, text!("more operations, and overlapping requests by one client")),
         (true, text!("changes of settings or membership")),

@@ -1,4 +1,5 @@
-//! Scripts: the operations whose interleavings are checked.
+//! Scripts for model checking: a few operations on one key. The model checker tries all their interleavings, to answer
+//! a [`Question`] such as "can a read be stale?".
 
 use ringside_model_checker::Through;
 use ringside_sim::ClientId;
@@ -15,7 +16,8 @@ const DEFAULT_KEY: &str = "colour";
 const INITIAL_VALUE: &str = "blue";
 /// The values that successive puts write.
 const PUT_VALUES: [&str; 3] = ["yellow", "green", "red"];
-/// The number of scheduled requests per key from which a script's three operations are chosen.
+/// A script from a scenario has up to three operations. They are chosen from the first `MAX_CANDIDATES` requests on a
+/// key.
 const MAX_CANDIDATES: usize = 24;
 
 /// An operation of a script.
@@ -24,8 +26,10 @@ pub(super) struct ScriptedOperation {
     pub(super) client: ClientId,
     pub(super) operation: Operation,
     pub(super) value: Option<String>,
+    /// The nodes that may coordinate the operation.
     pub(super) through: Through,
-    /// Whether the operation also waits until the earlier operations of other clients have ended.
+    /// Whether the operation waits for the earlier operations of all clients. Otherwise it waits only for the earlier
+    /// operations of its own client.
     pub(super) waits_for_others: bool,
 }
 
@@ -33,9 +37,10 @@ pub(super) struct ScriptedOperation {
 #[derive(Clone, Debug)]
 pub struct Script {
     pub(super) key: String,
-    /// The value that all replicas hold and both people have seen at the start, or `None` if the key is new.
+    /// The value that all replicas hold and all clients have seen at the start, or `None` if the key is new.
     pub(super) initial_value: Option<&'static str>,
     pub(super) operations: Vec<ScriptedOperation>,
+    /// Whether the search also looks at what the disks hold, and lets a crash wipe a disk. This finds lost writes.
     pub(super) watches_disks: bool,
 }
 
@@ -51,8 +56,9 @@ impl Default for Script {
 }
 
 impl Script {
-    /// Builds a script from the first scheduled requests on one key that could show the question's anomaly, at most
-    /// three. Returns `None` if the schedule has no such requests. `loses_disks` is true if a crash may wipe a disk.
+    /// Builds a script from a scenario's scheduled requests. It picks the earliest three requests on one key that
+    /// together could show the question's anomaly, or fewer if the key has fewer. Returns `None` if no key has such
+    /// requests. `loses_disks` is true if a crash may wipe a disk.
     pub(super) fn of_scenario(
         scenario: &Scenario,
         question: Question,
@@ -62,6 +68,7 @@ impl Script {
         ringside_sorted::sort_by_key(&mut events, |event| event.at);
         let requests = || events.iter().filter_map(|event| event.command.request());
         let mut by_key: SortedMap<&str, Vec<ScriptedOperation>> = SortedMap::new();
+        // Skip counters and sets, which model checking does not support.
         for request in requests().filter(|request| scenario.data_type(request.key).is_none()) {
             let candidates = by_key.entry(request.key).or_default();
             if candidates.len() < MAX_CANDIDATES {
@@ -74,6 +81,7 @@ impl Script {
                 });
             }
         }
+        // Try the keys in the order of their first requests. `remove` ensures that each key is tried once.
         requests().find_map(|request| {
             let candidates = by_key.remove(request.key)?;
             let chosen = choose_three(&candidates, |operations| {
@@ -98,7 +106,7 @@ impl Script {
         self.operations.iter().map(|scripted| scripted.operation)
     }
 
-    /// Adds a put through any node.
+    /// Adds a put by `person`, a named client. Any node may coordinate it.
     #[must_use]
     pub fn put(self, person: Person) -> Self {
         let put_count =
@@ -106,7 +114,7 @@ impl Script {
         self.add(person, Operation::Put, Some(PUT_VALUES[put_count % PUT_VALUES.len()]), false)
     }
 
-    /// Adds a get through any node.
+    /// Adds a get by `person`. Any node may coordinate it.
     #[must_use]
     pub fn get(self, person: Person) -> Self {
         self.add(person, Operation::Get, None, false)
@@ -128,7 +136,8 @@ impl Script {
         self
     }
 
-    /// Makes the contents of the disks part of each outcome, and allows a crash to wipe a disk.
+    /// Makes the search look at what the disks hold as well as at what the clients see, and allows a crash to wipe a
+    /// disk.
     #[must_use]
     pub const fn watching_disks(mut self) -> Self {
         self.watches_disks = true;
@@ -154,7 +163,7 @@ impl Script {
         self
     }
 
-    /// Returns the command that starts a client's operation through `node`.
+    /// Returns the command that starts a client's operation, with `node` as the coordinator.
     pub(super) fn command(
         &self,
         client: ClientId,
@@ -166,6 +175,7 @@ impl Script {
         let through = Some(node);
         let value = value.map(str::to_owned);
         let person = Person::of(client);
+        // `Ask` is a request by a named person. The other commands are requests by an unnamed client at the node.
         match (person, value) {
             (Some(person), value) => {
                 Command::Ask { person, operation, key, value, through, ttl: None }
@@ -177,7 +187,8 @@ impl Script {
     }
 }
 
-/// Returns the earliest three candidates that `is_suitable` accepts together. With fewer than three, tests all of them.
+/// Returns the earliest three candidates that `is_suitable` accepts together. If there are fewer than three candidates,
+/// returns them all if `is_suitable` accepts them.
 fn choose_three(
     candidates: &[ScriptedOperation],
     is_suitable: impl Fn(&[&ScriptedOperation]) -> bool,
@@ -198,7 +209,7 @@ fn choose_three(
     None
 }
 
-/// Whether some store could show the anomaly of a question with these operations on a new key.
+/// Whether these operations on a new key could show the question's anomaly at all, whatever the store's settings are.
 fn can_show_anomaly(
     operations: &[&ScriptedOperation],
     question: Question,
@@ -211,6 +222,7 @@ fn can_show_anomaly(
     let writes = || puts().chain(indices_of(Operation::Delete));
     let is_same_client =
         |one: usize, other: usize| operations[one].client == operations[other].client;
+    // A client's operations keep their order, but operations of different clients can happen in either order.
     let may_precede = |write: usize, read: usize| write < read || !is_same_client(write, read);
     let may_find_value = |read: usize| puts().any(|put| may_precede(put, read));
     match question {
@@ -226,6 +238,7 @@ fn can_show_anomaly(
         Question::Siblings => {
             gets().any(|read| writes().filter(|write| may_precede(*write, read)).count() > 1)
         }
+        // A put can be lost with a disk, or by losing to another write.
         Question::LostWrite => puts().count() > 0 && (loses_disks || writes().count() > 1),
     }
 }

@@ -1,4 +1,8 @@
-//! Finds all outcomes of a script, and replays each outcome as an ordinary run.
+//! Model-checks a [`Script`], which is a few operations on one key. An *outcome* is one combination of results of those
+//! operations. The search finds all possible outcomes, and replays each of them as an ordinary run.
+//!
+//! A *step* of a run begins an operation, delivers a message, or causes a fault. The *depth* of a search is the number
+//! of steps in the runs that it is exploring.
 
 use ringside_model_checker::{Explorer, Limits, Plan, PlannedOperation, Progress};
 use ringside_sim::ClientId;
@@ -9,15 +13,16 @@ use super::start::StartState;
 use super::{ModelCheckError, ModelSetup, Replay, Script};
 use crate::lab::Lab;
 
-/// The maximum number of states that the search from one starting state explores before the shared limits are checked.
+/// The maximum number of states that one call of [`OutcomeSearch::advance`] explores. The limits on all explorers
+/// together are checked between calls.
 const STATES_PER_SLICE: u32 = 2_000;
 
-/// The result of one slice of a search.
+/// The result of one call of [`OutcomeSearch::advance`].
 #[derive(Debug)]
 pub enum SearchProgress {
     /// The search has found nothing new yet.
     Searching,
-    /// A shortest run to a new outcome.
+    /// The search has found a new outcome. This is a shortest run that leads to it.
     Outcome(Box<Replay>),
     /// All outcomes have been found.
     Exhausted,
@@ -27,14 +32,17 @@ pub enum SearchProgress {
 
 /// A search for all outcomes of a script on a small cluster.
 ///
-/// It searches from all starting states in turn, one step deeper at a time, so outcomes are found in order of their
-/// length. When the searches together reach a limit, only the first remaining search continues, up to the same limit.
+/// There can be several starting states, such as different partitions, and each has its own breadth-first explorer. The
+/// explorer with the smallest depth always goes next, so the outcomes with the shortest runs are found first.
+///
+/// If the explorers together reach a limit, all but the first are abandoned. The first continues until it reaches the
+/// limit by itself.
 #[derive(Debug)]
 pub struct OutcomeSearch {
     setup: ModelSetup,
     script: Script,
     limits: Limits,
-    /// The starting states that are not set up yet, the next one last. `None` before the first slice.
+    /// The starting states that have no explorer yet, as a stack. It is `None` until the first call of `advance`.
     pending_starts: Option<Vec<StartState>>,
     searches: Vec<StartSearch>,
     /// If some searches were abandoned at a limit, the length up to which all runs had been checked.
@@ -89,8 +97,8 @@ impl OutcomeSearch {
         self.finished_moves + self.explorers().map(Explorer::steps_tried).sum::<u64>()
     }
 
-    /// Whether a run of `moves` steps is known to be shortest, which means that no abandoned search could have a
-    /// shorter run.
+    /// Whether a run of `step_count` steps is known to be the shortest. It is not known if an abandoned search might
+    /// have found a shorter run.
     pub fn is_shortest(&self, moves: u32) -> bool {
         self.abandoned_at_depth.is_none_or(|depth| moves <= depth + 1)
     }
@@ -101,6 +109,8 @@ impl OutcomeSearch {
     ///
     /// Returns the reason if the cluster can't be set up, or if a replay does not reproduce the outcome that was found.
     pub fn advance(&mut self, max_states: u32) -> Result<SearchProgress, ModelCheckError> {
+        // Do the setup in small pieces too. The first call lists the starting states, and each of the next calls
+        // creates one explorer.
         let Some(pending_starts) = &mut self.pending_starts else {
             let starts = StartState::all(&self.setup, &self.script)?;
             self.pending_starts = Some(starts.into_iter().rev().collect());
@@ -155,10 +165,13 @@ impl OutcomeSearch {
         self.searches.iter().map(|search| &search.explorer)
     }
 
+    /// Builds the input of an explorer: the nodes of `lab`, which is in the starting state, and the script's
+    /// operations.
     fn plan(&self, start: &StartState, lab: &Lab) -> Plan {
         let cluster = lab.cluster();
         let operations = &self.script.operations;
         let key = Key::new(&self.script.key);
+        // The explorer identifies a client by the index of the client's first operation.
         let client_index = |client: ClientId| {
             operations.iter().position(|planned| planned.client == client).unwrap_or(0)
         };
@@ -181,6 +194,7 @@ impl OutcomeSearch {
             operations: planned_operations.collect(),
             faults: self.setup.faults,
             timeout: MAX_CLIENT_WAIT,
+            // Nodes of one class are interchangeable, so the explorer skips states that differ only by swapping them.
             classes: start.symmetry_classes(),
             watches_disks: self.script.watches_disks,
         }

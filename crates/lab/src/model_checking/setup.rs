@@ -14,11 +14,11 @@ use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
 pub(super) const MAX_REPLICAS: u16 = 5;
-/// The maximum number of nodes in a scenario whose scheduled requests are checked.
+/// The maximum number of nodes that a scenario may have, if its scheduled requests are to be model-checked.
 pub(super) const MAX_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
 pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
-/// The time by which the client has certainly given up too.
+/// A time after which the client has certainly given up too. It is longer than [`REQUEST_TIMEOUT`].
 pub(super) const MAX_CLIENT_WAIT: Duration = Duration::from_secs(5);
 
 /// A small cluster, with the settings of the store and the faults that may happen.
@@ -52,7 +52,8 @@ impl ModelSetup {
         Self::of_frame(&frame, frame.quorum)
     }
 
-    /// Returns the setup that matches the settings of a frame, but with N, R and W from `quorum`.
+    /// Returns the setup that matches the settings in `frame`, a snapshot of a run for the views. N, R and W come from
+    /// `quorum` instead.
     ///
     /// # Errors
     ///
@@ -69,14 +70,15 @@ impl ModelSetup {
         Self::new(quorum, &frame.settings, &skews)
     }
 
-    /// Returns the setup at the start of a run, with the scenario's own nodes, so that operations can name their
-    /// coordinators.
+    /// Like [`ModelSetup::of_run`], but keeps the scenario's own nodes and ring. This is needed to check the scenario's
+    /// scheduled requests, which may name their coordinators.
     pub(super) fn of_scenario_nodes(lab: &Lab) -> Result<Self, ModelCheckError> {
         let setup = Self::of_run(lab)?;
         let scenario_cluster = &lab.scenario().cluster;
         if scenario_cluster.nodes > MAX_NODES {
             return Err(ModelCheckError::TooManyNodes);
         }
+        // Model checking supports neither a quorum for a single request, nor keys with their own declarations.
         let overrides_quorum = |event: &Event| matches!(&event.command, Command::Request(request) if request.quorum.is_some());
         if !lab.scenario().keys.is_empty() || lab.scenario().events.iter().any(overrides_quorum) {
             return Err(ModelCheckError::Overrides);
@@ -88,6 +90,8 @@ impl ModelSetup {
             tokens: scenario_cluster.tokens.clone(),
             partitions: scenario_cluster.partitions,
             clocks: driftless_clocks
+                // Keep only the skewed clocks of cluster members. `person` is set for a person's hidden coordinator
+                // node.
                 .filter(|clock| clock.skew.0 != 0 && clock.node.person().is_none())
                 .collect(),
             ..setup.cluster
@@ -104,13 +108,15 @@ impl ModelSetup {
         let slowest = skews.iter().copied().min().unwrap_or(0);
         let fastest = skews.iter().copied().max().unwrap_or(0);
         let mut clocks = Vec::new();
-        // An anomaly needs two clocks that differ, and no pair differs more than the slowest and the fastest clock.
+        // If timestamps order the versions, the worst case is the pair of clocks that differ most. So keep only the
+        // slowest and the fastest clock, and give them to the first nodes.
         if uses_timestamp_order(store) && slowest < fastest {
             let extremes = [slowest.min(0), fastest.max(0)].into_iter().filter(|skew| *skew != 0);
             let clock = |(skew, node)| Clock { node: NodeId(node), skew: Skew(skew), drift_ppm: 0 };
             clocks.extend(extremes.zip(0..).map(clock));
         }
-        // With twice as many nodes as replicas, each side of a partition can have a whole preference list.
+        // Use at most 2N nodes, which is enough for each side of a partition to have a whole preference list. Also keep
+        // at least one node whose clock is correct.
         let nodes = (skews.len() as u16).clamp(n, 2 * n).max(clocks.len() as u16 + 1);
         let cluster = Cluster {
             nodes,
@@ -165,15 +171,16 @@ impl ModelSetup {
         compares_times && !self.cluster.clocks.is_empty()
     }
 
-    /// Returns the number of nodes on which a script is checked.
+    /// Returns the number of nodes that the search uses for `script`, the operations to check.
     pub(super) fn node_count(&self, script: &Script) -> u16 {
         let Self { cluster, store, .. } = self;
         if self.uses_scenario_nodes || self.is_sloppy() {
             return cluster.nodes;
         }
-        // Some lost writes need a coordinator that is not a replica. With plain vectors, such a coordinator does not
-        // know the versions that it replaces. With last write wins and N = 1, the only replica can replace a write
-        // before the coordinator has answered.
+        // N nodes are usually enough. But a search for lost writes (`watches_disks`) gets one extra node in two cases,
+        // in which a write is lost only if its coordinator is not a replica:
+        // - With plain version vectors, such a coordinator does not know the versions that it replaces.
+        // - With last write wins and N = 1, the only replica can replace a write before the coordinator has answered.
         let needs_non_replica = match store.versions.order {
             Order::Plain => true,
             Order::LastWriteWins => cluster.n == 1,
@@ -185,7 +192,8 @@ impl ModelSetup {
     }
 }
 
-/// Whether timestamps decide which of two versions replaces the other.
+/// Whether timestamps can decide which of two versions replaces the other. This is so under last write wins, and if
+/// keys are linearizable registers.
 pub(super) fn uses_timestamp_order(store: &Settings) -> bool {
     store.versions.order == Order::LastWriteWins || store.quorum.register
 }

@@ -1,8 +1,12 @@
-//! Starting states: the situations in which a search begins.
+//! The states in which a model-checking search begins. The search then tries all interleavings of a [`Script`], which
+//! is a few operations on one key.
 //!
-//! No time passes during a search, so everything that depends on time must be part of the starting state: which clock
-//! gave the key's initial value its timestamp, whether writes are further apart than the clocks differ, whether entries
-//! of a vector clock are old enough to be truncated, and which nodes suspect each other.
+//! No time passes during a search, so everything that depends on time must be part of the starting state:
+//!
+//! - which clock gave the key's initial value its timestamp;
+//! - whether the time between two writes is larger than the skew between the clocks;
+//! - whether the entries of a vector clock are old enough to be truncated;
+//! - which nodes suspect each other.
 
 use ringside_language::text;
 use ringside_model_checker::Through;
@@ -23,7 +27,8 @@ use crate::scenario::{
 const DEFAULT_MESSAGE_DELAY: Duration = Duration::from_ms(10);
 /// A generous upper bound on the length of a shortest run, in message delays.
 const MAX_MESSAGE_DELAYS: u64 = 200;
-/// The maximum time to wait for a slow clock to pass zero, in microseconds.
+/// The maximum time, in microseconds, to wait for a slow clock to start. A clock that is behind shows zero until the
+/// virtual time exceeds its lag.
 const MAX_CLOCK_WAIT_US: i64 = 10_000_000;
 
 /// A state in which a search begins.
@@ -44,7 +49,7 @@ pub(super) struct StartState {
 }
 
 /// The properties that distinguish a node from others on its side of a partition. Nodes of one class are
-/// interchangeable.
+/// interchangeable, so the search need not try each of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct NodeClass {
     role: Role,
@@ -67,6 +72,7 @@ impl StartState {
         let baseline = Self::baseline(setup, script)?;
         let mut starts = vec![baseline.clone()];
         if setup.has_skew() && setup.uses_scenario_nodes {
+            // If the time between writes exceeds the skew, the skew has no effect. That is the same as having no skew.
             let mut exact_clocks = baseline.clone();
             exact_clocks.cluster.clocks.clear();
             let sentence = text!(
@@ -97,6 +103,7 @@ impl StartState {
         Ok(starts)
     }
 
+    /// Returns the state of a healthy cluster with the setup's clocks. All other starting states are variations of it.
     fn baseline(setup: &ModelSetup, script: &Script) -> Result<Self, ModelCheckError> {
         let mut cluster = Cluster { nodes: setup.node_count(script), ..setup.cluster.clone() };
         if !setup.has_skew() {
@@ -134,6 +141,7 @@ impl StartState {
         [untruncated, truncated]
     }
 
+    /// Returns this state, but with an initial value that was written by the node with the fastest clock.
     fn with_initial_value_ahead(&self) -> Self {
         let mut start = Self { is_initial_value_ahead: true, ..self.clone() };
         let node = start.initial_writer();
@@ -150,7 +158,8 @@ impl StartState {
         start
     }
 
-    /// Lists one side of each way to split the nodes in two. Splits that differ only in node names are listed once.
+    /// Lists the ways to split the nodes in two, each given by one of its sides. Splits that differ only by swapping
+    /// interchangeable nodes are listed once.
     fn distinct_partition_sides(&self) -> Vec<Vec<NodeId>> {
         let mut shapes = Vec::new();
         let mut sides = Vec::new();
@@ -171,15 +180,18 @@ impl StartState {
         sides
     }
 
-    /// Returns the sorted classes of the nodes inside or outside a side. Symmetric sides have equal shapes.
+    /// Returns the shape of one side of a partition: the sorted classes of its nodes. It uses the nodes in `side` if
+    /// `is_inside` is set, and otherwise the other nodes. Two sides with equal shapes behave alike.
     fn side_shape(&self, side: &[NodeId], is_inside: bool) -> Vec<NodeClass> {
         let members = self.ring.iter().filter(|node| side.contains(node) == is_inside);
         let mut shape: Vec<NodeClass> = members.map(|node| self.node_class(*node, side)).collect();
         ringside_sorted::sort_few(&mut shape);
+        // Interchangeable nodes that store nothing can only coordinate, so their number does not matter.
         shape.dedup_by(|one, other| one == other && one.role == Role::NonReplica);
         shape
     }
 
+    /// Returns the class of a node, if the nodes in `side` are partitioned from the others.
     fn node_class(&self, node: NodeId, side: &[NodeId]) -> NodeClass {
         let n = usize::from(self.cluster.n);
         let same_side =
@@ -191,8 +203,8 @@ impl StartState {
         } else {
             Role::NonReplica
         };
-        // Names matter in two cases: a read of only R replicas asks them in ring order, and truncation drops clock
-        // entries in order of name.
+        // Every node's ID matters in two cases. With `Ask::Quorum`, a read asks only R replicas, chosen in ring order.
+        // And truncation drops the entries of a vector clock in the order of node IDs.
         let order_matters =
             self.store.quorum.ask == Ask::Quorum || self.store.versions.truncation.is_some();
         let name_matters =
@@ -224,19 +236,24 @@ impl StartState {
         self.cluster.clocks.iter().map(|clock| -clock.skew.0).fold(0, i64::max)
     }
 
+    /// Returns the node that writes the initial value: the node with the slowest clock, or with the fastest clock if
+    /// `is_initial_value_ahead` is set.
     fn initial_writer(&self) -> NodeId {
         let sign = if self.is_initial_value_ahead { -1 } else { 1 };
         self.ring.iter().copied().min_by_key(|node| sign * self.skew(*node)).unwrap_or(NodeId(0))
     }
 
-    /// Returns the time that a message takes. It is so short that a whole run takes less time than any difference
-    /// between clocks, and ends before any suspicion does.
+    /// Returns the time that each message takes when an interleaving is replayed as an ordinary run.
+    ///
+    /// The search assumes that no time passes. So the delay must be short enough that a whole replay takes less time
+    /// than the smallest skew between two clocks, and ends before gossip clears any suspicion.
     pub(super) fn message_delay(&self) -> Duration {
         let skews = || self.cluster.clocks.iter().map(|clock| clock.skew.0).chain([0]);
         let gaps = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
         let two_gossip_rounds = self.store.gossip.on.then(|| 2 * self.store.gossip.period.as_us());
         let max_run_us =
             gaps.filter(|gap| *gap > 0).chain(two_gossip_rounds).min().unwrap_or(u64::MAX);
+        // `& !1` makes the number even, because a replay advances in half delays.
         Duration::from_us(
             (max_run_us / MAX_MESSAGE_DELAYS).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
         )
@@ -246,9 +263,10 @@ impl StartState {
     pub(super) fn open(&self, script: &Script) -> Result<Lab, ModelCheckError> {
         let mut lab = Lab::open(self.scenario())?;
         let wait = |lab: &mut Lab, us: u64| lab.advance_to(lab.now() + Duration::from_us(us));
-        // A slow clock shows zero until its lag has passed.
+        // A slow clock shows zero until its lag has passed. Wait for that, so that its timestamps have the full skew.
         wait(&mut lab, self.max_clock_lag().min(MAX_CLOCK_WAIT_US).unsigned_abs());
         if let Some(initial_value) = script.initial_value {
+            // One client writes the value and the other client reads it, so that both have seen it.
             let operations = [
                 (ClientId::USER, Operation::Put, Some(initial_value)),
                 (ClientId::OTHER, Operation::Get, None),
@@ -258,6 +276,8 @@ impl StartState {
                 wait(&mut lab, 8 * self.message_delay().as_us());
             }
         }
+        // Partition the network until both sides suspect each other, and then heal it. The suspicions remain for a
+        // while, so coordinators use fallbacks, but the search can still deliver any message.
         if !self.partition_side.is_empty() {
             lab.command(Command::Partition(self.partition_side.clone()))?;
             for _ in 0..1_000 {
@@ -271,6 +291,7 @@ impl StartState {
         Ok(lab)
     }
 
+    /// Returns a scenario with this state's cluster and settings, constant delays, and no faults or scheduled events.
     fn scenario(&self) -> Scenario {
         let mut cluster = self.cluster.clone();
         // Only the differences between clocks matter. If the slowest clock is too far behind to wait for, shift all
@@ -321,7 +342,8 @@ fn is_partition_detected(lab: &Lab, side: &[NodeId]) -> bool {
     })
 }
 
-/// Returns the store's settings with the timer-driven mechanisms disabled. Gossip stays on for a sloppy quorum.
+/// Returns the store's settings without the mechanisms that run on timers. Hint delivery is put off for an hour, which
+/// is longer than any replay. Gossip stays on for a sloppy quorum, which needs it to suspect nodes.
 fn without_timers(setup: &ModelSetup) -> Settings {
     let mut store = setup.store.clone();
     store.quorum.sloppy = setup.is_sloppy();

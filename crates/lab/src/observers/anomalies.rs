@@ -1,6 +1,6 @@
 //! Anomalies: results of operations that a single server would never give.
 //!
-//! The oracle and the checkers detect them. This module attaches each anomaly to its operation, and describes it.
+//! Other observers detect the anomalies. This module stores them by operation, and describes them.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::mem::discriminant;
@@ -44,12 +44,12 @@ pub enum Anomaly {
         /// The put of the concurrent read-modify-write.
         by: RequestId,
     },
-    /// The history of the key was linearizable until this operation ended.
+    /// The operations on the key were linearizable until this operation ended, and are not linearizable with it.
     NotLinearizable,
 }
 
 impl Anomaly {
-    /// Lists the anomalies of a read.
+    /// Lists the anomalies of a read, given the measurements that the `staleness` crate took of it.
     pub(crate) fn of_read(read: &Read) -> impl Iterator<Item = Self> {
         let stale = Self::Stale { writes: read.lag, age: Duration::from_us(read.age_us) };
         let conflict = Self::Conflict { versions: read.branches };
@@ -62,7 +62,7 @@ impl Anomaly {
         all.into_iter().flatten()
     }
 
-    /// Whether this is a stale read. A stale read also implies that the history is not linearizable.
+    /// Whether this is a stale read.
     pub(crate) const fn is_stale(&self) -> bool {
         matches!(self, Self::Stale { .. })
     }
@@ -83,7 +83,8 @@ impl Anomaly {
     /// Describes the anomaly in a few words: `stale by 1 write, 340 ms`.
     pub fn describe(self) -> String {
         match self {
-            // The read can begin at the very instant of the acknowledgement.
+            // A read can begin at the very instant of the acknowledgement. Leave out the age, instead of showing "0
+            // µs".
             Self::Stale { writes, age: Duration::ZERO } => {
                 count!(writes, "stale by # write", "stale by # writes")
             }
@@ -111,10 +112,11 @@ pub(crate) fn describe_anomalies(anomalies: &[Anomaly]) -> String {
     anomalies.iter().map(|anomaly| anomaly.describe()).collect::<Vec<_>>().join("; ")
 }
 
-/// The maximum number of workload operations whose anomalies are kept. The journal holds fewer operations than this.
+/// The maximum number of workload operations whose anomalies are kept. The journal holds fewer operations than this, so
+/// every operation in the journal still has its anomalies.
 const MAX_WORKLOAD_OPERATIONS: usize = 2_500;
 
-/// The same limit for a checkpoint, which has a shorter journal.
+/// The same limit for a checkpoint, which is a saved state of the run for rewinding. Its journal is shorter.
 const MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT: usize = 150;
 
 /// The first anomaly of a kind in a run, with the time and the journal entry at which it was found.
@@ -127,7 +129,8 @@ pub(crate) struct FirstAnomaly {
     pub(crate) anomaly: Anomaly,
 }
 
-/// The anomalies of all the user's operations and of the latest workload operations.
+/// The anomalies of a run, by operation. Those of the user's operations are kept forever. Of the background workload's
+/// operations, only the latest are kept.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Anomalies {
     by_request: BTreeMap<RequestId, Vec<Anomaly>>,
@@ -149,7 +152,8 @@ impl Anomalies {
         }
     }
 
-    /// Records an anomaly and the position of its mark, if it is the first anomaly of its kind.
+    /// Records an anomaly if it is the first of its kind. `mark` is its marker on the timeline, and gives its time,
+    /// journal entry and operation.
     pub(crate) fn record_if_first(&mut self, mark: &Mark, anomaly: Anomaly) {
         if self.first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
             let Mark { at, number: entry, request, .. } = *mark;
@@ -172,6 +176,7 @@ impl Anomalies {
         self.keep_latest(MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
     }
 
+    /// Drops the anomalies of all but the latest `max_operations` workload operations.
     fn keep_latest(&mut self, max_operations: usize) {
         let surplus = self.workload_requests.len().saturating_sub(max_operations);
         for request in self.workload_requests.drain(..surplus) {

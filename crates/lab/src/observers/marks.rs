@@ -8,15 +8,16 @@ use serde::Serialize;
 use super::Anomalies;
 use super::metrics::{FoundAnomaly, MetricsObserver};
 
-/// The number of marks that are kept until they are taken.
+/// The number of marks that [`MarkLog`] is sure to keep. It drops older marks once it has twice as many.
 const MAX_MARKS: usize = 10_000;
 
-/// A notable event in a run. It happens at a journal entry or at the end of a second.
+/// A notable event in a run. Most marks belong to a journal entry. An alert does not, because SLOs are evaluated at the
+/// end of each second of virtual time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Mark {
     /// The virtual time of the event.
     pub at: Instant,
-    /// The number of the journal entry. For a mark at the end of a second, this is the last entry before the mark.
+    /// The number of the journal entry. For an alert, this is the last entry before the alert.
     pub number: u64,
     /// The kind of the mark.
     pub kind: MarkKind,
@@ -28,7 +29,7 @@ pub struct Mark {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MarkKind {
-    /// The cluster was changed from outside, by a command or by chaos.
+    /// The cluster was changed from outside, by a command or by chaos, the random fault injector.
     Fault,
     /// A read that missed the newest write that had been acknowledged before it began.
     StaleRead,
@@ -38,13 +39,14 @@ pub enum MarkKind {
     MissedWrite,
     /// A read that returned siblings.
     Conflict,
-    /// A write that was acknowledged and then dropped.
+    /// A lost write: a write that was acknowledged and then dropped.
     LostUpdate,
     /// An operation that got no quorum or no answer.
     Failure,
-    /// An alert began or ended, at the end of a second.
+    /// An SLO alert began or ended.
     Alert,
-    /// The answer that made the history of a key non-linearizable. Only keys whose history was checked get this mark.
+    /// The result that made the operations on a key non-linearizable. Only some keys are checked for linearizability,
+    /// and only those keys get this mark.
     NotLinearizable,
     /// A lost update: two read-modify-writes replaced the same version, and this one was overwritten.
     Overwritten,
@@ -83,7 +85,7 @@ impl MarkKind {
 }
 
 impl Mark {
-    /// Whether the mark lies between two journal entries, so that a seek to it must go by time and not by entry.
+    /// Whether the mark has no journal entry of its own. To jump to such a mark, use its time and not its entry number.
     pub fn is_between_entries(&self) -> bool {
         self.kind == MarkKind::Alert
     }
@@ -94,7 +96,7 @@ impl Mark {
     }
 }
 
-/// The marks that have not been taken yet, oldest first.
+/// The marks that were found since the last call of [`MarkLog::take`], oldest first.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MarkLog(Vec<Mark>);
 
@@ -111,9 +113,11 @@ impl MarkLog {
         }
     }
 
-    /// Adds marks for the alerts and anomalies that the metrics have found since the previous call, and attaches the
-    /// anomalies to their operations. `entry_number` is the number of the latest journal entry, and `ended_request` is the operation
-    /// that ended with that entry.
+    /// Takes the new alerts and anomalies from `metrics`, and adds a mark for each. Also stores each anomaly in
+    /// `anomalies`.
+    ///
+    /// `entry_number` is the number of the latest journal entry. `ended_request` is the operation that ended with that
+    /// entry, if any. An anomaly that names no operation belongs to `ended_request`.
     pub(crate) fn collect_findings(
         &mut self,
         metrics: &mut MetricsObserver,
@@ -147,6 +151,8 @@ impl MarkLog {
 /// Returns the mark for a fault or a failed operation, or `None` for any other entry.
 pub(super) fn mark_for_entry(entry: &Entry) -> Option<Mark> {
     let (kind, request) = match &entry.kind {
+        // These outside changes do not count as faults. They only steer messages, set the workload, or edit the
+        // schedule.
         EntryKind::Intervention(
             Intervention::Hold(_)
             | Intervention::Release(..)

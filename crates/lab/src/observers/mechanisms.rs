@@ -1,4 +1,4 @@
-//! Counters of the store's mechanisms since the beginning of the run.
+//! Counts how often each of the store's mechanisms, such as hinted handoff or read repair, has acted during a run.
 
 use ringside_sorted::SortedMap;
 
@@ -27,16 +27,20 @@ pub struct Mechanisms {
     pub mailbox: MailboxCounters,
     /// Digest reads and speculative reads.
     pub asking: ReadStrategyCounters,
-    /// The hint counts of each node's current disk.
+    /// The counts that each node last reported. They are running totals, so `record` needs them to compute the
+    /// increase.
     #[serde(skip)]
     hints_by_disk: SortedMap<NodeId, DiskHintCounts>,
 }
 
-/// The hint counts of one disk: the hints that it holds now, and the totals that it has ever stored and adopted.
+/// The hint counts of one node's disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct DiskHintCounts {
+    /// The number of hints that the disk holds now.
     held: u64,
+    /// The total number of hints that the disk has ever stored.
     kept: u64,
+    /// The total number of hints that the node turned into its own data, because their replica left the cluster.
     adopted: u64,
 }
 
@@ -47,14 +51,15 @@ pub struct HintCounters {
     pub writes: u64,
     /// Hints that were stored for an unavailable replica.
     pub kept: u64,
-    /// Writes that a node refused to store as a hint, because it held too many hints or the hint window had passed.
+    /// Writes that a node refused to store as a hint, because it held too many hints or the replica had been
+    /// unavailable for too long.
     pub refused: u64,
     /// Hints that were delivered to their replica.
     pub delivered: u64,
     /// Hints that expired.
     pub expired: u64,
-    /// Hints that were dropped, either because their replica left and the holder passed the key to its new owners, or
-    /// because the holder lost its disk.
+    /// Hints that were never delivered to their replica for another reason. Either the replica left the cluster, and
+    /// the data went to the key's new owners, or the node that held the hint lost its disk.
     pub dropped: u64,
     /// The highest number of hints that one node has held at once.
     pub most_held: u64,
@@ -71,7 +76,7 @@ pub struct RepairCounters {
     pub waited: u64,
 }
 
-/// Counters of anti-entropy.
+/// Counters of anti-entropy. In an exchange, two replicas compare their Merkle trees and send the keys that differ.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ExchangeCounters {
     /// Exchanges begun.
@@ -80,13 +85,13 @@ pub struct ExchangeCounters {
     pub completed: u64,
     /// Exchanges abandoned because the peer stopped answering.
     pub abandoned: u64,
-    /// Hashes of Merkle trees compared.
+    /// Hashes of Merkle tree nodes that were compared.
     pub hashes_compared: u64,
     /// Keys found to differ.
     pub keys_differing: u64,
     /// Received keys that changed the receiving replica.
     pub keys_fixed: u64,
-    /// Keys that the throttle left for a later exchange.
+    /// Differing keys that were left for a later exchange, because the rate of repair is limited.
     pub throttled: u64,
 }
 
@@ -99,11 +104,11 @@ pub struct SiblingCounters {
     pub versions_returned: u64,
     /// The highest number of versions of one key at one replica.
     pub widest: u64,
-    /// Writes whose clock was truncated.
+    /// Writes whose vector clock was truncated.
     pub truncated: u64,
 }
 
-/// Counters of range streams and of keys that moved.
+/// Counters of data that moves when nodes join or leave. In a stream, a node fetches the keys in one range of the ring.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct StreamCounters {
     /// Ranges that a node began to fetch.
@@ -116,7 +121,7 @@ pub struct StreamCounters {
     pub keys: u64,
     /// Keys that a node handed to their new owner and then dropped.
     pub keys_handed_over: u64,
-    /// Changes of a member's status that a node learned of.
+    /// The number of times that a node learned of a change in a member's status, such as joining or leaving.
     pub standings_learned: u64,
 }
 
@@ -140,7 +145,7 @@ pub struct DetectorCounters {
     pub refuted: u64,
 }
 
-/// Counters of mailboxes.
+/// Counters of mailboxes. A mailbox is the queue of messages that wait for a busy node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct MailboxCounters {
     /// Messages that were queued.
@@ -153,12 +158,13 @@ pub struct MailboxCounters {
     pub overloaded: u64,
 }
 
-/// Counters of digest reads and speculative reads.
+/// Counters of digest reads, in which some replicas send only a hash, and of speculative reads, in which a slow read
+/// asks an extra replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ReadStrategyCounters {
-    /// Digest answers that coordinators counted.
+    /// Answers that contained only a digest, and that the coordinator counted.
     pub digests: u64,
-    /// Reads whose digests differed.
+    /// Reads in which the replicas' digests differed.
     pub digest_mismatches: u64,
     /// Extra replicas that slow reads asked.
     pub speculated: u64,
@@ -190,7 +196,8 @@ impl Mechanisms {
         nonzero.filter(|(_, rows)| !rows.is_empty()).collect()
     }
 
-    /// Updates the hint counters when a node's hints change or its disk is wiped.
+    /// Updates the hint counters when a node's hints change or its disk is wiped. The simulator reports these changes
+    /// as observations, which are not in the journal.
     pub(crate) fn record(&mut self, observation: &Observation) {
         match observation.kind {
             ObservationKind::Hints { node, held, kept, adopted, .. } => {
@@ -232,7 +239,7 @@ impl Mechanisms {
         }
     }
 
-    /// Counts an event of an operation.
+    /// Counts a node's event, if a client's read or write caused it.
     fn observe_operation(&mut self, event: &Event) {
         match event {
             Event::Stored { siblings, .. } => {
@@ -259,7 +266,7 @@ impl Mechanisms {
         }
     }
 
-    /// Counts an event of background work.
+    /// Counts a node's event, if it belongs to background work such as hint delivery, anti-entropy or gossip.
     fn observe_background(&mut self, event: &Event) {
         match event {
             Event::HintsExpired { dropped, .. } => self.hints.expired += u64::from(*dropped),
@@ -340,7 +347,7 @@ impl ExchangeCounters {
 
 impl SiblingCounters {
     const fn rows(&self) -> [CounterRow; 4] {
-        // One version is the common case, and not worth a row.
+        // One version per key is the normal case. Report it as zero, so that `Mechanisms::rows` leaves the row out.
         let widest = if self.widest > 1 { self.widest } else { 0 };
         [
             ("conflicting reads", self.conflicting_reads),

@@ -1,4 +1,5 @@
-//! A parser for EDN, including the extensions that Clojure prints: metadata, namespaced maps and symbolic numbers.
+//! A parser for EDN, the Clojure data format in which Jepsen logs the events of a test. It also accepts the extensions
+//! that Clojure prints: metadata (`^{...}`), namespaced maps (`#:ns{...}`) and symbolic numbers (`##Inf`).
 
 mod scalar;
 
@@ -10,14 +11,14 @@ use crate::Datum;
 /// The maximum nesting depth. The parser is recursive, so deeper data could overflow the call stack.
 const MAX_DEPTH: u32 = 100;
 
-/// Parses a text and calls a function for each event, with its line number. The events may stand at the top level, or
-/// inside vectors or lists.
+/// Parses a log, and calls `on_event` with the line number and the datum of each event. An event is normally a map. The
+/// events may be at the top level, or inside vectors or lists.
 pub(super) fn read(
     text: &str,
     mut on_event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
     let mut reader = EdnReader { text, offset: 0, line: 1 };
-    // The expected closing brackets, with the lines of the opening ones.
+    // For each unclosed bracket, the character that will close it and the line on which it was opened.
     let mut open_brackets: Vec<(char, u32)> = Vec::new();
     loop {
         reader.skip_ignored(0)?;
@@ -34,7 +35,8 @@ pub(super) fn read(
                 }
                 reader.take();
             }
-            // Skip a top-level tag, which may apply to one event or to a whole vector of events.
+            // Skip a top-level tag such as `#jepsen.history.Op`, which may apply to one event or to a whole vector of
+            // events. `#{`, `#:` and `##` are not tags, but begin a datum.
             Some('#') if !reader.remaining_text()[1..].starts_with(['{', ':', '#']) => {
                 reader.read_tag()?;
             }
@@ -74,12 +76,13 @@ const fn closing_bracket(bracket: char) -> char {
     }
 }
 
-/// Whether a character ends a token. A comma is whitespace in EDN.
+/// Whether a character ends a word, which is an unquoted token such as `:ok` or `42`. A comma is whitespace in EDN.
 fn ends_word(character: char) -> bool {
     character.is_whitespace()
         || matches!(character, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
 }
 
+/// A cursor in an EDN text. The `depth` parameter of its methods is the current nesting depth.
 struct EdnReader<'text> {
     text: &'text str,
     /// The byte offset of the next character.
@@ -100,6 +103,7 @@ impl<'text> EdnReader<'text> {
         self.remaining_text().chars().next()
     }
 
+    /// Consumes and returns the next character.
     fn take(&mut self) -> Option<char> {
         let character = self.peek()?;
         self.offset += character.len_utf8();
@@ -109,7 +113,7 @@ impl<'text> EdnReader<'text> {
         Some(character)
     }
 
-    /// Skips whitespace, comments, and data that `#_` discards.
+    /// Skips whitespace, comments, and any datum that follows `#_`, which is EDN's way to comment out a datum.
     fn skip_ignored(&mut self, depth: u32) -> Result<(), ReadError> {
         loop {
             match self.peek() {
@@ -155,6 +159,7 @@ impl<'text> EdnReader<'text> {
             Some('{') => self.read_map(None, depth),
             Some('#') => self.read_hash_form(depth),
             Some('^') => {
+                // In `^metadata value`, discard the metadata and return the value.
                 self.take();
                 self.read_datum(depth + 1)?;
                 self.read_datum(depth + 1)
@@ -177,6 +182,7 @@ impl<'text> EdnReader<'text> {
         let rest = self.remaining_text();
         if rest.starts_with("#{") {
             let line = self.line;
+            // Consume the `#`, so that `read_list` starts at the brace.
             self.take();
             let mut set = BTreeSet::new();
             for datum in self.read_list('{', depth)? {
@@ -208,7 +214,8 @@ impl<'text> EdnReader<'text> {
         Ok(Datum::Tagged(name, Box::new(self.read_datum(depth + 1)?)))
     }
 
-    /// Reads a map. If a namespace is given, it is added to the keys that have no namespace of their own.
+    /// Reads a map. If `namespace` is given, it is added to each key that has no namespace: `#:a{:b 1}` means
+    /// `{:a/b 1}`.
     fn read_map(&mut self, namespace: Option<&str>, depth: u32) -> Result<Datum, ReadError> {
         let line = self.line;
         let error = |problem| Err(ReadError { line, problem });

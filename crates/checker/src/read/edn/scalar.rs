@@ -1,7 +1,11 @@
-//! The scalars of EDN: strings, characters, numbers, keywords and symbols.
+//! Parses the scalars of EDN, Clojure's data format: strings, characters, numbers, keywords and symbols.
 //!
-//! Values that are equal in Clojure become equal data. So `7`, `+7`, `7N` and `0x7` are equal, and so are `1/2` and
-//! `2/4`. But `7`, `7.0` and `7.0M` are three different values.
+//! Values that are equal in Clojure are parsed to equal [`Datum`]s. So `7`, `+7`, `7N` and `0x7` are equal, and so are
+//! `1/2` and `2/4`. But `7`, `7.0` and `7.0M` are three different values. The suffix `N` marks a big integer, and `M`
+//! an exact decimal.
+//!
+//! `Datum` has no variants for characters or for numbers other than `i64`. They are stored in `Datum::Word`, as text in
+//! a canonical spelling.
 
 use super::EdnReader;
 use crate::Datum;
@@ -18,6 +22,7 @@ const NAMED_CHARACTERS: [(&str, char); 6] = [
 ];
 
 impl EdnReader<'_> {
+    /// Reads a string, starting at its opening quote.
     pub(super) fn read_string(&mut self) -> Result<String, ReadError> {
         let line = self.line;
         let unclosed = || ReadError { line, problem: "the string here is never closed".into() };
@@ -67,9 +72,11 @@ impl EdnReader<'_> {
     /// An unpaired surrogate is not a character, so its escape is kept as literal text.
     fn read_unicode_escape(&mut self, text: &mut String) -> Result<(), ReadError> {
         let first = self.read_code_unit()?;
+        // The six characters of the escape that was just read.
         let escape_text =
             self.text.get(self.offset - "\\ud800".len()..self.offset).unwrap_or_default();
         let mut units = vec![first];
+        // A surrogate pair is a high surrogate (D800 to DBFF) followed by a low surrogate (DC00 to DFFF).
         if (0xd800..0xdc00).contains(&first) && self.remaining_text().starts_with("\\u") {
             let saved_offset = self.offset;
             self.offset += "\\u".len();
@@ -89,6 +96,7 @@ impl EdnReader<'_> {
         Ok(())
     }
 
+    /// Reads four hexadecimal digits as a UTF-16 code unit.
     fn read_code_unit(&mut self) -> Result<u16, ReadError> {
         let digits = self
             .remaining_text()
@@ -102,6 +110,7 @@ impl EdnReader<'_> {
 
     /// Reads a character literal, such as `\a`, `\newline`, `\u0061`, `\o141` or `\(`.
     pub(super) fn read_character(&mut self) -> Result<Datum, ReadError> {
+        // Skip the backslash. Then take one character unconditionally, because it may be a delimiter, as in `\(`.
         self.take();
         let mut name: String = self.take().into_iter().collect();
         name += self.take_word();
@@ -137,8 +146,8 @@ pub(super) fn parse_word(word: &str) -> Datum {
     }
 }
 
-/// Adds a namespace to a keyword or symbol, or returns `None` if it already has a namespace. The namespace `_` opts
-/// out, so `:_/a` becomes `:a`.
+/// Adds a namespace to a keyword or symbol: in the namespace `ns`, `:a` becomes `:ns/a`. Returns `None` if the word
+/// already has a namespace. As in Clojure, the prefix `_/` means "no namespace", so `:_/a` becomes `:a`.
 pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
     let (colon, name) = word.strip_prefix(':').map_or(("", word), |name| (":", name));
     match name.split_once('/') {
@@ -160,6 +169,7 @@ fn parse_number(word: &str) -> Option<Datum> {
         return reduce_ratio(ratio.0, ratio.1);
     }
     let integer = digits.strip_suffix('N').unwrap_or(digits);
+    // A decimal integer. With a leading zero it would be octal, which `split_radix` handles.
     if integer.chars().all(|character| character.is_ascii_digit())
         && (integer == "0" || !integer.starts_with('0'))
     {
@@ -170,6 +180,7 @@ fn parse_number(word: &str) -> Option<Datum> {
         return i64::from_str_radix(&format!("{sign}{digits}"), radix).ok().map(Datum::Int);
     }
     if let Some(decimal) = digits.strip_suffix('M') {
+        // Check that this is a number, and drop trailing zeros after the point, so that `7.50M` equals `7.5M`.
         decimal.parse::<f64>().ok()?;
         let is_plain = decimal.contains('.') && !decimal.contains(['e', 'E']);
         let decimal = if is_plain { decimal.trim_end_matches('0') } else { decimal };
@@ -197,6 +208,7 @@ fn split_radix(word: &str) -> Option<(u32, &str)> {
 fn reduce_ratio(numerator: i64, denominator: i64) -> Option<Datum> {
     let mut divisor = numerator.unsigned_abs();
     let mut remainder = denominator.unsigned_abs();
+    // Euclid's algorithm leaves the greatest common divisor in `divisor`.
     while remainder != 0 {
         (divisor, remainder) = (remainder, divisor % remainder);
     }
