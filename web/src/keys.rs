@@ -1,4 +1,7 @@
-//! Keyboard shortcuts, in one table that both the key handlers and the help read, so that they always agree.
+//! Keyboard shortcuts, in one table that both the key handlers and the help read, so that they agree.
+//!
+//! The exception is the space-time diagram. Its rows here serve only the help, and `components/diagram/plot.rs` matches
+//! the same keys itself.
 
 use ringside_language::{Label, label, text};
 use ringside_viewer::Shortcut;
