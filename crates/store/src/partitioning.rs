@@ -1,5 +1,7 @@
-//! Division of the ring among the nodes: two of the strategies of Dynamo's section 6.2, and tokens at given
-//! positions.
+//! Division of the ring among the nodes. A token is a node's position on the ring, and it owns the arc that ends there.
+//!
+//! Tokens are placed at random, at the ends of equal partitions (both from section 6.2 of the Dynamo paper), or at
+//! positions that the caller gives.
 
 use serde::{Deserialize, Serialize};
 use twox_hash::XxHash3_64;
@@ -15,18 +17,18 @@ pub enum Partitioning {
         /// The number of tokens of each node.
         tokens: u16,
     },
-    /// Strategy 3: the ring has Q equal partitions that never change, and each of S nodes holds Q/S
-    /// of them.
+    /// Strategy 3: the ring is divided into Q equal partitions that never change. If there are S nodes, each node owns
+    /// about Q/S partitions.
     EqualPartitions {
         /// Q, the number of partitions, from 1 to [`PARTITIONS_MAX`](Partitioning::PARTITIONS_MAX).
         partitions: u32,
     },
     /// One token for each node, at an explicit position, as in worked examples.
     PlacedTokens {
-        /// The positions of the tokens, by node number. A node beyond them takes a random position.
+        /// The position of each node's token, indexed by node number. A node without an entry takes a random position.
         positions: Vec<Position>,
     },
-    /// Another strategy plus extra tokens, which give particular keys the replicas that an example names.
+    /// Another strategy plus extra tokens. A typed example uses the extra tokens to put a key on the replicas of its choice.
     WithExtraTokens {
         /// The strategy of the other tokens.
         base: Box<Partitioning>,
@@ -39,13 +41,15 @@ impl Partitioning {
     /// The largest number of equal partitions.
     pub const PARTITIONS_MAX: u32 = 4_096;
 
-    /// Creates the ring of a set of nodes. It depends on nothing else, so two nodes with equal
-    /// views have equal rings, however they learned of the members. Too few or too many equal
-    /// partitions are clamped to the nearest allowed number.
+    /// Creates the ring of a set of nodes. The ring depends only on the strategy and on that set. So two nodes that know
+    /// the same members compute the same ring, in whatever order they learned of the members.
+    ///
+    /// The number of equal partitions is clamped to `1..=PARTITIONS_MAX`.
     pub fn ring(&self, nodes: impl IntoIterator<Item = NodeId>) -> Ring {
         self.ring_of(nodes.into_iter().collect())
     }
 
+    /// The body of [`Self::ring`]. It takes a `Vec`, so that it is not generic and can call itself for a `base` strategy.
     fn ring_of(&self, nodes: Vec<NodeId>) -> Ring {
         match self {
             Self::WithExtraTokens { base, extra } => Ring::assemble(nodes, |nodes| {
@@ -73,14 +77,15 @@ impl Partitioning {
     }
 }
 
-/// The number of partitions on each side of a partition that should have a different owner, if there are enough
-/// nodes. With two, any three consecutive partitions have three owners. So with N = 3, no node holds fewer replicas
-/// because its partitions are too close together.
+/// The desired minimum number of other partitions between two partitions of the same owner. With a spacing of two, any
+/// three consecutive partitions have three different owners. This balances the load for N = 3, because a preference
+/// list then never has to skip a partition whose owner is already in the list.
 const SPACING: usize = 2;
 
-/// Assigns each partition to a node, by rank. Returns a token for each partition, clockwise.
+/// Divides the ring into equal partitions, and returns a token at the end of each partition, in clockwise order.
 fn equal_partitions(nodes: &[NodeId], partitions: u32) -> Vec<Token> {
     let owners = owners(nodes, partitions as usize);
+    // The number of tokens that each node has so far, which is also the ordinal of its next token.
     let mut ordinals = vec![0; nodes.len()];
     let tokens = (0_u32..).zip(owners).map(|(partition, owner)| {
         let ordinal = ordinals[owner];
@@ -90,6 +95,7 @@ fn equal_partitions(nodes: &[NodeId], partitions: u32) -> Vec<Token> {
     tokens.collect()
 }
 
+/// Returns the last ring position of a partition, if the 2^64 positions are divided into `partitions` equal parts.
 const fn last_position(partition: u32, partitions: u32) -> Position {
     let end = ((partition as u128 + 1) << 64) / partitions as u128;
     (end - 1) as Position
@@ -97,20 +103,23 @@ const fn last_position(partition: u32, partitions: u32) -> Position {
 
 /// Returns each partition's owner, as an index into `nodes`.
 ///
-/// The assignment is greedy: pairs of a node and a partition are tried in the order of a random rank, which depends
-/// only on that node and partition. So a join or a leave moves only the partitions that the node takes or gives up,
-/// and the partitions that these displace. In measurements with up to 30 nodes and at least 8 partitions each, about
-/// twice the minimum number of partitions moved, and never three times. With 100 nodes and 10 partitions each, up to
-/// five times the minimum moved.
+/// Each pair of a node and a partition gets a pseudo-random rank, which depends only on that node and that partition.
+/// The pairs are tried greedily, lowest rank first. When a node joins or leaves, all other pairs keep their ranks, so
+/// the assignment changes little.
+///
+/// In measurements with up to 30 nodes and at least 8 partitions per node, a join or a leave moved about twice as many
+/// partitions as necessary, and always fewer than three times as many. With 100 nodes and 10 partitions per node, it
+/// moved up to five times as many.
 fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
     if nodes.is_empty() {
         return Vec::new();
     }
     let mut assignment = Assignment::new(nodes.len(), partitions);
     let pairs = ranked_pairs(nodes, partitions);
-    // With few nodes, full spacing would allow only one cyclic order of owners, and a new node would change all of
-    // it.
+    // Use a smaller spacing if there are few nodes. Three nodes with a spacing of two could only repeat one pattern,
+    // such as A B C A B C, and a fourth node would then change the owners all around the ring.
     let spacing = SPACING.min((nodes.len() - 1) / 2).min(partitions - 1);
+    // The second pass ignores the spacing, so that the partitions left over from the first pass get an owner too.
     for spacing in [spacing, 0] {
         for &(node, partition) in &pairs {
             if assignment.unassigned == 0 {
@@ -129,15 +138,16 @@ fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
     assignment.owners
 }
 
-/// Lists all pairs of a node's index and a partition, the best-ranked first.
+/// Lists all pairs of a node's index and a partition, sorted by their pseudo-random rank, lowest first.
 fn ranked_pairs(nodes: &[NodeId], partitions: usize) -> Vec<(usize, usize)> {
     let mut keys = Vec::with_capacity(nodes.len() * partitions);
     for (index, node) in nodes.iter().enumerate() {
         let mut name = *b"ringside partitions ..";
+        // Overwrite the two dots with the node's ID, so that each node gets its own sequence of ranks.
         name[20..].copy_from_slice(&node.0.to_le_bytes());
         let mut ranks = Ranks(XxHash3_64::oneshot(&name));
-        // Pack rank, node and partition into one number, which sorts several times faster than a tuple. There are at
-        // most 2^16 nodes and 2^12 partitions. If ranks tie, the node that is listed first wins.
+        // Pack the rank (bits 32 to 63), the node's index (bits 16 to 31) and the partition (bits 0 to 15) into one
+        // number, which sorts several times faster than a tuple. If ranks tie, the node that is listed first wins.
         keys.extend((0..partitions).map(|partition| {
             (ranks.next() & (u64::MAX << 32)) | (index as u64) << 16 | partition as u64
         }));
@@ -164,7 +174,7 @@ struct Assignment {
     owners: Vec<usize>,
     /// The number of partitions that each node owns so far.
     counts: Vec<usize>,
-    /// The number of partitions that every node gets.
+    /// The number of partitions that every node gets at least: the number of partitions per node, rounded down.
     share: usize,
     /// The number of nodes that may still get one partition more than `share`.
     extra: usize,
@@ -185,8 +195,8 @@ impl Assignment {
         }
     }
 
-    /// Assigns the partition to the node if the partition is free, the node has room, and the node owns no partition
-    /// within `spacing` steps.
+    /// Assigns the partition to the node, but only if the partition has no owner, the node may take another partition,
+    /// and the node owns none of the `spacing` partitions on either side.
     fn try_assign(&mut self, node: usize, partition: usize, spacing: usize) {
         let count = self.counts[node];
         let has_room = count < self.share || (count == self.share && self.extra > 0);
@@ -200,8 +210,8 @@ impl Assignment {
         self.unassigned -= 1;
     }
 
-    /// Fixes the few partitions that are too close to another partition of the same owner. Each one swaps owners with
-    /// the next partition for which the swap leaves both well spaced.
+    /// Fixes the few partitions that are within `spacing` of another partition of the same owner. Such a partition swaps
+    /// owners with the first partition clockwise for which the swap leaves both partitions correctly spaced.
     fn separate(&mut self, spacing: usize) {
         let partition_count = self.owners.len();
         for partition in 0..partition_count {
@@ -215,12 +225,13 @@ impl Assignment {
                 if !is_crowded(partition) && !is_crowded(other) {
                     break;
                 }
+                // The swap did not help, so undo it.
                 self.owners.swap(partition, other);
             }
         }
     }
 
-    /// Whether the node owns another partition within `spacing` steps of this partition.
+    /// Whether the node owns any of the `spacing` partitions on either side of `partition`.
     fn is_near(&self, node: usize, partition: usize, spacing: usize) -> bool {
         let partition_count = self.owners.len();
         (1..=spacing).any(|step| {

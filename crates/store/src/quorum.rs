@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 
 use crate::NodeId;
 
-/// The sizes of a quorum system: N replicas hold a key, a read needs R of them, a write W.
+/// The sizes of a quorum system: N replicas hold a key, a read needs R answers, and a write needs W acknowledgements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Quorum {
     n: u16,
@@ -16,10 +16,10 @@ pub struct Quorum {
     w: u16,
 }
 
-/// The error of choosing N, R and W that contradict each other.
+/// An invalid choice of N, R and W.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuorumError {
-    /// A size is zero: no replica would be asked or needed.
+    /// A size is zero. The character says which size: `'n'`, `'r'` or `'w'`.
     Zero(char),
     /// A read or a write needs more replicas than there are.
     Above {
@@ -73,8 +73,8 @@ impl Quorum {
         self.w
     }
 
-    /// Returns R + W - N, the minimum number of replicas that a read quorum and a write quorum share. At zero or
-    /// below, a read can miss the last write.
+    /// Returns R + W - N, the minimum number of replicas that a read quorum and a write quorum share. If the result is
+    /// zero or negative, a read can miss the last write.
     pub const fn overlap(self) -> i32 {
         self.r as i32 + self.w as i32 - self.n as i32
     }
@@ -85,14 +85,14 @@ impl Quorum {
 pub enum Needed {
     /// This many answers from any replicas.
     Any(u16),
-    /// A number of answers from each data centre. A node's data centre is its number modulo the number of data
-    /// centres. Answers from a data centre that needs zero do not count.
+    /// The number of answers needed from each data centre, indexed by data centre. With D data centres, node `i` is in
+    /// data centre `i % D`. If an entry is zero, answers from that data centre do not count.
     OfCentres(Box<[u16]>),
 }
 
 impl Needed {
-    /// Creates a requirement for this many answers from each data centre. With one data centre or none, the result is
-    /// [`Needed::Any`].
+    /// Creates a requirement for `needed[i]` answers from data centre `i`. A list with one entry gives [`Needed::Any`]
+    /// with that number, and an empty list gives `Any(1)`.
     pub fn of_centres(needed: Vec<u16>) -> Self {
         match needed[..] {
             [] => Self::Any(1),
@@ -106,7 +106,7 @@ impl Needed {
         self.groups().iter().sum()
     }
 
-    /// Whether the answer of a replica can count.
+    /// Whether an answer from this replica can count towards the quorum.
     pub fn counts(&self, replica: NodeId) -> bool {
         matches!(self, Self::Any(_)) || self.groups()[self.group(replica)] > 0
     }
@@ -117,10 +117,12 @@ impl Needed {
     }
 
     /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. `replicas` is
-    /// the number of replicas in each data centre. At zero or below, the quorums may be disjoint.
+    /// the number of replicas in each data centre. If the result is zero or negative, the quorums may be disjoint.
     pub fn overlap(&self, other: &Self, replicas: &[u16]) -> i32 {
         let shared =
             |(one, other, all): (u16, u16, u16)| i32::from(one) + i32::from(other) - i32::from(all);
+        // If both quorums are per data centre, add up their overlaps within each data centre. In any other case, or if
+        // they overlap in no data centre, compute the overlap from the totals.
         if let (Self::OfCentres(one), Self::OfCentres(other)) = (self, other) {
             let centres = one.iter().zip(other).zip(replicas);
             let overlaps = centres.map(|((one, other), all)| shared((*one, *other, *all)).max(0));
@@ -148,7 +150,8 @@ impl Needed {
         was_needed
     }
 
-    /// Returns how many of the needed answers the replicas in the two lists would provide.
+    /// Returns how many of the needed answers the replicas in both lists together would provide. Answers beyond the
+    /// number that a data centre needs are not counted. There are two lists so that callers need not concatenate them.
     fn answers_from(&self, lists: [&[NodeId]; 2]) -> u16 {
         let answers_in_group = |(group, needed): (usize, &u16)| {
             let count_in_group = |list: &[NodeId]| match self {
@@ -187,7 +190,7 @@ impl Needed {
     }
 }
 
-/// The state of a tally.
+/// Whether an operation has reached its quorum, or can still reach it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuorumState {
     /// There are not enough answers yet, but enough can still arrive.
@@ -247,7 +250,8 @@ impl Tally {
         true
     }
 
-    /// Takes back an answer that turned out to be insufficient, so that the tally waits for the replica again.
+    /// Takes back a replica's answer, so that the tally waits for that replica again. A read does this if the replica
+    /// sent a digest that does not match, and must now send its full versions.
     pub fn recall(&mut self, node: NodeId) {
         if let Some(index) = self.answered.iter().position(|&answered| answered == node) {
             self.answered.remove(index);
@@ -281,8 +285,8 @@ impl Tally {
         }
     }
 
-    /// The number of distinct replicas that answered. With a quorum per data centre, surplus answers from a data
-    /// centre are left out.
+    /// The number of distinct replicas that have answered. With a quorum per data centre, each data centre contributes
+    /// at most the number of answers that is needed from it.
     pub fn have(&self) -> u16 {
         match &self.needed {
             Needed::Any(_) => self.answered.len() as u16,
@@ -301,8 +305,8 @@ impl Tally {
         asked.filter(|node| self.needed.counts(**node)).count() as u16
     }
 
-    /// Whether a new answer from this replica would count, because its data centre has not given enough answers yet.
-    /// With [`Needed::Any`] every answer counts, even after the quorum is met.
+    /// Whether a new answer from this replica would count. With a quorum per data centre, it counts only while the
+    /// replica's data centre has given too few answers. With [`Needed::Any`] it always counts, even after the quorum is met.
     pub fn would_count(&self, replica: NodeId) -> bool {
         let Needed::OfCentres(needed) = &self.needed else { return true };
         let centre = self.needed.group(replica);
@@ -311,7 +315,7 @@ impl Tally {
         answers < usize::from(needed[centre])
     }
 
-    /// Whether the quorum is met with no surplus answers.
+    /// Whether the quorum is met, and no more replicas have answered than are needed.
     pub fn is_exact(&self) -> bool {
         self.state() == QuorumState::Met && self.answered.len() == usize::from(self.needed())
     }

@@ -1,4 +1,4 @@
-//! The replica in a node: its keys with their trees, and the queue of outputs.
+//! The replica side of a node: its stored keys, their Merkle trees, and the queue of the node's outputs.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,19 +11,21 @@ use crate::storage::Change;
 use crate::version::Siblings;
 use crate::{Clock, Duration, Event, Instant, Key, Message, NodeId, Output, RequestId, Response};
 
-/// A node without the operations that it coordinates. It is a separate struct so that a
-/// coordination can be borrowed while the replica beside it stores, sends and emits.
+/// The part of a node that stores data and queues outputs. It is a separate struct for the borrow checker: the node can
+/// mutably borrow an operation that it coordinates, and still store versions, send messages and emit events.
 #[derive(Clone, Debug)]
 pub(crate) struct Replica {
     pub(crate) id: NodeId,
     pub(crate) disk: Disk,
     pub(crate) outputs: VecDeque<Output>,
+    /// The rule that decides which of two versions replaces the other.
     pub(crate) order: Order,
     pub(crate) settings: Arc<Settings>,
+    /// The node's wall clock, which may be skewed.
     pub(crate) clock: Clock,
     /// The Merkle trees of the node's ranges, or `None` if anti-entropy is off.
     pub(crate) forest: Option<MerkleForest>,
-    /// The changes of keys since they were last drained, or `None` if they are not recorded.
+    /// A log for observers: each key that has changed, with its new versions. It is `None` if recording is off.
     pub(crate) recorded_changes: Option<Vec<(Key, Siblings)>>,
 }
 
@@ -35,8 +37,8 @@ impl Replica {
         Self { id, disk, outputs, order, settings, clock, forest: None, recorded_changes: None }
     }
 
-    /// Returns all versions of a key that are known here: the node's own, and if a sloppy quorum
-    /// reads from fallbacks, those of its hints. Expired values are returned as tombstones.
+    /// Returns all versions of a key that this node knows. With a sloppy quorum, they include the versions in the hints
+    /// that this node keeps for other replicas. Expired values are returned as tombstones.
     pub(crate) fn read(&self, now: Instant, key: &Key) -> Siblings {
         let mut found = self.disk.get(key).cloned().unwrap_or_default();
         if self.settings.quorum.sloppy && !self.disk.hints.is_empty() {
@@ -46,8 +48,11 @@ impl Replica {
         found
     }
 
-    /// Merges versions into a key and updates the trees. Tombstones whose grace has passed are not
-    /// merged: a peer that has not collected them yet would bring them back forever.
+    /// Merges versions into a key, and updates the Merkle trees. Values that have expired are stored as tombstones.
+    ///
+    /// A node drops a tombstone after a grace period. If the node has nothing stored for the key, it therefore ignores
+    /// incoming tombstones that are older than that period. Otherwise, replicas that drop a tombstone at different times
+    /// would keep restoring it to each other.
     pub(crate) fn merge(&mut self, now: Instant, key: &Key, versions: &Siblings) -> Change {
         debug_assert_eq!(
             self.disk.get(key).and_then(|stored| stored.find_reused_dot(versions)),
@@ -72,7 +77,7 @@ impl Replica {
         self.change(key, |disk| disk.storage.merge(key, versions, order))
     }
 
-    /// Changes a key, and its bucket in the trees with it.
+    /// Runs `change`, which modifies `key` on the disk. Then updates the Merkle trees and `recorded_changes` to match.
     pub(crate) fn change(&mut self, key: &Key, change: impl FnOnce(&mut Disk) -> Change) -> Change {
         let changed = match &mut self.forest {
             None => change(&mut self.disk),
@@ -86,6 +91,7 @@ impl Replica {
                     changed.changed || before == after,
                     "a change must be reported, but the digest of {key} silently went from {before:x} to {after:x}"
                 );
+                // Replace the key's old digest with its new digest in the Merkle trees.
                 if before != after {
                     forest.change(key, before, after);
                 }
@@ -119,7 +125,7 @@ impl Replica {
         self.emit(Event::Repaired { request, key, changed, siblings });
     }
 
-    /// Sends a response to its client, or to the node that has forwarded the request.
+    /// Sends the response to a request. It goes to `forwarder` if a node forwarded the request, and otherwise to the client.
     pub(crate) fn respond(
         &mut self,
         request: RequestId,
@@ -132,7 +138,7 @@ impl Replica {
         }
     }
 
-    /// Begins a background task, and returns its id.
+    /// Allocates the ID of a new background task, such as a range stream. Tasks and client requests share one ID type.
     pub(crate) fn begin_task(&mut self) -> RequestId {
         let ordinal = self.disk.tasks;
         self.disk.tasks += 1;
@@ -144,7 +150,7 @@ impl Replica {
         self.clock.wall(now)
     }
 
-    /// Whether the versions are only tombstones, and all of them are past their grace.
+    /// Whether all versions are tombstones whose grace period has passed. Always `false` if tombstones are kept forever.
     fn is_past_grace(&self, now: Instant, versions: &Siblings) -> bool {
         let Some(grace) = self.settings.deletes.grace else { return false };
         !versions.is_live() && self.all_dead_for(versions, grace, now)

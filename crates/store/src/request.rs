@@ -54,9 +54,9 @@ pub enum Request {
         key: Key,
         /// The value.
         value: Value,
-        /// The writes that the client has seen; empty for a blind put.
+        /// The writes that the client has seen. It is empty if the client writes without having read the key.
         context: Context,
-        /// The lifetime of the value, or `None` for the default of the settings.
+        /// The value's time to live, or `None` to use the default from the store's settings.
         ttl: Option<Duration>,
     },
     /// Write a tombstone that replaces the versions that the client has seen.
@@ -66,8 +66,8 @@ pub enum Request {
         /// The writes that the client has seen.
         context: Context,
     },
-    /// Change a counter or a set. A coordinator that is not a replica forwards the request to a replica, and passes
-    /// the response on. If either message is lost, the client gets no response.
+    /// Change a counter or a set. Only a replica of the key can do this, so any other node forwards the request to a
+    /// replica and relays the response. If the forwarded request or its response is lost, the client gets no response.
     Update {
         /// The key.
         key: Key,
@@ -97,7 +97,7 @@ impl Request {
         }
     }
 
-    /// Whether the key's data type supports this kind of request.
+    /// Whether the key's data type supports this kind of request. A key has a data type only if it is a counter or a set.
     pub(crate) fn fits_key(&self) -> bool {
         match self {
             Self::Get { .. } => true,
@@ -110,9 +110,10 @@ impl Request {
 /// Options that override the configuration for one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RequestOptions {
-    /// The number of answers that the request needs, instead of R, W or a consistency level.
+    /// The number of answers that this request needs, or `None` to use the configured R, W or consistency level.
     pub quorum: Option<u16>,
-    /// Whether its timeout begins only with [`Node::start_timeout`](crate::Node::start_timeout).
+    /// If `true`, the request's timeout does not start when the request arrives. The caller starts it later, by calling
+    /// [`Node::start_timeout`](crate::Node::start_timeout).
     pub postpones_timeout: bool,
     /// The node that forwarded the request and gets its response, or `None` if the request comes from a client.
     pub forwarder: Option<NodeId>,
@@ -124,7 +125,7 @@ pub struct RequestOptions {
 pub enum UnavailableReason {
     /// The coordinator waited until its deadline.
     Timeout,
-    /// The key has fewer replicas than must answer; no replica was asked.
+    /// The key has fewer replicas than the quorum needs, so no replica was asked.
     TooFewNodes,
     /// The coordinator has too many operations in progress; no replica was asked.
     Overloaded,
@@ -139,15 +140,16 @@ pub enum UnavailableReason {
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Response {
-    /// R replicas answered; these are their versions, merged.
+    /// A read succeeded, because R replicas answered.
     Found {
-        /// All versions that no other version found replaces; empty if the key was never written.
+        /// The versions in all answers, merged: a version is left out if another version replaces it. The set is empty if
+        /// none of the replicas that answered has the key.
         #[serde(serialize_with = "crate::event::dots")]
         siblings: Siblings,
-        /// The replica whose answer came first, or `None` if no other node answered.
+        /// The first replica to answer, not counting the coordinator itself. It is `None` if only the coordinator answered.
         first: Option<NodeId>,
     },
-    /// W replicas stored the write.
+    /// A write succeeded, because W replicas stored it.
     Stored {
         /// The version that was stored.
         #[serde(serialize_with = "crate::event::dot")]
@@ -155,7 +157,7 @@ pub enum Response {
     },
     /// Fewer replicas answered than the operation needs.
     Unavailable {
-        /// Why the coordinator waits for no more answers.
+        /// The reason why the coordinator gave up.
         cause: UnavailableReason,
         /// The number of distinct replicas that answered.
         answered: u16,

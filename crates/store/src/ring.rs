@@ -14,41 +14,45 @@ use crate::{NodeId, Position, Range};
 /// A token owns the arc that ends at it: the positions after the preceding token, up to its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Token {
-    /// Its position.
+    /// The token's position on the ring.
     pub position: Position,
-    /// The node that it belongs to.
+    /// The node that the token belongs to.
     pub node: NodeId,
-    /// Its number among the node's tokens, from zero.
+    /// The token's number among the tokens of its node, starting at zero.
     pub ordinal: u16,
 }
 
 impl Token {
-    /// Returns the random position of a node's token: the hash of node and ordinal.
+    /// Returns the pseudo-random position of a node's token, which is a hash of the node's ID and the token's ordinal.
     pub(crate) fn random_position(node: NodeId, ordinal: u16) -> Position {
         let mut name = *b"ringside token ....";
+        // Overwrite the four dots with the node's ID and the ordinal.
         name[15..17].copy_from_slice(&node.0.to_le_bytes());
         name[17..19].copy_from_slice(&ordinal.to_le_bytes());
         XxHash3_64::oneshot(&name)
     }
 }
 
-/// The nodes that are responsible for a key, in ring order. The first is the key's first primary.
+/// The nodes that are responsible for a key, in the order in which a clockwise walk from the key's position meets them.
 pub type PreferenceList = SmallVec<[NodeId; 5]>;
 
 /// The ring of Dynamo (DeCandia et al., SOSP 2007, section 4.2).
 ///
 /// ```text
 ///          A1
-///      C0      B0      a key walks clockwise from its position and
-///     key *            takes the first N distinct nodes: here B, A, C
+///      C0      B0      B1 is token 1 of node B. To find the replicas of a key, walk clockwise
+///    key               from its position, and take the first N distinct nodes: here C, A, B.
 ///      B1      A0
 ///          C1
 /// ```
 ///
-/// With a [`Placement`] it takes the first nodes that the placement allows.
+/// A ring can have a [`Placement`], a policy that spreads replicas over data centres and racks. The walk then skips
+/// the nodes that the policy rejects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ring {
+    /// All tokens, sorted by position.
     tokens: Vec<Token>,
+    /// All nodes, sorted by ID.
     nodes: Vec<NodeId>,
     placed: Option<RingPlacement>,
 }
@@ -57,14 +61,13 @@ pub struct Ring {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct RingPlacement {
     placement: Arc<Placement>,
-    /// The numbers of replicas to place in each data centre when all nodes are eligible.
+    /// The number of replicas that each data centre needs at the start of a walk, if all nodes are eligible.
     vacancies: Vacancies,
 }
 
 impl Ring {
-    /// Creates a ring with `tokens_per_node` tokens for each node, at the xxh3 hash of node and
-    /// ordinal: strategy 1 of Dynamo's section 6.2. [`Partitioning`](crate::Partitioning) has
-    /// others.
+    /// Creates a ring on which each node has `tokens_per_node` tokens at pseudo-random positions. This is strategy 1 in
+    /// section 6.2 of the Dynamo paper. For other strategies, see [`Partitioning`](crate::Partitioning).
     ///
     /// The order of `nodes` does not matter, and a node's tokens do not depend on the other nodes.
     pub fn new(nodes: impl IntoIterator<Item = NodeId>, tokens_per_node: u16) -> Self {
@@ -79,8 +82,8 @@ impl Ring {
         })
     }
 
-    /// Creates a ring with the tokens that `create_tokens` returns for the nodes, which are passed sorted
-    /// by id.
+    /// Creates a ring with the tokens that `create_tokens` returns. `create_tokens` receives the nodes sorted by ID and
+    /// without duplicates.
     pub(crate) fn assemble(
         nodes: impl IntoIterator<Item = NodeId>,
         create_tokens: impl FnOnce(&[NodeId]) -> Vec<Token>,
@@ -93,8 +96,8 @@ impl Ring {
         Self { tokens, nodes, placed: None }
     }
 
-    /// Returns the ring with its replicas placed by data centre and rack, or by their order alone if
-    /// there is no placement.
+    /// Sets the policy that spreads replicas over data centres and racks. With `None`, the replicas of a key are simply
+    /// the first N distinct nodes clockwise from the key.
     #[must_use]
     pub fn with_placement(self, placement: Option<Arc<Placement>>) -> Self {
         let placed = placement.map(|placement| {
@@ -104,7 +107,7 @@ impl Ring {
         Self { placed, ..self }
     }
 
-    /// The placement of replicas, or `None` if they are the first nodes on the walk.
+    /// Returns the policy that spreads replicas over data centres and racks, if the ring has one.
     pub fn placement(&self) -> Option<&Placement> {
         self.placed.as_ref().map(|placed| &*placed.placement)
     }
@@ -112,8 +115,8 @@ impl Ring {
     /// Returns the first `n` distinct nodes on the walk clockwise from a position, or all nodes if
     /// there are fewer.
     ///
-    /// With a placement, these are the first `n` replicas that the placement chooses. If `n` is above the placement's
-    /// N, the other nodes follow.
+    /// With a placement, these are the first `n` replicas that the placement chooses. If `n` exceeds the number of
+    /// replicas that the placement asks for, the list is filled up with the remaining nodes in clockwise order.
     pub fn preference_list(&self, position: Position, n: u16) -> PreferenceList {
         self.preference_list_from(self.token_after(position), n)
     }
@@ -121,7 +124,7 @@ impl Ring {
     /// Returns the first `count` distinct nodes that satisfy `is_eligible` on the walk clockwise from a
     /// position, or all such nodes if there are fewer. `is_eligible` is called at most once for each node.
     ///
-    /// With a placement, these are the replicas that the placement would choose if only those nodes existed.
+    /// With a placement, these are the replicas that the placement would choose if only the eligible nodes existed.
     pub fn walk(
         &self,
         position: Position,
@@ -154,15 +157,14 @@ impl Ring {
         list
     }
 
-    /// Returns the arc that contains a position and ends at the token that owns it, or `None` on a
-    /// ring without tokens.
+    /// Returns the arc that contains a position, or `None` if the ring has no tokens.
     pub fn arc_of(&self, position: Position) -> Option<Range> {
         let index = self.token_after(position);
         self.arc(if index == self.tokens.len() { 0 } else { index })
     }
 
-    /// Lists the arcs, clockwise from position zero, each with the preference list of its
-    /// positions. Of several tokens at one position only the first owns an arc.
+    /// Lists the arcs, clockwise from position zero, each with the preference list of the keys in that arc. If several
+    /// tokens have the same position, only the first of them owns an arc.
     pub fn arcs(&self, n: u16) -> Vec<(Range, PreferenceList)> {
         let owns_arc = |index: &usize| {
             *index == 0 || self.tokens[index - 1].position != self.tokens[*index].position
@@ -179,7 +181,7 @@ impl Ring {
         held.map(|(range, _)| range)
     }
 
-    /// Returns the fraction of the ring, from 0 to 1, that each node replicates.
+    /// Returns each node's share: the fraction of the ring, from 0 to 1, for which the node is one of the `n` replicas.
     pub fn shares(&self, n: u16) -> Vec<(NodeId, f64)> {
         let mut widths = vec![0_u128; self.nodes.len()];
         for (range, list) in self.arcs(n) {
@@ -212,12 +214,12 @@ impl Ring {
         self.tokens.partition_point(|token| token.position < position)
     }
 
-    /// Walks once around the ring, from a token's index.
+    /// Iterates over all tokens in clockwise order, starting with the token at index `start`.
     fn tokens_from(&self, start: usize) -> impl Iterator<Item = &Token> {
         self.tokens[start..].iter().chain(&self.tokens[..start])
     }
 
-    /// Returns the preference list for a walk that starts at a token's index.
+    /// Returns the preference list for a walk that starts with the token at index `start`.
     fn preference_list_from(&self, start: usize, n: u16) -> PreferenceList {
         if let Some(RingPlacement { placement, vacancies }) = &self.placed {
             let nodes = &self.nodes;
@@ -237,8 +239,9 @@ impl Ring {
         list
     }
 
-    /// Walks the ring from a token's index, and returns the first `count` replicas that a placement chooses. Only
-    /// the nodes in the sorted list `eligible` are eligible, and `vacancies` must have been computed for that list.
+    /// Walks the ring from the token at index `start`, and returns the first `count` replicas that `placement` chooses
+    /// among the nodes in `eligible`, which must be sorted. `vacancies` says how many replicas each data centre still
+    /// needs, and must have been computed for `eligible`.
     fn place_replicas(
         &self,
         start: usize,
@@ -253,6 +256,7 @@ impl Ring {
                 break;
             }
             let is_new = !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok();
+            // If `takes` accepts the node, it also counts the node against the vacancies of its data centre.
             if is_new && placement.takes(token.node, &list, &mut vacancies) {
                 list.push(token.node);
             }
@@ -260,6 +264,7 @@ impl Ring {
         if count <= usize::from(placement.n()) {
             return list;
         }
+        // The caller wants more nodes than the placement chooses, so fill up with the other eligible nodes.
         for token in self.tokens_from(start) {
             if list.len() == count.min(eligible.len()) {
                 break;
@@ -271,8 +276,8 @@ impl Ring {
         list
     }
 
-    /// Returns the arc between the preceding token and a token, which is the whole ring for a
-    /// single token.
+    /// Returns the arc that the token at `index` owns, or `None` if there is no such token. If the ring has only one
+    /// token, the arc is the whole ring.
     fn arc(&self, index: usize) -> Option<Range> {
         let end = self.tokens.get(index)?.position;
         let previous = if index == 0 { self.tokens.last() } else { self.tokens.get(index - 1) };

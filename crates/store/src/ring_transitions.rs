@@ -1,17 +1,20 @@
 //! Ring transitions: nodes join and leave the ring, one after the other.
 //!
-//! A transition adds or removes one node. A node that gains a range fetches it from the node that loses it, because the
-//! quorums on the old ring relied on that node's data:
+//! A transition adds or removes one node. A node that gains a range of keys fetches (streams) the range from the node
+//! that loses it, because quorums on the old ring relied on the data of the losing node. In this example X joins, and
+//! the letters are the replicas of one range:
 //!
 //! ```text
 //!   X joins          before  A B C        X fetches the range from C; meanwhile writes go to
-//!                    after   X A B        A, B, C and X, and need one acknowledgement more
+//!                    after   X A B        A, B, C and X, and need W + 1 acknowledgements
 //! ```
 //!
-//! Two concurrent transitions could make two nodes fetch from the same replica, so transitions take turns, as Cassandra
-//! asks of its operators. A joining or leaving node that has crashed keeps its turn until it is back or removed.
-//! Fetching starts once all running nodes have heard of the transition, because until then some would not send their
-//! writes to the new node.
+//! Two concurrent transitions could make two nodes fetch from the same replica. So transitions run one at a time, which
+//! is also what Cassandra asks of its operators. If the joining or leaving node crashes, the next transition waits until
+//! that node has restarted or has been removed.
+//!
+//! Fetching starts only when all running nodes have heard of the transition. Until then, some coordinators would not
+//! send their writes to the node that gains the range.
 
 use crate::membership::Status;
 use crate::node::Node;
@@ -22,13 +25,14 @@ use crate::{Instant, Message, NodeId, PreferenceList, Range};
 use ringside_sorted::sort_few_by_key;
 
 impl Node {
-    /// Returns the positions that the node owns or will own, or `None` if they have never changed.
+    /// Returns the ring positions that this node replicates now or will replicate after a pending transition. Returns
+    /// `None` if the ring has never changed.
     pub(crate) const fn own_positions(&self) -> Option<&RangeSet> {
         self.streams.own_positions.as_ref()
     }
 
-    /// Before the ring changes for the first time, records that the node holds all positions that the ring assigns to
-    /// it.
+    /// Records on disk that this node has the data of all its ranges on the current ring. Call this before the ring
+    /// changes. It does nothing if the disk already has such a record.
     pub(crate) fn record_initial_ranges(&mut self, n: u16) {
         if self.replica.disk.owned.is_none() {
             let arcs = self.cluster_view.ring().arcs_of(self.replica.id, n);
@@ -36,15 +40,16 @@ impl Node {
         }
     }
 
-    /// Resumes, after a restart, the streams that had begun.
+    /// Resumes any unfinished fetches after a restart. There are none if the ring has never changed (`owned` is `None`).
     pub(crate) fn resume_streams(&mut self, now: Instant) {
         if self.replica.disk.owned.is_some() {
             self.plan_streams(now, false);
         }
     }
 
-    /// Lists the ownership changes of the transition whose turn it is.
+    /// Lists the ranges that the current transition affects, each with its replicas before and after the transition.
     fn current_changes(&self) -> Vec<OwnershipChange> {
+        // `transitions()` is the queue of joining and leaving nodes, each with the ring after its transition.
         let ring = self.cluster_view.ring();
         let after = self.cluster_view.transitions().first().map_or(ring, |(_, after)| after);
         OwnershipChange::between(ring, after, self.config.quorum.n())
@@ -59,8 +64,9 @@ impl Node {
         let own_positions = transitions.fold(current.clone(), |own_positions, (_, after)| {
             own_positions.union(&RangeSet::of(after.arcs_of(id, n)))
         });
-        // A range that was fetched for a transition stays valid only if that transition completes. If another
-        // transition completes first, the range may have to be fetched again from another node.
+        // Data that was fetched for a transition stays valid only if that transition completes. If another transition
+        // completes first, the data may have to be fetched again from another node. So after a change of the ring, only
+        // positions that this node replicates on the new ring still count as held.
         let retained_positions = if ring_changed { &current } else { &own_positions };
         let mut held =
             self.replica.disk.owned.take().unwrap_or_default().intersection(retained_positions);
@@ -72,13 +78,14 @@ impl Node {
             let mut sources: PreferenceList =
                 before.into_iter().filter(|node| *node != id).collect();
             if sources.is_empty() {
-                // No node holds the range, so it can't be fetched.
+                // No other node holds the range, so there is nothing to fetch. Treat the range as held.
                 held.insert(range);
                 continue;
             }
-            // The node that loses the range comes first. The sort is stable: the others stay in
-            // ring order.
+            // Prefer the node that loses the range: it is not in `after`, and `false` sorts first. The sort is stable,
+            // so the other sources stay in ring order.
             sort_few_by_key(&mut sources, |node| after.contains(node));
+            // Fetch the parts of the range that are not held yet. Keep an existing job if its sources are unchanged.
             for range in held.missing(range) {
                 let old_job = old_jobs.remove(&range).filter(|job| job.sources == sources);
                 let job = old_job.unwrap_or_else(|| FetchJob::new(sources.clone()));
@@ -94,7 +101,7 @@ impl Node {
         self.streams.next_check = self.has_transition().then_some(check_at);
     }
 
-    /// Whether the node takes part in a transition.
+    /// Whether any transition is pending, or this node still has ranges to fetch.
     fn has_transition(&self) -> bool {
         !(self.streams.jobs.is_empty() && self.cluster_view.transitions().is_empty())
     }
@@ -114,11 +121,12 @@ impl Node {
         self.finish_transition(now);
     }
 
-    /// Notifies a leaving node of the ranges that this node has fetched. It does so repeatedly,
-    /// because the leaver may have been down, or the message lost.
+    /// If another node is leaving, tells it which of its ranges this node has fetched, once all fetches are done. The
+    /// notice is repeated at intervals, because the leaving node may have been down or the message may have been lost.
     fn notify_leaver(&mut self, now: Instant) {
         let own_id = self.replica.id;
         let Some(&(leaver, _)) = self.cluster_view.transitions().first() else { return };
+        // A node in transition is leaving if it is on the current ring, and joining otherwise.
         let is_leaving = self.cluster_view.ring().nodes().contains(&leaver);
         if leaver == own_id
             || !is_leaving
@@ -136,17 +144,19 @@ impl Node {
         for range in fetched {
             let stream = self.replica.begin_task();
             let after = None;
+            // A stream request with `done: true` asks for nothing. It only reports that the range has been fetched.
             let notice = Message::StreamRequest { stream, step: 0, range, after, done: true };
             self.replica.send(leaver, notice);
         }
     }
 
-    /// Completes the node's own join or leave, if it is the node's turn and all ranges have been fetched. With
-    /// streaming off, the node does not wait: a joining node then owns ranges without their keys, and fetches the
-    /// keys once streaming is on.
+    /// Completes this node's own join or leave, if that is the current transition and all affected ranges have been
+    /// fetched. If streaming is off, the node does not wait for the fetches. A joining node then owns ranges without
+    /// having their keys, and fetches the keys once streaming is turned on.
     pub(crate) fn finish_transition(&mut self, now: Instant) {
         let must_stream = self.config.settings.streaming.on;
         let current_mover = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
+        // The view is settled once all running nodes have heard of the transition.
         if current_mover != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
             return;
         }
@@ -161,9 +171,9 @@ impl Node {
         }
     }
 
-    /// Whether every future replica of this node's ranges has reported that it fetched them. This includes nodes that
-    /// already held a range on the old ring, because such a node may still be fetching the range after another node
-    /// was removed.
+    /// Whether this leaving node has handed over all its ranges: every future replica of each range has reported that it
+    /// has the range. A node that was already a replica on the old ring must report too, because it may still be fetching
+    /// the range after an earlier removal of another node.
     fn is_fully_fetched(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
             let has_fetched = |node: &NodeId| {

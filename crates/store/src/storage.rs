@@ -1,4 +1,7 @@
-//! Storage of one node's keys: the siblings of each key, counters and indices.
+//! Storage of one node's keys: the versions of each key, and indices of the expiring values and the tombstones.
+//!
+//! A dot identifies a write of a key. It consists of an actor, which is the node that coordinated the write, and that
+//! actor's count of its writes to the key. A parameter called `wall` is a time on this node's wall clock.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -16,18 +19,20 @@ struct Record {
     /// The counter of the last dot that this node assigned to a write of this key. It cannot be derived from the
     /// siblings, because a node may coordinate a write that it does not store, and it must never reuse a dot.
     last_counter: u64,
-    /// The state of a counter or a set after the node's own last update. It is kept even if the siblings are dropped:
-    /// a node that hands a key over and later gets it back must continue from its old entry, or other replicas would
-    /// ignore its next updates.
+    /// If the key is a counter or a set: its state after the last update that this node made. The state has one entry
+    /// for each updating node. It is kept even if `siblings` is dropped, because a node that hands the key over and later
+    /// gets it back must continue from its own old entry. Otherwise other replicas would ignore its next updates.
     last_update: Option<Arc<Version>>,
-    /// The last known write time of each actor, for clock truncation. Empty if truncation is off.
+    /// The last known write time of each actor. Vector clock truncation uses it to drop the actors that wrote least
+    /// recently. The list is empty if truncation is off.
     write_times: Vec<(Actor, Instant)>,
-    /// Whether the key is listed in `expiring` or `tombstones`. Most keys never are, which saves lookups there.
+    /// Whether the key is listed in `Storage::expiring` or `Storage::tombstones`. Most keys are in neither index, and
+    /// this flag lets a change of such a key skip the removal of old index entries.
     indexed: bool,
 }
 
 impl Record {
-    /// Returns the dot for the counter that was just raised.
+    /// Returns the dot of a new write. The caller must have incremented `last_counter` for that write.
     #[inline]
     fn newest_dot(&self, actor: Actor, key: &Key) -> Dot {
         let dot = Dot { actor, counter: self.last_counter };
@@ -46,7 +51,7 @@ impl Record {
 pub(crate) struct Change {
     /// Whether the versions changed.
     pub(crate) changed: bool,
-    /// The number of versions now.
+    /// The number of versions that the key has after the change.
     pub(crate) siblings: u16,
 }
 
@@ -54,15 +59,15 @@ pub(crate) struct Change {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Storage {
     records: HashTable<Key, Record>,
-    /// The same keys in ring order.
+    /// The keys of `records`, in ring order.
     keys: BTreeSet<Key>,
     /// The number of keys that have a value to read.
     live_count: u32,
     /// The number of keys that have only tombstones left.
     dead_count: u32,
-    /// Values that expire, by expiry time.
+    /// An index of the keys that have an expiring value, sorted by expiry time.
     expiring: BTreeSet<(Instant, Key)>,
-    /// Keys with tombstones, by the time of each tombstone.
+    /// An index of the keys that have a tombstone, sorted by the time of the delete or the expiry that created it.
     tombstones: BTreeSet<(Instant, Key)>,
 }
 
@@ -87,15 +92,16 @@ impl Storage {
         record.newest_dot(actor, key)
     }
 
-    /// Like [`Storage::next_dot`], but the dot's counter is also above `clock_counter`. That is the actor's entry in a clock,
-    /// which may be ahead of this node's own counter.
+    /// Like [`Storage::next_dot`], but the new dot's counter is also greater than `clock_counter`. Callers pass the actor's
+    /// entry in the key's vector clock, which may be ahead of `last_counter`.
     pub(crate) fn next_dot_above(&mut self, actor: Actor, key: &Key, clock_counter: u64) -> Dot {
         let record = self.record(key);
         record.last_counter = record.last_counter.max(clock_counter) + 1;
         record.newest_dot(actor, key)
     }
 
-    /// Returns the state to which the node applies its next update of a counter or a set.
+    /// Returns the state to which this node applies its next update of a counter or a set. That state is the merge of the
+    /// stored state and the result of this node's previous update.
     pub(crate) fn state_to_update(&self, key: &Key) -> Siblings {
         let Some(record) = self.records.get(key) else { return Siblings::new() };
         let mut state = record.last_update.clone().map(Siblings::of).unwrap_or_default();
@@ -121,7 +127,7 @@ impl Storage {
         self.change(key, |siblings| siblings.merge(versions, order))
     }
 
-    /// Turns values of a key that have expired into tombstones.
+    /// Turns the key's expired values into tombstones.
     pub(crate) fn expire(&mut self, key: &Key, wall: Instant) -> Change {
         self.change(key, |siblings| siblings.expire(wall))
     }
@@ -148,6 +154,7 @@ impl Storage {
         self.dead_count =
             self.dead_count + u32::from(is_stored && !is_live) - u32::from(was_stored && !was_live);
         if changed {
+            // Remove the old versions from the indices by time, and then add the new versions.
             for version in indexed_versions.iter().flat_map(Siblings::iter) {
                 match index_times(version) {
                     (Some(since), _) => _ = self.tombstones.remove(&(since, key.clone())),
@@ -174,7 +181,7 @@ impl Storage {
         Change { changed, siblings: record.siblings.len() as u16 }
     }
 
-    /// Records the write times of these versions' actors.
+    /// Records, for the actor of each version, the time of its latest write to the key.
     pub(crate) fn note_write_times(&mut self, key: &Key, versions: &Siblings) {
         let write_times = &mut self.record(key).write_times;
         for version in versions.iter() {
@@ -195,7 +202,8 @@ impl Storage {
         entry.map_or(Instant::ZERO, |(_, written)| *written)
     }
 
-    /// Removes and returns the key with the earliest expiry time, if that time is `wall` or earlier.
+    /// Removes the earliest entry from the index of expiring values and returns its key, if that value has expired at
+    /// `wall`. The key's versions are not changed.
     pub(crate) fn pop_expired(&mut self, wall: Instant) -> Option<Key> {
         let (at, _) = self.expiring.first()?;
         if *at > wall {
@@ -204,7 +212,7 @@ impl Storage {
         self.expiring.pop_first().map(|(_, key)| key)
     }
 
-    /// Whether any version is a tombstone or expires.
+    /// Whether any key has a tombstone or a value with an expiry time.
     pub(crate) fn has_expiring_or_tombstones(&self) -> bool {
         !(self.expiring.is_empty() && self.tombstones.is_empty())
     }
@@ -214,7 +222,8 @@ impl Storage {
         self.expiring.first().map(|(at, _)| *at)
     }
 
-    /// Removes and returns the key with the oldest tombstone, if that tombstone dates from `before` or earlier.
+    /// Removes the oldest entry from the index of tombstones and returns its key, if that tombstone dates from `before`
+    /// or earlier. The key's versions are not changed.
     pub(crate) fn pop_tombstone(&mut self, before: Instant) -> Option<Key> {
         let (since, _) = self.tombstones.first()?;
         if *since > before {
@@ -228,7 +237,7 @@ impl Storage {
         self.tombstones.first().map(|(since, _)| *since)
     }
 
-    /// Returns the versions of a key, or `None` if it was never written here.
+    /// Returns the versions of a key, or `None` if this node stores no version of it.
     pub(crate) fn get(&self, key: &Key) -> Option<&Siblings> {
         self.records.get(key).map(|record| &record.siblings).filter(|found| !found.is_empty())
     }
@@ -238,18 +247,19 @@ impl Storage {
         self.keys.iter().filter_map(|key| Some((key, self.get(key)?)))
     }
 
-    /// Iterates over the keys of a range with their versions in ring order, from the key after
-    /// `after` on, or from the start if it is `None`.
+    /// Iterates over the keys in `range` with their versions, in ring order. If `after` is given, the iteration starts
+    /// with the key that follows `after`.
     pub(crate) fn range_after(
         &self,
         range: Range,
         after: Option<&Key>,
     ) -> impl Iterator<Item = (&Key, &Siblings)> {
         let from = after.map_or(range.start.wrapping_add(1), Key::position);
-        // The rest of the range after a key is a range too: from the position of the key on.
+        // A `Range` excludes its `start`. Subtract one, so that the remaining range includes the position `from`.
         let remaining = Range { start: from.wrapping_sub(1), end: range.end };
         let intervals = remaining.intervals().into_iter();
         let keys = intervals.flat_map(|interval| self.within(interval));
+        // Several keys can share the position of `after`. Skip `after` itself and the keys that sort before it.
         keys.filter(move |(key, _)| {
             after.is_none_or(|after| key.position() != after.position() || *key > after)
         })
@@ -260,6 +270,7 @@ impl Storage {
         &self,
         positions: RangeInclusive<Position>,
     ) -> impl Iterator<Item = (&Key, &Siblings)> {
+        // `Key::at` is the smallest possible key at a position.
         let low = Key::at(*positions.start());
         let high = *positions.end();
         let keys = self.keys.range(low..).take_while(move |key| key.position() <= high);
@@ -277,7 +288,8 @@ impl Storage {
     }
 }
 
-/// Returns the time at which a version became a tombstone, and the time at which it expires. Either may be `None`.
+/// Returns the times under which a version is indexed: the time at which it became a tombstone, and its expiry time.
+/// Either may be `None`.
 fn index_times(version: &Version) -> (Option<Instant>, Option<Instant>) {
     (version.dead_since(), version.expires)
 }

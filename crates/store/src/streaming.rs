@@ -1,7 +1,11 @@
 //! Range streaming: a node fetches the keys of a range that it is about to own.
 //!
-//! The node that gains a range asks for it in batches, and keeps its progress on disk. [`crate::ring_transitions`]
-//! decides which ranges it fetches, and from which nodes.
+//! The node that gains a range requests it from a source node, one part at a time. A part is a batch of keys. The
+//! fetching node records its progress on disk, so that it can resume after a crash. A stream is one attempt to fetch a
+//! range from one source.
+//!
+//! A join or a leave is called a transition. [`crate::ring_transitions`] decides which ranges a node fetches during a
+//! transition, and from which sources.
 
 use ringside_sorted::SortedMap;
 use std::collections::VecDeque;
@@ -17,13 +21,13 @@ use crate::{
 
 /// The maximum number of ranges that a node fetches at once.
 const CONCURRENT_FETCHES_MAX: usize = 4;
-/// A source counts as silent after this many request timeouts without an answer.
+/// A request for a part times out after this multiple of the timeout of client requests.
 const TIMEOUT_FACTOR: u64 = 4;
-/// The number of tries before the node switches to another source. The first source is preferred, because the quorums
-/// on the old ring relied on its data.
+/// The number of consecutive timeouts after which the node switches to another source. The node is slow to give up on
+/// the first source, because that source loses the range, and quorums on the old ring relied on its data.
 const TRIES_PER_SOURCE: u32 = 8;
 
-/// A range that a node fetches because it is about to own it, for observers.
+/// The progress of a range that a node is fetching, as it is reported to observers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fetch {
     /// The range.
@@ -35,23 +39,25 @@ pub struct Fetch {
     pub reached: Option<Position>,
 }
 
-/// A range that the node fetches.
+/// The node's internal state for one range that it has to fetch.
 #[derive(Clone, Debug)]
 pub(crate) struct FetchJob {
     /// The nodes that hold the range, in order of preference.
     pub(crate) sources: PreferenceList,
-    /// The number of timeouts so far. Divided by [`TRIES_PER_SOURCE`], it selects the source.
+    /// The number of timeouts, which encodes two things. `timeouts / TRIES_PER_SOURCE` selects the source, and
+    /// `timeouts % TRIES_PER_SOURCE` is the number of consecutive timeouts of that source.
     timeouts: u32,
     /// The stream, if it has started.
     running: Option<RunningStream>,
 }
 
+/// A stream in progress. Its requests are numbered by a `step`, which the source repeats in its answer.
 #[derive(Clone, Copy, Debug)]
 struct RunningStream {
     stream: RequestId,
     source: NodeId,
-    /// The step of the first request for the next part. The request is repeated with a higher step after each
-    /// timeout, and an answer to any of these requests is accepted.
+    /// The step of the first request for the part that is awaited. Each timeout repeats that request with a higher
+    /// step, so an answer with any step in `first_step..=step` is accepted.
     first_step: u32,
     /// The step of the latest request.
     step: u32,
@@ -74,18 +80,21 @@ pub(crate) struct PartRequest {
 pub(crate) struct Streams {
     pub(crate) jobs: SortedMap<Range, FetchJob>,
     requests: VecDeque<PartRequest>,
+    /// A token bucket that limits how many keys this node sends per second.
     throttle: Throttle,
-    /// Whether a request waits for the throttle.
+    /// Whether a requested part is ready, but has to wait until the throttle allows more keys.
     throttled: bool,
-    /// The ranges that other nodes have fetched from this one.
+    /// For each other node, the ranges that it has reported as completely fetched.
     pub(crate) fetched: SortedMap<NodeId, RangeSet>,
-    /// The positions that the node owns or will own, or `None` if they have never changed.
+    /// The ring positions that this node replicates now or will replicate after a pending transition. It is `None` if
+    /// the ring has never changed.
     pub(crate) own_positions: Option<RangeSet>,
-    /// The time of the next check of the transition, or `None` if there is no transition.
+    /// The time at which the node next checks whether it can start fetches or finish its transition. It is `None` if
+    /// there is no transition.
     pub(crate) next_check: Option<Instant>,
-    /// The earliest time at which this node tells a leaving node again which ranges it has fetched.
+    /// The earliest time at which this node repeats its notice to a leaving node. The notice lists the fetched ranges.
     pub(crate) next_notice: Instant,
-    /// The time of the latest streaming work, from which the throttle's next token is computed.
+    /// The time at which the node last did streaming work. `next_timeout` uses it in place of the current time.
     pub(crate) now: Instant,
 }
 
@@ -94,7 +103,7 @@ impl FetchJob {
         Self { sources, timeouts: 0, running: None }
     }
 
-    /// Records an answer from the current source, which resets that source's count of tries.
+    /// Resets the current source's count of consecutive timeouts, because it has answered. The source stays selected.
     const fn note_answer(&mut self) {
         self.timeouts -= self.timeouts % TRIES_PER_SOURCE;
     }
@@ -124,7 +133,8 @@ impl Streams {
         self.jobs.len()
     }
 
-    /// Returns the time of the next timeout, throttled send or check of the transition.
+    /// Returns the next time at which streaming has work to do: a request times out, the throttle allows another key to
+    /// be sent, or `next_check` is due.
     pub(crate) fn next_timeout(&self) -> Option<Instant> {
         if self.jobs.is_empty() && !self.throttled {
             return self.next_check;
@@ -136,7 +146,7 @@ impl Streams {
     }
 }
 
-/// Returns how long the node waits for a source's answer.
+/// Returns how long the node waits for a source's answer, which is at least one millisecond.
 pub(crate) fn silence_timeout(request_timeout: Duration) -> Duration {
     Duration::from_us(request_timeout.as_us().saturating_mul(TIMEOUT_FACTOR).max(1_000))
 }
@@ -151,9 +161,11 @@ impl Node {
         })
     }
 
-    /// Repeats requests that have timed out. If a source has timed out too often or is believed to be down, its range
-    /// is fetched from another source. If streaming is off, all streams stop here, and they resume from their saved
-    /// progress once it is on again.
+    /// Repeats the requests that have timed out. If a source has timed out too often or is believed to be down, its range
+    /// is fetched from another source.
+    ///
+    /// If streaming is turned off, this stops all streams instead. They resume from their saved progress once streaming
+    /// is turned on again.
     pub(crate) fn retry_streams(&mut self, now: Instant) {
         if !self.config.settings.streaming.on {
             return self.streams.jobs.values_mut().for_each(|job| job.running = None);
@@ -185,8 +197,8 @@ impl Node {
         }
     }
 
-    /// Starts to fetch as many ranges as may be fetched at once, if streaming is on and all nodes
-    /// have heard of the transition.
+    /// Starts streams for the waiting ranges, until [`CONCURRENT_FETCHES_MAX`] streams are running. Does nothing if
+    /// streaming is off, or if some running node has not heard of the transition yet.
     pub(crate) fn start_streams(&mut self, now: Instant) {
         if !self.config.settings.streaming.on || !self.cluster_view.is_settled(now) {
             return;
@@ -205,6 +217,7 @@ impl Node {
                 continue;
             };
             free_slots -= 1;
+            // `begin_task` only allocates a new ID.
             let stream = self.replica.begin_task();
             job.running = Some(RunningStream { stream, source, first_step: 0, step: 0, deadline });
             let after = self.replica.disk.progress.get(&range).cloned();
@@ -215,7 +228,7 @@ impl Node {
         }
     }
 
-    /// Merges a part of a range that the node fetches.
+    /// Stores a part that a source has sent, and requests the next part. `last` says that this part completes the range.
     pub(crate) fn handle_stream_part(
         &mut self,
         now: Instant,
@@ -243,7 +256,7 @@ impl Node {
         };
         running.deadline = now + silence_timeout(self.config.request_timeout);
         if items.is_empty() && !last {
-            // The source is up, but throttled or not ready.
+            // This is a keep-alive: the source is up, but cannot send the part yet. Only the deadline is extended.
             return;
         }
         let step = running.step + 1;
@@ -259,12 +272,14 @@ impl Node {
             self.replica.disk.progress.insert(range, key.clone());
         }
         let after = self.replica.disk.progress.get(&range).cloned();
+        // After the last part, `done` tells the source that the whole range has arrived.
         self.replica.send(from, Message::StreamRequest { stream, step, range, after, done: last });
         if last {
             self.end_stream(now, stream, range);
         }
     }
 
+    /// Records that a range is completely fetched, and continues the work that was waiting for it.
     fn end_stream(&mut self, now: Instant, stream: RequestId, range: Range) {
         self.streams.jobs.remove(&range);
         self.replica.disk.progress.remove(&range);
@@ -275,11 +290,12 @@ impl Node {
         self.finish_transition(now);
     }
 
-    /// Records that another node asks for a part of a range, or has fetched all of it.
+    /// Handles another node's request for the next part of a range. If `done` is set, the message asks for nothing, and
+    /// only reports that the sender has fetched the whole range.
     pub(crate) fn handle_stream_request(&mut self, now: Instant, request: PartRequest, done: bool) {
         let PartRequest { from, stream, step, range, .. } = request;
         self.streams.now = now;
-        // A new request for a range replaces the node's previous one.
+        // A new request replaces any unanswered request from the same node for the same range.
         let matches = |request: &PartRequest| (request.from, request.range) == (from, range);
         let index = self.streams.requests.iter().position(matches);
         if done {
@@ -293,7 +309,7 @@ impl Node {
         }
         self.send_ready_parts(now);
         if self.streams.requests.iter().any(matches) {
-            // An empty part tells the requesting node that this source is still up.
+            // The request could not be answered yet. Send an empty part, so that the requester knows that this node is up.
             let keep_alive = Message::StreamPart { stream, step, items: Vec::new(), last: false };
             self.replica.send(from, keep_alive);
         }
@@ -309,6 +325,7 @@ impl Node {
             let request = &self.streams.requests[index];
             let storage = &self.replica.disk.storage;
             let keys = storage.range_after(request.range, request.after.as_ref());
+            // Read one key more than fits into a message, to find out whether this part is the last.
             let mut items: Vec<(Key, Siblings)> = keys
                 .take(max_keys + 1)
                 .map(|(key, siblings)| (key.clone(), siblings.clone()))
@@ -332,13 +349,16 @@ impl Node {
         }
     }
 
-    /// Whether a requested part may be sent now. A node that gains a range in a transition must get all of it, so its
-    /// request waits while this node is still fetching that range. A request from a node that is already a replica of
-    /// the range never waits, because two replicas that both lack the range would wait for each other.
+    /// Whether a requested part may be sent now.
+    ///
+    /// If this node is itself still fetching the range, its data is incomplete. The request then waits, so that a new
+    /// replica gets the whole range. The exception is a requester that is already a replica of the range: if two replicas
+    /// both lacked the range, they would wait for each other forever.
     fn is_ready(&self, request: &PartRequest) -> bool {
         let range = request.range;
         let n = self.config.quorum.n();
         let owned = self.replica.disk.owned.as_ref();
+        // `owned` holds the positions whose data this node has. `None` means that the ring has never changed.
         owned.is_none_or(|owned| owned.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)
             || !self

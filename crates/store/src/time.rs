@@ -37,7 +37,7 @@ impl Instant {
         Duration(self.0)
     }
 
-    /// Returns the time that passed since `earlier`, or zero if that is later.
+    /// Returns the time that has passed since `earlier`, or zero if `earlier` is after `self`.
     #[must_use]
     pub const fn since(self, earlier: Self) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
@@ -53,7 +53,7 @@ impl Add<Duration> for Instant {
 }
 
 impl fmt::Display for Instant {
-    /// Writes seconds to the microsecond, as `12.034567 s`.
+    /// Writes the time in seconds with six decimals, such as `12.034567 s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{:06} s", self.0 / 1_000_000, self.0 % 1_000_000)
     }
@@ -61,11 +61,11 @@ impl fmt::Display for Instant {
 
 /// A length of virtual time, in whole microseconds.
 ///
-/// Text formats write it with a unit, such as `250ms`. Binary formats write the microseconds.
+/// It is serialized with a unit in text formats, such as `250ms`, and as a number of microseconds in binary formats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Duration(u64);
 
-/// The units of text formats, longest first, with their length in microseconds.
+/// The units in which a duration can be written, largest first, each with its number of microseconds.
 const UNITS: [(&str, u64); 6] = [
     ("d", 86_400_000_000),
     ("h", 3_600_000_000),
@@ -112,14 +112,14 @@ impl Duration {
 pub struct Clock {
     /// The time by which the clock is ahead, in microseconds; negative if it is behind.
     pub skew_us: i64,
-    /// The time that the clock gains, in microseconds per second; negative if it loses.
+    /// The rate at which the clock runs fast, in microseconds per second; negative if it runs slow.
     pub drift_ppm: i32,
     /// The time at which the drift began.
     pub since: Instant,
 }
 
 impl Clock {
-    /// Returns the time that the clock shows at an instant, which is never below zero.
+    /// Returns the time that this clock shows at the virtual time `now`. A result below zero is clamped to zero.
     pub fn wall(self, now: Instant) -> Instant {
         if self.skew_us == 0 && self.drift_ppm == 0 {
             return now;
@@ -129,14 +129,15 @@ impl Clock {
         Instant(u64::try_from(wall.max(0)).unwrap_or(u64::MAX))
     }
 
-    /// Returns the first instant at which the clock shows `wall` or later, or the end of time if it
-    /// never does.
+    /// Returns the first virtual time at which this clock shows `wall` or later. If it never does, the result is the
+    /// largest possible `Instant`.
     pub fn reaches(self, wall: Instant) -> Instant {
         if self.drift_ppm == 0 {
             let now = i128::from(wall.0) - i128::from(self.skew_us);
             return Instant(u64::try_from(now.max(0)).unwrap_or(u64::MAX));
         }
-        // The clock never runs backwards, unless it loses more than a second per second.
+        // Use a binary search. This works because the clock never runs backwards, as long as it loses at most one
+        // second per second.
         let mut low = 0;
         let mut high = u64::MAX;
         while low < high {
@@ -162,19 +163,20 @@ impl Sub for Duration {
 }
 
 impl fmt::Display for Duration {
-    /// Writes the duration in the longest unit that leaves no fraction, as `250ms`. Parsing the
-    /// text returns the same duration.
+    /// Writes the duration as a whole number of the largest possible unit, such as `250ms`. Parsing the text returns the
+    /// same duration.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0 == 0 {
             return f.write_str("0s");
         }
+        // `UNITS[5]` is the microsecond, which divides every duration, so the fallback is never needed.
         let (unit, length) =
             UNITS.iter().find(|(_, length)| self.0.is_multiple_of(*length)).unwrap_or(&UNITS[5]);
         write!(f, "{}{unit}", self.0 / length)
     }
 }
 
-/// The error of parsing a text that is not a duration.
+/// The error for a text that is not a valid duration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseDurationError {
     text: String,
@@ -239,7 +241,8 @@ impl FromStr for Duration {
 #[derive(Clone, Copy, Debug)]
 struct TooLong;
 
-/// Parses a number and its unit, or returns `None` if the text is not a duration.
+/// Parses a number and its unit. Returns `None` if the text is malformed, and `Some(Err(TooLong))` if it is well formed
+/// but the duration overflows.
 fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     let text = text.trim();
     let split = text.find(|character: char| !character.is_ascii_digit() && character != '.')?;
@@ -249,9 +252,9 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     if whole.is_empty() || fraction.len() > 6 || fraction.contains('.') {
         return None;
     }
-    // Six decimals at most, so that the fraction is exact in integers before the unit scales it.
+    // Pad the decimals to six digits, so that ".5" becomes 500,000 millionths of the unit. This avoids floating point.
     let millionths: u64 = format!("{fraction:0<6}").parse().ok()?;
-    // Only digits are left, so parsing can fail only if the number is too large.
+    // `whole` has only digits, so parsing it fails only on overflow. From here on, `None` means overflow.
     let us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*length));
     let us = us.zip(millionths.checked_mul(*length));
     let us = us.and_then(|(us, fraction_scaled)| us.checked_add(fraction_scaled / 1_000_000));

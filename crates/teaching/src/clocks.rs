@@ -1,4 +1,7 @@
-//! The clock calculator: how two version vectors relate.
+//! The clock calculator: it compares two version vectors ("clocks") that a user has typed.
+//!
+//! It can also generate a scenario in which the store really writes two versions with these clocks. The scenario comes
+//! with a story, which is a list of captions that appear as the run reaches certain events.
 
 use std::fmt::{self, Display};
 
@@ -24,10 +27,10 @@ const MAX_NAMES: usize = 26;
 const COMMAND_INTERVAL: Duration = Duration::from_ms(200);
 /// The key that a generated scenario reads and writes.
 const KEY: &str = "note";
-/// The values of the two versions.
+/// The values of the first and the second version in a generated scenario.
 const VALUES: [&str; 2] = ["first", "second"];
 
-/// Two version vectors over the same names.
+/// Two version vectors, which share one list of node names.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Clocks {
     /// The node names, in order of first appearance. A name's index is its `NodeId`.
@@ -86,8 +89,8 @@ enum ClockFault {
 }
 
 impl Clocks {
-    /// Parses two clocks such as `A:2,B:7`. Braces and brackets around them are ignored, and counters without a name
-    /// belong to A, B, C and so on, as in `(2,7)`. Pairs can be written as in the Dynamo paper: `[(A,2),(B,7)]`.
+    /// Parses two clocks such as `A:2,B:7`. Braces and brackets around a clock are ignored. Counters without a name belong
+    /// to A, B, C and so on, as in `(2,7)`. The notation of the Dynamo paper also works: `[(A,2),(B,7)]`.
     ///
     /// # Errors
     ///
@@ -120,8 +123,9 @@ impl Clocks {
         merged.iter().map(|(actor, counter)| (name(actor), counter)).collect()
     }
 
-    /// Returns the Lamport timestamps of the two versions, assuming that the writes in each clock were made one after
-    /// another. A smaller timestamp shows only that its version does not descend from the other version.
+    /// Returns a Lamport timestamp for each clock: the sum of its counters. That is the timestamp that the version would
+    /// have if the writes in its clock were made one after another. Unlike the clocks, the timestamps cannot show whether
+    /// the two versions are concurrent.
     pub fn lamport_timestamps(&self) -> [u64; 2] {
         let timestamp = |vector: &VersionVector| {
             vector.iter().fold(0_u64, |sum, (_, counter)| sum.saturating_add(counter))
@@ -155,6 +159,10 @@ impl Clocks {
     /// Builds a scenario, with a story, in which the store gives two versions these clocks. Node A represents the first
     /// name, node B the second, and so on.
     ///
+    /// The run first makes the writes that both clocks include. Then it makes the writes that only one clock includes. If
+    /// each clock has such writes, the network is partitioned meanwhile, so that the two versions become siblings. At the
+    /// end, a read asks all replicas.
+    ///
     /// # Errors
     ///
     /// Returns an error if both clocks are empty, or if they need too many writes.
@@ -176,13 +184,15 @@ impl Clocks {
             );
             return Err(ScenarioError::new("clock", reason));
         }
+        // Start from a built-in scenario about versions. Its cluster size, events and texts are replaced below.
         let base = BuiltIn::find("versions-d1-d5").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
         let mut schedule =
             ScheduleBuilder { next_at: Duration::from_ms(500), events: Vec::new(), draft_count: 0 };
         let is_conflict = ahead.iter().all(|branch| !branch.is_empty());
-        // Without a conflict, the last write that the clocks share is the older of the two versions.
+        // Without a conflict, one clock includes the other, so the last common write is itself one of the two versions.
+        // It is the second version if the second clock has no further writes, and otherwise the first version.
         let last_common_value = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
         schedule.push_writes(&counters(&common).collect::<Vec<_>>(), last_common_value);
         if is_conflict {
@@ -225,12 +235,13 @@ impl Clocks {
             over: None,
             stop: false,
         };
+        // The indices of the versions, in the order in which they are written. Equal clocks are a single version.
         let order: &[usize] = match self.relation() {
             Relation::Before | Relation::Concurrent => &[0, 1],
             Relation::After => &[1, 0],
             Relation::Equal => &[1],
         };
-        // An empty clock belongs to no version.
+        // An empty clock means that nothing was written, so it gets no step.
         let nonempty = order.iter().filter(|index| !self.vectors[**index].is_empty());
         let mut steps: Vec<Step> = nonempty.map(|index| write_step(*index)).collect();
         steps.push(Step {
@@ -280,8 +291,9 @@ impl ScheduleBuilder {
         self.next_at = Duration::from_us(self.next_at.as_us() + COMMAND_INTERVAL.as_us());
     }
 
-    /// Schedules as many writes through each node as `counts` says. Each writer reads first, so that its write descends
-    /// from the earlier writes. `last_value` is the value of the last write.
+    /// Schedules writes, where `counts` gives the number of writes that each node coordinates. Each writer reads first, so
+    /// that its write descends from the earlier writes. The last write has the value `last_value`, if that is given. All
+    /// other writes have filler values.
     fn push_writes(&mut self, counts: &[(NodeId, u64)], last_value: Option<&str>) {
         let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
         let coordinators = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
@@ -323,19 +335,20 @@ const fn actor_of(node: NodeId) -> Actor {
     Actor { node, generation: 0 }
 }
 
-/// Rewrites each pair of a name and a counter in brackets, `(A,2)` or `[Sx, 2]`, as `A:2`.
+/// Rewrites each bracketed pair of a name and a counter with a colon, so that `(A,2)` and `[A,2]` become `A:2`.
 fn pairs_with_colons(text: &str) -> String {
     let mut rewritten = String::new();
     for piece in text.split_inclusive([')', ']']) {
         let pair = piece.strip_suffix([')', ']']).and_then(|piece| piece.rsplit_once(['(', '[']));
         let pair = pair.and_then(|(before, pair)| Some((before, pair.split_once(',')?)));
         match pair {
+            // Rewrite only a name followed by a number. `(2,7)` and `(A:2,7)` are whole clocks, and stay as they are.
             Some((before, (name, counter)))
                 if !name.contains([':', '='])
                     && name.trim().parse::<u64>().is_err()
                     && counter.trim().parse::<u64>().is_ok() =>
             {
-                // Pairs need no comma between them.
+                // The user may leave out the comma between pairs, as in `(A,2)(B,7)`. Insert it in that case.
                 let comma =
                     if rewritten.is_empty() || before.contains([',', ';']) { "" } else { "," };
                 rewritten.extend([before, comma, name, ":", counter]);
@@ -348,6 +361,7 @@ fn pairs_with_colons(text: &str) -> String {
 
 /// Parses one clock, and appends any new node names to `names`.
 fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockFault> {
+    // The two escaped characters are the mathematical angle brackets.
     let is_padding =
         |letter: char| letter.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(letter);
     let with_colons = pairs_with_colons(text);

@@ -1,7 +1,7 @@
 //! Settings of every mechanism of the store, as plain data.
 //!
-//! They can change while a node runs. By default, every mechanism that sends its own messages is off, which leaves only
-//! the basic get and put.
+//! The settings can change while a node runs. By default, the background mechanisms (hinted handoff, anti-entropy and
+//! gossip) are off, so nodes send messages only to serve requests.
 
 mod check;
 mod streaming;
@@ -18,7 +18,7 @@ pub use streaming::Streaming;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
-    /// Comparison of versions.
+    /// How versions are compared, and how their vector clocks are truncated.
     pub versions: Versions,
     /// Quorum rules: whose answers count, and how replicas are asked.
     pub quorum: QuorumRules,
@@ -32,42 +32,42 @@ pub struct Settings {
     pub gossip: Gossip,
     /// The movement of ranges when nodes join and leave.
     pub streaming: Streaming,
-    /// Deletes and values that expire.
+    /// How long tombstones and values are kept.
     pub deletes: Deletes,
 }
 
-/// Comparison of versions.
+/// How versions are compared, and how their vector clocks are truncated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Versions {
-    /// Which of two versions replaces the other.
+    /// The rule that decides which of two versions replaces the other.
     pub order: Order,
-    /// The rule for truncating clocks, or `None` to never truncate them.
+    /// The rule for truncating vector clocks, or `None` to never truncate them.
     pub truncation: Option<Truncation>,
 }
 
-/// The order of versions: which of two replaces the other.
+/// The rule that decides which of two versions replaces the other.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Order {
-    /// Dotted version vectors (Preguiça et al., 2012): a version replaces those that its writer had
-    /// seen, and no others.
+    /// Dotted version vectors (Preguiça et al., 2012): a version replaces exactly the versions that its writer had seen.
     #[default]
     Dotted,
     /// Plain version vectors with an entry per coordinator, as in early Riak. All siblings of a key share one vector.
-    /// This is cheap, but cannot distinguish the writes that a client had seen from the writes that its coordinator
-    /// knew of.
+    /// This is cheap, but the vector cannot tell which of the siblings a writer had seen. A write can therefore become a
+    /// sibling of a version that it should have replaced.
     Plain,
-    /// The version with the latest timestamp from its coordinator's wall clock wins, as in Cassandra. A key always
-    /// has one version, and the other versions leave no trace.
+    /// The version with the latest timestamp wins, as in Cassandra. The timestamp comes from the wall clock of the
+    /// write's coordinator. A key never has siblings, because all other versions are discarded.
     LastWriteWins,
 }
 
-/// The rule by which a version's clock is truncated (Dynamo, section 4.4).
+/// The rule by which a version's vector clock is truncated (Dynamo, section 4.4). The clock has one entry for each
+/// actor, which is a node that has coordinated a write of the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Truncation {
-    /// The maximum number of actors in a clock. Beyond it, the actors with the oldest writes are dropped.
+    /// The maximum number of entries in a clock. If a clock has more, the actors that wrote least recently are dropped.
     pub entries: u16,
     /// The minimum time since an actor's last write before the actor may be dropped.
     pub age: Duration,
@@ -80,21 +80,21 @@ pub struct QuorumRules {
     /// Whether fallbacks replace the key's replicas that are believed to be down (Dynamo, section 4.6). If not, the
     /// quorum is strict: only the key's own N replicas count.
     pub sloppy: bool,
-    /// The replicas that a read asks first.
+    /// The replicas that a read asks at its start. With `speculation`, it may ask another replica later.
     pub ask: Ask,
     /// Whether only one replica sends its versions, while the other replicas send a digest.
     pub digests: bool,
-    /// The quantile of a coordinator's read latencies after which it asks one more replica, or
-    /// `None` for never. It has an effect only if a read asks R replicas.
+    /// The threshold for speculative reads, as a quantile of the coordinator's read latencies. With 0.99, a read that takes
+    /// longer than the 99th percentile asks one more replica. `None` turns this off. It applies only with [`Ask::Quorum`].
     pub speculation: Option<f64>,
     /// Whether keys are linearizable registers (Attiya, Bar-Noy and Dolev, 1995): a read writes its
     /// result back to a quorum before it replies, and a writer reads a quorum first.
     pub register: bool,
-    /// The number of operations that a coordinator may have in progress, or `None` for any number.
+    /// The maximum number of operations that a coordinator may have in progress, or `None` for no limit.
     pub most_in_progress: Option<u32>,
 }
 
-/// The replicas that a read asks first.
+/// The replicas that a read asks at its start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ask {
@@ -111,8 +111,8 @@ pub enum Ask {
 pub enum ReadRepair {
     /// Stale replicas are not repaired.
     Off,
-    /// After the reply, stale replicas are sent their missing versions, including versions from late answers (Dynamo,
-    /// section 5).
+    /// The coordinator replies first, and then sends each stale replica the versions that it lacks. Answers that arrive
+    /// after the reply are taken into account too (Dynamo, section 5).
     #[default]
     Asynchronous,
     /// The read replies only once R replicas hold its result, as in Cassandra. A later read of R replicas then cannot
@@ -134,9 +134,9 @@ pub struct Hints {
     pub window: Duration,
     /// The largest number of hints that a node keeps for one replica.
     pub most_per_target: u32,
-    /// The period with which a holder checks whether it can deliver.
+    /// The time between two checks in which a node tests whether it can deliver its hints.
     pub period: Duration,
-    /// The largest number of hints that a holder delivers per second.
+    /// The largest number of hints that a node delivers per second.
     pub keys_per_second: u32,
 }
 
@@ -144,10 +144,10 @@ pub struct Hints {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Holder {
-    /// The next node on the ring that is up (Dynamo).
+    /// A fallback node: the next node on the ring that is up, as in Dynamo.
     #[default]
     StandIn,
-    /// The coordinator (Cassandra).
+    /// The write's coordinator, as in Cassandra.
     Coordinator,
 }
 
@@ -155,15 +155,15 @@ pub enum Holder {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct AntiEntropy {
-    /// Whether replicas compare their trees.
+    /// Whether replicas compare their Merkle trees.
     pub on: bool,
-    /// The period with which a node compares with each peer.
+    /// The time between two rounds. In each round, a node compares its trees with each peer.
     pub period: Duration,
-    /// The number of peers that a node compares with at once.
+    /// The maximum number of comparisons that a node runs at the same time.
     pub concurrency: u16,
     /// The largest number of keys that a node sends per second for anti-entropy.
     pub keys_per_second: u32,
-    /// The depth of the trees: each range has 2^depth buckets, 0 to 12.
+    /// The depth of the Merkle trees, from 0 to 12. Each range of the ring has its own tree with 2^depth leaves.
     pub depth: u8,
 }
 
@@ -174,19 +174,19 @@ pub struct Gossip {
     /// Whether nodes gossip. Without gossip no node learns of joins and leaves, and every node is
     /// believed to be up.
     pub on: bool,
-    /// The period with which a node sends its view to one random peer.
+    /// The time between two gossip rounds. In each round, a node sends its view of the cluster to one random peer.
     pub period: Duration,
     /// The rule by which a node suspects that a peer is down.
     pub detection: Detection,
 }
 
-/// Deletes and values that expire.
+/// How long tombstones and values are kept.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Deletes {
     /// The time for which tombstones are kept (Cassandra's `gc_grace`), or `None` to keep them forever.
     pub grace: Option<Duration>,
-    /// The time to live of values whose put specifies none, or `None` if such values never expire.
+    /// The time to live for a put that does not set its own, or `None` if the value of such a put never expires.
     pub default_ttl: Option<Duration>,
 }
 
@@ -220,7 +220,7 @@ impl Default for Gossip {
     fn default() -> Self {
         Self {
             on: false,
-            // A fifth of Cassandra's period, so that a class does not have to wait half a minute for a suspicion.
+            // Cassandra gossips once a second. Gossiping five times as often lets students see sooner that a node has failed.
             period: Duration::from_ms(200),
             detection: Detection::PhiAccrual { threshold: 8.0 },
         }

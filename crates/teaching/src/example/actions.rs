@@ -1,4 +1,7 @@
-//! Turns the lines after the setup into commands, and waits for each line to finish.
+//! Runs the actions of a typed example: turns each action into commands for the cluster, and waits for it to finish.
+//!
+//! The actions are the lines after the setup, such as `Ann reads x` or `crash C`. They run in groups: a group is one
+//! line together with the `meanwhile` lines after it, which start at the same time. A `Token` is a word of a line.
 
 use ringside_lab::format::{configured_duration, first_few, list};
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
@@ -14,11 +17,12 @@ use super::schedule::Scheduler;
 use super::setup::QuorumSizes;
 use super::statement::{Fault, ParsedLine, Statement};
 
-/// Runs the action lines of a script, and holds the state that they need besides the cluster.
+/// Runs the actions of an example, and holds the state that they need besides the cluster.
 pub(super) struct ActionRunner<'script> {
+    /// The names of the example's nodes, people and keys.
     cast: &'script Cast,
     sizes: QuorumSizes,
-    /// The coordinator of each person's last request.
+    /// The coordinator of each person's last request, or `None` if the person has made no request yet.
     coordinators: [Option<NodeId>; NodeId::MAX_PEOPLE],
 }
 
@@ -27,7 +31,8 @@ impl<'script> ActionRunner<'script> {
         Self { cast, sizes, coordinators: [None; NodeId::MAX_PEOPLE] }
     }
 
-    /// Waits until no node that the lines in `group` will use has an outdated view of which peers are up.
+    /// Waits until the failure detectors are up to date on the nodes that `group` will use. These nodes are the
+    /// coordinators of its requests, or all nodes if it delivers hints.
     pub(super) fn prepare(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -49,8 +54,8 @@ impl<'script> ActionRunner<'script> {
         scheduler.wait_for_detectors(nodes)
     }
 
-    /// Issues the commands of a line, and returns a description of what the line does. The description is empty for a
-    /// request or a `show`, whose answer is displayed instead.
+    /// Issues the commands of a line, and returns a sentence that describes what the line does. The sentence is empty for
+    /// a request or a `show` line, because the user sees the answer instead.
     pub(super) fn start(
         &mut self,
         scheduler: &mut Scheduler<'_>,
@@ -85,6 +90,7 @@ impl<'script> ActionRunner<'script> {
                 )
             }
             Statement::Wait(time) => {
+                // This line needs no command. Its time passes in `wait_for_group`.
                 return Ok(text!("Time passes: {time}.", time = configured_duration(*time)));
             }
             _ => return self.intervene(scheduler, parsed),
@@ -93,7 +99,7 @@ impl<'script> ActionRunner<'script> {
         Ok(sentence)
     }
 
-    /// Issues the commands of a line that changes the network, a node or the ring.
+    /// Does the work of [`Self::start`] for a line that changes the network, a node or the ring.
     fn intervene(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -112,6 +118,7 @@ impl<'script> ActionRunner<'script> {
                     .map(|name| start_fault(scheduler, line, *fault, name, node(name)?));
                 return Ok(sentences.collect::<Result<Vec<_>, _>>()?.join(" "));
             }
+            // `cuts()` holds the network links that a partition has cut.
             Statement::Join(_) | Statement::Leave(_)
                 if !scheduler.lab.cluster().cuts().is_empty() =>
             {
@@ -141,7 +148,7 @@ impl<'script> ActionRunner<'script> {
         Ok(sentence)
     }
 
-    /// Issues the command of a `deliver` or `sync` line, which brings replicas up to date.
+    /// Does the work of [`Self::start`] for a `deliver` or `sync` line, which brings replicas up to date.
     fn repair(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -188,6 +195,7 @@ impl<'script> ActionRunner<'script> {
         Ok(sentence)
     }
 
+    /// Returns the coordinator of a request: the node in its `via` clause, or else the hidden node of its person.
     fn resolve_coordinator(
         &self,
         lab: &Lab,
@@ -213,6 +221,9 @@ impl<'script> ActionRunner<'script> {
         let key = self.cast.key(&request.key);
         let recipients = request_recipients(lab, &key, coordinator);
         let mut listed_nodes = Vec::new();
+        // Resolves the names in one clause, such as `lost to A B`. Each node must receive the request, and may be listed
+        // only once in the line. `affects_message` is set for clauses that lose or delay the message to the node. They
+        // cannot name the coordinator, which sends no message to itself.
         let mut resolve_replicas = |names: &[Token],
                                     needs_message: bool|
          -> Result<Vec<NodeId>, ExampleError> {
@@ -247,6 +258,7 @@ impl<'script> ActionRunner<'script> {
         let from = resolve_replicas(&request.from, false)?;
         let mut lost_to = resolve_replicas(&request.lost_to, true)?;
         let late_to = resolve_replicas(&request.late_to, true)?;
+        // `only from A B` means that the messages to all unlisted replicas are lost.
         if request.is_only_from {
             lost_to.extend(
                 recipients
@@ -305,8 +317,8 @@ impl<'script> ActionRunner<'script> {
         if !scheduler.lab.cluster().cuts().is_empty() {
             scheduler.command(Command::Heal)?;
         }
-        // Cutting off all other sides also isolates the last side. Leave out the side with the most nodes, because a
-        // partition command cannot name every node.
+        // Each `Partition` command cuts one side off from all other nodes. One side therefore needs no command of its own.
+        // Skip the side with the most nodes, because a command that names all nodes of the cluster would be refused.
         let count_nodes =
             |group: &[NodeId]| group.iter().filter(|node| node.person().is_none()).count();
         let largest = (0..groups.len()).rev().max_by_key(|side| count_nodes(&groups[*side]));
@@ -344,7 +356,8 @@ pub(super) fn finish(
     scheduler.wait_for_messages()
 }
 
-/// Refuses a `from` clause that leaves out a coordinator that is also a replica, because its own answer comes first.
+/// Returns an error if the request has a `from` clause. Call this if the coordinator is a replica, but is missing from
+/// that clause. `from` lists the replicas that answer first, and no replica can answer before the coordinator itself.
 fn refuse_from_clause(
     line: &Line,
     request: &Request,
@@ -368,6 +381,7 @@ fn check_request_quorum(lab: &Lab, line: &Line, quorum: &Number) -> Result<u16, 
     Err(line.error_with_fix(&quorum.token, reason, &nearest.to_string()))
 }
 
+/// Crashes, restarts or wipes a node, and returns a sentence that describes the fault.
 fn start_fault(
     scheduler: &mut Scheduler<'_>,
     line: &Line,
@@ -406,10 +420,12 @@ fn describe_skew(node: NodeId, skew: Skew) -> String {
     }
 }
 
+/// Returns a person's number, starting at zero. The inner `person()` is always `Some` for the hidden node of a person.
 fn person_index(person: Person) -> usize {
     person.node().person().unwrap_or_default()
 }
 
+/// Lists the nodes of the cluster, and the hidden node that coordinates the requests of each person.
 fn nodes_and_people(lab: &Lab) -> Vec<NodeId> {
     lab.cluster().nodes_and_people().map(|view| view.id).collect()
 }
@@ -433,7 +449,8 @@ fn request_recipients(lab: &Lab, key: &str, coordinator: NodeId) -> Vec<NodeId> 
     recipients
 }
 
-/// Whether all running nodes and people agree on the ring, and no node is joining or leaving.
+/// Whether no join or leave is in progress any more: all running nodes agree on the ring, and none is fetching a range.
+/// The people's hidden nodes are included, but nodes that have left are not.
 fn is_ring_settled(lab: &Lab) -> bool {
     let cluster = lab.cluster();
     let staying = cluster
@@ -447,7 +464,7 @@ fn is_ring_settled(lab: &Lab) -> bool {
     })
 }
 
-/// Whether every running member holds only the keys for which it is a replica.
+/// Whether every running member of the ring stores only keys for which it is a replica.
 fn has_no_misplaced_keys(lab: &Lab) -> bool {
     let cluster = lab.cluster();
     let mut members = cluster.nodes().filter(|view| view.up && !view.disk.status().is_gone());

@@ -1,4 +1,6 @@
-//! The nodes, people and keys of an example. Names are case-insensitive, and keep the spelling of their first mention.
+//! The cast of a typed example: the nodes, people and keys that it mentions. People, such as Ann, make the requests.
+//!
+//! Names are case-insensitive, and keep the spelling of their first mention. A `Token` is a word of the example's text.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +16,7 @@ use super::error::{ExampleError, closest_match};
 use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
 
-/// The number of nodes if no line lists them, unless N is greater.
+/// The number of nodes if the example has no `nodes` line. If the example sets a greater N, it gets N nodes.
 const DEFAULT_NODES: u32 = 3;
 
 /// The nodes, people and keys that an example mentions.
@@ -26,7 +28,8 @@ pub(super) struct Cast {
     pub(super) initial_node_count: u16,
     /// The first spelling of each key, indexed by the lowercase key.
     keys: BTreeMap<String, String>,
-    /// The ID of each node and person, indexed by the lowercase name.
+    /// The ID of each node and person, indexed by the lowercase name. A person has a `NodeId` too, because each person has
+    /// a hidden node that coordinates their requests.
     ids_by_name: BTreeMap<String, NodeId>,
 }
 
@@ -43,6 +46,7 @@ impl Cast {
                 }
                 Statement::StartingValue { key, value } => cast.add_key(line, key, Some(value))?,
                 Statement::KeyType { key, values, .. } => {
+                    // Only the length of a value is checked, so it is enough to pass the longest value.
                     cast.add_key(line, key, values.iter().max_by_key(|value| value.text.len()))?;
                 }
                 Statement::KeyOnNodes { key, .. }
@@ -55,9 +59,11 @@ impl Cast {
         Ok(cast)
     }
 
+    /// Adds the nodes that the cluster starts with. `nodes A B C` names them, while `nodes 5` gives only their number.
     fn add_initial_nodes(&mut self, lines: &[ParsedLine]) -> Result<(), ExampleError> {
         let mut count = DEFAULT_NODES;
         for ParsedLine { line, statement, .. } in lines {
+            // The token that sets `count`, at which an error about the count points.
             let count_token = match statement {
                 Statement::Nodes(nodes)
                     if let [NewNode { name, position: None }] = &nodes[..]
@@ -88,6 +94,7 @@ impl Cast {
                 ));
             }
         }
+        // If the example names no nodes, they get the default names A, B, C and so on.
         if self.names.nodes.is_empty() {
             for node in (0..count as u16).map(NodeId) {
                 let name = Names::default().of(node);
@@ -147,6 +154,7 @@ impl Cast {
         Ok(())
     }
 
+    /// Checks the lengths of a key and of its value, and records the key's spelling if this is its first mention.
     fn add_key(
         &mut self,
         line: &Line,
@@ -179,7 +187,8 @@ impl Cast {
         self.keys[&key.text.to_lowercase()].clone()
     }
 
-    /// Looks up a node by name. Only the first `node_count` nodes exist at this line.
+    /// Looks up a node by name. `node_count` is the number of nodes that exist when `line` runs, so a node that joins
+    /// later is not found.
     pub(super) fn node(
         &self,
         line: &Line,
@@ -204,7 +213,7 @@ impl Cast {
         })
     }
 
-    /// Looks up a person or a node by name. Only the first `node_count` nodes exist at this line.
+    /// Looks up a person or a node by name. `node_count` is the number of nodes that exist when `line` runs.
     pub(super) fn node_or_person(
         &self,
         line: &Line,
@@ -212,6 +221,7 @@ impl Cast {
         node_count: usize,
     ) -> Result<NodeId, ExampleError> {
         self.person(line, name).map(Person::node).or_else(|error| {
+            // If the name is not a node either, report the error about people only if the name resembles a person's name.
             let people: Vec<&str> = self.names.people.iter().map(String::as_str).collect();
             let is_misspelt =
                 name.text.chars().count() > 2 && closest_match(&name.text, &people).is_some();

@@ -1,4 +1,4 @@
-//! A cursor that reads the tokens of a line from left to right.
+//! A cursor that reads the tokens (words and punctuation) of one line of a typed example, from left to right.
 
 use ringside_lab::Duration;
 use ringside_lab::scenario::Skew;
@@ -13,7 +13,7 @@ pub(super) const RESERVED: &str = "and at via through only from lost late reply 
 /// The maximum time that a line can specify, in microseconds: 30 days.
 const MAX_TIME_US: u64 = 30 * 86_400_000_000;
 
-/// A whole number with its token.
+/// A whole number, with the token that it was parsed from, so that an error can point at it.
 #[derive(Clone, Debug)]
 pub(super) struct Number {
     pub(super) value: u32,
@@ -24,7 +24,7 @@ pub(super) struct Number {
 pub(super) struct TokenCursor<'line> {
     pub(super) line: &'line Line,
     tokens: &'line [Token],
-    /// A valid line of the kind that is being parsed, which errors suggest.
+    /// A valid line of the kind that is being parsed. Error messages show it to the user as an example.
     pub(super) sample: &'static str,
 }
 
@@ -67,7 +67,7 @@ impl<'line> TokenCursor<'line> {
         {}
     }
 
-    /// Whether the next tokens are a word and an equals sign.
+    /// Whether the token after the next one is an equals sign, as in `x = v1` or `R=2`.
     pub(super) fn is_assignment(&self) -> bool {
         self.peek(1).is_some_and(|token| token.kind == TokenKind::Equals)
     }
@@ -101,11 +101,12 @@ impl<'line> TokenCursor<'line> {
         Ok(key)
     }
 
-    /// Reads an equals sign and a value.
+    /// Reads an equals sign or the word "to", and then a value.
     pub(super) fn value(&mut self) -> Result<Token, ExampleError> {
         if !self.take_punctuation(TokenKind::Equals) && self.take_keyword("to").is_none() {
             let reason = text!("A key needs \u{201c}=\u{201d} and a value.");
             return Err(
+                // If a value seems to follow, suggest the line with `=` inserted before that value.
                 match self.peek(0).filter(|token| token.is_text() && !token.is_keyword(RESERVED)) {
                     Some(value) => self.line.error_with_fix(
                         value,
@@ -143,7 +144,8 @@ impl<'line> TokenCursor<'line> {
         }
     }
 
-    /// Reads the words up to the next separator as a time with an optional sign, such as `-1min` or `10 seconds`.
+    /// Reads a time with an optional sign, such as `-1min` or `10 seconds`. The time extends to the next comma or "and".
+    /// The result is a `Skew`, because that type holds a signed number of microseconds.
     pub(super) fn time(&mut self) -> Result<Skew, ExampleError> {
         let length = self
             .tokens
@@ -152,9 +154,11 @@ impl<'line> TokenCursor<'line> {
             .count();
         let (time_tokens, rest) = self.tokens.split_at(length);
         let joined: String = time_tokens.iter().map(|token| token.text.to_lowercase()).collect();
+        // Word processors turn a hyphen into an en dash, an em dash or a minus sign.
         let joined = joined.replace(['\u{2013}', '\u{2014}', '\u{2212}'], "-");
         let (number, unit) =
             joined.split_at(joined.find(char::is_alphabetic).unwrap_or(joined.len()));
+        // Drop a plural "s", as in "seconds", but keep the units "s", "ms" and "us" intact.
         let unit = match unit.strip_suffix('s').filter(|stem| stem.len() > 1).unwrap_or(unit) {
             "" if number == "0" => "s",
             "millisecond" => "ms",
@@ -179,11 +183,13 @@ impl<'line> TokenCursor<'line> {
 
     /// Reads a time that is not negative.
     pub(super) fn duration(&mut self) -> Result<Duration, ExampleError> {
+        // Build the error now, while the cursor still points at the time.
         let negative_error = self.error(text!("Time cannot run backwards."));
         u64::try_from(self.time()?.0).map(Duration::from_us).map_err(|_| negative_error)
     }
 
-    /// Builds the error for a next token that is not one of the space-separated `expected` keywords.
+    /// Builds the error for an unexpected next token. `expected` holds the valid keywords, separated by spaces. If the
+    /// token looks like a misspelling of one of them, the error suggests that keyword.
     pub(super) fn unexpected_word_error(&self, expected: &str) -> ExampleError {
         if let Some(error) = self.unsupported_feature_error() {
             return error;
@@ -199,7 +205,7 @@ impl<'line> TokenCursor<'line> {
         }
     }
 
-    /// Returns an error if the rest of the line names a feature that this store lacks.
+    /// Returns an error if the rest of the line names a feature that the store lacks, such as transactions.
     pub(super) fn unsupported_feature_error(&self) -> Option<ExampleError> {
         self.tokens.iter().filter(|token| token.kind == TokenKind::Word).find_map(|token| {
             let (reason, sample) = unsupported_feature(&token.text)?;
@@ -212,6 +218,7 @@ impl<'line> TokenCursor<'line> {
         let (Some(first), Some(last)) = (self.tokens.first(), self.tokens.last()) else {
             return Ok(());
         };
+        // One token that spans the rest of the line, so that the suggested fix deletes all of it.
         let surplus = Token { end: last.end, ..first.clone() };
         let reason =
             text!("The statement ends before this word. Each statement needs a line of its own.");
@@ -220,7 +227,8 @@ impl<'line> TokenCursor<'line> {
             .unwrap_or_else(|| self.line.error_with_fix(&surplus, reason, "")))
     }
 
-    /// Builds the error for a value of several words that lacks quotes.
+    /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first word,
+    /// which has already been read. If no further word can belong to the value, the next token is reported as unknown.
     pub(super) fn missing_quotes_error(&self, value: &Token) -> ExampleError {
         let following_tokens = self
             .tokens
@@ -233,6 +241,7 @@ impl<'line> TokenCursor<'line> {
         if value.kind == TokenKind::Quoted || end == value.end {
             return self.unexpected_word_error("");
         }
+        // The error names the first surplus word, but its fix replaces the whole value, from `value.start` to `end`.
         let whole_value = Token {
             end,
             ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()

@@ -1,4 +1,7 @@
-//! Histories in the notation of textbooks: `P1: W(x)a R(x)b`, one line for each process, without real time.
+//! Parses histories in the notation of textbooks. A history lists the reads and writes of several processes.
+//!
+//! Each process has one line. `P1: W(x)a R(x)b` means that process P1 writes `a` to the key `x`, and then reads `b`
+//! from it. Operations have no timestamps. A key without a value reads as `NIL`.
 
 use ringside_lab::checker::{Call, Datum, History, RecordedHistory};
 use ringside_language::text;
@@ -18,7 +21,8 @@ pub struct TextbookHistory {
     pub record: RecordedHistory,
     /// The value that all keys begin with, if a line gives one.
     pub initial: Option<Datum>,
-    /// Whether the initial value is assumed to be 0: no line gives a value, but a read returns a 0 that nobody wrote.
+    /// Whether the initial value is assumed to be 0. That happens if no line gives an initial value, but a read returns
+    /// a 0 that nobody wrote.
     is_zero_presumed: bool,
     /// The title, if a line gives one.
     pub title: Option<String>,
@@ -38,8 +42,8 @@ impl TextbookHistory {
         (self.initial.clone().unwrap_or_default(), None)
     }
 
-    /// Whether `text` looks like a textbook history: after any title and initial values, its first line starts with a
-    /// process name, a colon and an operation.
+    /// Whether `text` looks like a textbook history. It does if its first line starts like `P1: W(`, with a process name,
+    /// a colon and an operation. Lines with a title or initial values are skipped.
     pub fn looks_like_history(text: &str) -> bool {
         let mut lines = text
             .lines()
@@ -89,6 +93,7 @@ impl TextbookHistory {
                 ));
             };
             let name = name.trim();
+            // The number of the process with this name. A new name gets the next number.
             let process = names
                 .iter()
                 .position(|known_name| *known_name == name.to_lowercase())
@@ -140,6 +145,7 @@ struct InitialValues {
 }
 
 impl InitialValues {
+    /// Adds the assignments of one line, such as `x = y = 0` or `x = 0, y = 0`. All must give the same value.
     fn add_line(&mut self, line_number: u32, text: &str) -> Result<(), ExampleError> {
         for assignment in text.split([',', ';']).flat_map(|part| part.split(" and ")) {
             let mut operands = assignment.split('=').map(str::trim);
@@ -178,7 +184,8 @@ fn initial_assignments(line: &str) -> Option<&str> {
         .or_else(|| (line.contains('=') && !line.contains([':', '('])).then_some(line))
 }
 
-/// Whether the keys appear to start at 0: no read returns NIL, and some read returns a 0 that nobody wrote to its key.
+/// Whether the keys appear to have the initial value 0: no read returns `NIL`, and some read returns a 0 that nobody
+/// wrote to its key.
 fn begins_with_zero(history: &History<Datum, Datum>) -> bool {
     let operations = history.operations();
     let zero = Some(&Datum::Int(0));
@@ -227,6 +234,7 @@ impl<'text> Operation<'text> {
         (is_word(key) && is_word(value)).then_some(Self { is_write, key, value, rest })
     }
 
+    /// Appends the operation to `history`, as an invocation that succeeds at once.
     fn add_to(&self, history: &mut History<Datum, Datum>, process: u64) {
         let key = Datum::Text(self.key.to_owned());
         if self.is_write {
@@ -239,8 +247,8 @@ impl<'text> Operation<'text> {
     }
 }
 
-/// Parses the start of an operation: `W(`, `r1(` or `read(`. Returns whether the operation is a write, and the text
-/// after the bracket.
+/// Parses an operation up to its opening bracket, such as `W(`, `read(` or `r1(`. A digit after the verb is ignored.
+/// Returns whether the operation is a write, and the text after the bracket.
 fn parse_opening(text: &str) -> Option<(bool, &str)> {
     let (verb, rest) = text.split_once('(')?;
     match verb.trim_end().trim_end_matches(char::is_numeric).to_lowercase().as_str() {
@@ -250,6 +258,7 @@ fn parse_opening(text: &str) -> Option<(bool, &str)> {
     }
 }
 
+/// Parses a value, which is `NIL` (also written as `null` or the bottom symbol), an integer or any other word.
 fn parse_datum(word: &str) -> Datum {
     match word.to_lowercase().as_str() {
         "nil" | "null" | "\u{22a5}" => Datum::Nil,
@@ -261,7 +270,7 @@ fn is_separator(letter: char) -> bool {
     letter.is_whitespace() || matches!(letter, ',' | ';')
 }
 
-/// Strips the bullet, the comment and any final full stop from a line.
+/// Strips a leading byte order mark or bullet, a `#` comment and any final full stop from a line.
 fn strip_decoration(line: &str) -> &str {
     let line = strip_bullets(line.trim_start_matches('\u{feff}'));
     line.split('#').next().unwrap_or_default().trim_end().trim_end_matches('.')
@@ -273,7 +282,7 @@ fn strip_keyword<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
     first.eq_ignore_ascii_case(keyword).then(|| rest.trim())
 }
 
-/// Returns the error for the operation at the start of `rest`, which is one more than a history can have.
+/// Builds the error for a history with more than [`MAX_OPERATIONS`]. `rest` starts with the first surplus operation.
 fn too_many_operations(line: u32, rest: &str) -> ExampleError {
     let reason = text!(
         "A typed history can have up to {MOST_OPERATIONS} operations.",
@@ -282,6 +291,7 @@ fn too_many_operations(line: u32, rest: &str) -> ExampleError {
     ExampleError { suggestion: Suggestion::Nothing, ..error(line, rest, &reason, "") }
 }
 
+/// Builds an error at the first word of `rest`. `sample` is a valid line, which the user sees as an example.
 fn error(line: u32, rest: &str, reason: &str, sample: &str) -> ExampleError {
     let word = rest.split_whitespace().next().unwrap_or_default().to_owned();
     ExampleError {

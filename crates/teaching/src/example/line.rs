@@ -1,4 +1,5 @@
-//! Splits lines into tokens, and strips the formatting that slides, emails and word processors add.
+//! Splits the lines of a typed example into tokens, and strips the formatting that slides, emails and word processors
+//! add.
 
 use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;
@@ -16,7 +17,7 @@ const BULLETS: [char; 11] = [
     '\u{b7}', '\u{f0b7}',
 ];
 const DOUBLE_QUOTES: [char; 6] = ['"', '\u{201c}', '\u{201d}', '\u{201e}', '\u{ab}', '\u{bb}'];
-/// Single quotes are also apostrophes, so they open a quoted string only at the start of a word.
+/// These characters also serve as apostrophes, so they open a quoted string only at the start of a word.
 const SINGLE_QUOTES: [char; 4] = ['\'', '\u{2018}', '\u{2019}', '\u{201a}'];
 /// Each spelling of a punctuation token, with its kind.
 const PUNCTUATION: [(&str, TokenKind); 7] = [
@@ -37,7 +38,9 @@ pub(super) enum TokenKind {
     Quoted,
     Equals,
     Comma,
+    /// A `|`, which separates the sides of a partition.
     Bar,
+    /// A question mark.
     Question,
 }
 
@@ -67,6 +70,7 @@ impl Token {
 /// A line with its tokens.
 #[derive(Clone, Debug)]
 pub(super) struct Line {
+    /// The line number, starting at 1.
     pub(super) number: u32,
     pub(super) text: String,
     pub(super) tokens: Vec<Token>,
@@ -75,7 +79,9 @@ pub(super) struct Line {
 /// Converts all line endings to `\n`, and removes invisible characters.
 pub fn normalized(text: &str) -> String {
     let normalize_char = |letter: char| match letter {
+        // Other line breaks: vertical tab, form feed, next line, and the Unicode line and paragraph separators.
         '\r' | '\u{b}' | '\u{c}' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some('\n'),
+        // Byte order mark, zero-width space, word joiner and soft hyphen.
         '\u{feff}' | '\u{200b}' | '\u{2060}' | '\u{ad}' => None,
         other => Some(other),
     };
@@ -111,7 +117,7 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
     Ok(())
 }
 
-/// Tokenizes each line of a normalized text, and drops the lines that have no tokens.
+/// Tokenizes each line, and drops the lines that have no tokens. `text` must be a result of [`normalized`].
 pub(super) fn tokenize_lines(text: &str) -> Result<Vec<Line>, ExampleError> {
     check_size(text)?;
     let mut lines = Vec::new();
@@ -127,6 +133,7 @@ pub(super) fn strip_bullets(mut line: &str) -> &str {
     loop {
         line = line.trim_start();
         let after_number = line.trim_start_matches(|letter: char| letter.is_ascii_digit());
+        // A list number is one or more digits, then `.` or `)`, and then a space, as in `1. ` or `12) `.
         let after_list_number = after_number.strip_prefix(['.', ')']).filter(|rest| {
             after_number.len() < line.len() && rest.starts_with(char::is_whitespace)
         });
@@ -143,6 +150,7 @@ impl Line {
         let mut rest = strip_bullets(text);
         while !rest.is_empty() && !rest.starts_with('#') {
             let start = text.len() - rest.len();
+            // After the keyword `title`, the rest of the line is one token. But `title = v1` sets a key called "title".
             let is_title = matches!(&line.tokens[..], [first] if first.is_keyword("title title:"))
                 && !rest.starts_with('=');
             let (kind, inner, length) =
@@ -158,6 +166,7 @@ impl Line {
         {
             last.text.pop();
             last.end -= 1;
+            // If the full stop or semicolon stood alone, its token is now empty. Drop it.
             line.tokens.retain(|token| token.end > token.start);
         }
         Ok(line)
@@ -207,7 +216,7 @@ impl Line {
             ));
         };
         let length = at + closer.len_utf8();
-        // Brackets are part of the value, but quotes are not.
+        // Brackets are part of the value, but quotes are not. Only a bracket has exactly one possible closer.
         let inner = if closers.len() == 1 { &rest[..length] } else { &rest[first.len_utf8()..at] };
         Ok((TokenKind::Quoted, inner, length))
     }
@@ -220,7 +229,7 @@ impl Line {
         }
     }
 
-    /// Builds an error at `token` that suggests `sample` as a valid line.
+    /// Builds an error at `token`. `sample` is a valid line, which the user sees as an example.
     pub(super) fn error(
         &self,
         token: &Token,
@@ -235,7 +244,7 @@ impl Line {
         }
     }
 
-    /// Builds an error at `token` that suggests this line with the token replaced by `replacement`.
+    /// Builds an error at `token`, with a suggested correction: this line with the token replaced by `replacement`.
     pub(super) fn error_with_fix(
         &self,
         token: &Token,
@@ -244,7 +253,8 @@ impl Line {
     ) -> ExampleError {
         let mut corrected = self.text[..token.start].to_owned();
         for piece in [replacement, &self.text[token.end..]] {
-            // The quotes of the replaced token may have been all that separated it from its neighbour.
+            // Keep adjacent words apart. In `via"A"` only the quotes separate two words, so replacing `"A"` with `B`
+            // must insert a space.
             if corrected.ends_with(char::is_alphanumeric)
                 && piece.starts_with(char::is_alphanumeric)
             {
@@ -263,7 +273,8 @@ fn scan_punctuation(text: &str) -> Option<(&'static str, TokenKind)> {
     PUNCTUATION.into_iter().find(|(sign, _)| text.starts_with(sign))
 }
 
-/// Scans a title, which extends to a comment or to the end of the line.
+/// Scans a title, which extends to a comment or to the end of the line. Returns the token's kind, its text and its
+/// length in bytes.
 fn scan_title(rest: &str) -> (TokenKind, &str, usize) {
     let title = rest.split(" #").next().unwrap_or_default().trim_end();
     (TokenKind::Quoted, title, title.len())

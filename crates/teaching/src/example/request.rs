@@ -1,4 +1,7 @@
-//! Parses request lines such as `Ann writes x = v1 via C, lost to A`.
+//! Parses the request lines of a typed example, such as `Ann writes x = v1 via C, lost to A`.
+//!
+//! After its key and value, a request can have clauses, such as `via C` and `lost to A`. A `Token` is a word of the
+//! line. Lists of keywords are strings in which spaces separate the alternatives.
 
 use ringside_lab::Operation;
 use ringside_language::text;
@@ -13,20 +16,27 @@ const DELETES: &str = "deletes delete";
 /// The words that begin a clause.
 const CLAUSES: &str = "via only from lost late reply";
 
-/// A parsed request, whose names have not been looked up yet.
+/// A parsed request. Its person, key and nodes are still words, which have not been checked against the cluster.
 #[derive(Debug)]
 pub(super) struct Request {
     pub(super) person: Token,
     pub(super) operation: Operation,
     pub(super) key: Token,
+    /// The value of a write, or the amount or set member of an update. It is `None` for a read or a delete.
     pub(super) value: Option<Token>,
+    /// The coordinator, if the line names one with `via C`.
     pub(super) via: Option<Token>,
+    /// The replicas that answer a read first: `from A B`.
     pub(super) from: Vec<Token>,
-    /// Whether the messages to all replicas that are not in `from` are lost.
+    /// Whether the line says `only from`, so that the messages to all other replicas are lost.
     pub(super) is_only_from: bool,
+    /// The replicas whose messages are lost: `lost to A B`.
     pub(super) lost_to: Vec<Token>,
+    /// The replicas whose messages are held back until a `deliver` line: `late to A B`.
     pub(super) late_to: Vec<Token>,
+    /// Whether the request runs, but the person gets no answer: `reply lost`.
     pub(super) is_reply_lost: bool,
+    /// The R or W for this request alone: `R=1`.
     pub(super) quorum: Option<Number>,
 }
 
@@ -52,6 +62,7 @@ pub(super) fn parse(
     person: Token,
     operation: Operation,
 ) -> Result<Request, ExampleError> {
+    // Error messages show `sample` to the user as an example of a valid line.
     cursor.sample = match operation {
         Operation::Put => "Ann writes x = v1 via A, lost to B",
         Operation::Get => "Ann reads x from A B",
@@ -83,6 +94,8 @@ pub(super) fn parse(
         cursor.skip_separators();
         let Some(next) = cursor.peek(0) else { return Ok(request) };
         if !parse_clause(cursor, &mut request)? {
+            // If an unknown word directly follows the value of a write, as in `x = hello world`, the user has probably
+            // left out the quotes. But if the word resembles a clause keyword, treat it as a typing mistake.
             let is_misspelt =
                 closest_match(&next.text, &CLAUSES.split(' ').collect::<Vec<_>>()).is_some();
             return Err(match &request.value {
@@ -106,6 +119,7 @@ fn parse_key_and_value(
         .peek(0)
         .filter(|token| token.kind == TokenKind::Equals && operation != Operation::Put)
     {
+        // The suggested fix deletes the equals sign and the value after it.
         let end = cursor.peek(1).map_or(sign.end, |value| value.end);
         let reason = text!("Only a write has a value. The store supplies the answer to a read.");
         return Err(cursor.line.error_with_fix(&Token { end, ..sign.clone() }, reason, ""));
@@ -113,7 +127,8 @@ fn parse_key_and_value(
     Ok((key, (operation == Operation::Put).then(|| cursor.value()).transpose()?))
 }
 
-/// Parses the operands of an update: `2 to likes` or `milk from cart`.
+/// Parses the operands of an update of a counter or a set: `2 to likes` or `milk from cart`. Returns the key and the
+/// amount or member.
 fn parse_update(
     cursor: &mut TokenCursor<'_>,
     operation: Operation,
@@ -145,6 +160,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
                 cursor.sample,
             ));
         }
+        // Accept `only from A`, `from only A` and `from A only`.
         if word.is_keyword("only") {
             cursor.take_keyword("from").ok_or_else(|| cursor.unexpected_word_error("from"))?;
         }
@@ -164,6 +180,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
         list.extend(cursor.names()?);
     } else if cursor.take_keyword("reply").is_some() {
         cursor.sample = "Ann writes x = v1, reply lost";
+        // The word "is" is optional: `reply is lost`.
         cursor.take_keyword("is");
         cursor.take_keyword("lost").ok_or_else(|| cursor.unexpected_word_error("lost"))?;
         request.is_reply_lost = true;

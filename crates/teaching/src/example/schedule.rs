@@ -1,5 +1,7 @@
-//! Assigns times to an example's lines. Each line starts after the previous line has ended, so the lines are run to
-//! find their times.
+//! Assigns times to the lines of a typed example. Each line starts when the previous line has ended. The only way to
+//! know that time is to simulate the line, so this module runs the whole example and records when it issues each command.
+//!
+//! An example begins with setup lines, such as `nodes A B C` and `x = v0`. The lines after the setup are its actions.
 
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
@@ -25,7 +27,7 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 /// The maximum number of journal entries in an example's run. Only gossip during long waits comes near this limit.
 const MAX_ENTRIES: u64 = 3_000_000;
 
-/// A run that records each command with its time and its source line.
+/// Runs an example in a simulated cluster, and records each command with its time and its source line.
 pub(super) struct Scheduler<'script> {
     pub(super) lab: Lab,
     events: Vec<Event>,
@@ -33,11 +35,12 @@ pub(super) struct Scheduler<'script> {
     event_lines: Vec<u32>,
     /// The line that is being run.
     current_line: Option<&'script ParsedLine>,
-    /// The requests that the next line may have to wait for.
+    /// The requests that may still be in progress, and that the next line may therefore have to wait for.
     open_requests: Vec<RequestId>,
 }
 
-/// Runs the lines, and returns the scenario with their commands as its events.
+/// Runs the lines, starting from the scenario `setup`. Returns the compiled example, whose scenario has the lines'
+/// commands as timed events. `cast` holds the example's names, and `text` is its source text.
 pub(super) fn schedule(
     lines: &[ParsedLine],
     cast: &Cast,
@@ -47,6 +50,7 @@ pub(super) fn schedule(
     let lab =
         Lab::open(setup.clone()).map_err(|error| run_error(lines.first(), &error.to_string()))?;
     let mut scheduler = Scheduler {
+        // Turn off the observers that are not about operations, which saves time.
         lab: lab.for_interest(Interest::Operations),
         events: Vec::new(),
         event_lines: Vec::new(),
@@ -56,6 +60,7 @@ pub(super) fn schedule(
     let mut actions = ActionRunner::new(cast, QuorumSizes::at_start(lines, cast)?);
     let (setup_lines, action_lines) = lines.split_at(first_action_index(lines));
     if setup.store.hints.on {
+        // In an example, hints are delivered only when a `deliver hints` line says so.
         scheduler.command(Command::HoldHints)?;
     }
     for parsed in setup_lines {
@@ -65,7 +70,8 @@ pub(super) fn schedule(
                 .command(Command::Preload { key: cast.key(key), value: value.text.clone() })?;
         }
     }
-    // Wait out the largest clock lag, so that the starting values have older timestamps than any later write.
+    // Under last write wins, a write through a clock that is behind could lose against a starting value. To prevent
+    // that, wait for as long as the slowest clock is behind, so that the starting values have the oldest timestamps.
     let lag_us = lines.iter().map(|parsed| match parsed.statement {
         Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()
@@ -77,9 +83,11 @@ pub(super) fn schedule(
     let begins = scheduler.lab.now();
 
     let mut steps: Vec<ExampleStep> = Vec::new();
+    // A `clock` line may be part of the setup, but it needs a command, so it runs like an action.
     let clock_lines =
         setup_lines.iter().filter(|parsed| matches!(parsed.statement, Statement::Clock(..)));
     let lines_to_run: Vec<&ParsedLine> = clock_lines.chain(action_lines).collect();
+    // A group is one line together with the `meanwhile` lines after it. All lines of a group start at the same time.
     for (index, group) in lines_to_run.chunk_by(|_, next| next.is_meanwhile).enumerate() {
         if index == 0 && group[0].is_meanwhile {
             return Err(group[0].line.error_with_fix(
@@ -115,7 +123,8 @@ pub(super) fn schedule(
     Ok(Example { scenario, steps, begins })
 }
 
-/// Builds the error for a line that the cluster cannot run. `reason` is a clause, which is turned into a sentence.
+/// Builds the error for a line that the cluster cannot run. `reason` is given in lower case and without a full stop,
+/// and is turned into a sentence.
 fn run_error(parsed: Option<&ParsedLine>, reason: &str) -> ExampleError {
     let reason = format!("{}.", capitalised(reason));
     match parsed {
@@ -166,7 +175,8 @@ impl Scheduler<'_> {
         ))
     }
 
-    /// Runs until all messages have arrived and all requests have ended, except requests that wait for a late message.
+    /// Runs until all messages have arrived and all requests have ended. It does not wait for a request with a `late to`
+    /// clause, whose messages are held back until a `deliver` line.
     pub(super) fn wait_for_messages(&mut self) -> Result<(), ExampleError> {
         while self.is_busy()
             && let Some(due) = self.lab.cluster().next_due()
@@ -174,17 +184,20 @@ impl Scheduler<'_> {
             self.run_to(due)?;
         }
         let cluster = self.lab.cluster();
+        // Only requests whose messages are held back can still be in progress now.
         self.open_requests.retain(|request| cluster.is_waiting_for_delivery(*request));
         Ok(())
     }
 
+    /// Whether `wait_for_messages` has to keep running. Gossip never ends, so it does not count.
     fn is_busy(&self) -> bool {
         let cluster = self.lab.cluster();
         let has_messages_in_flight = cluster.in_flight().any(|flight| {
             flight.held.is_none()
                 && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
         });
-        // A coordinator asks for hints only at its timeout.
+        // A coordinator creates hints for silent replicas only when the request times out, which may be after the client
+        // has its answer. So with hints, a request is in progress for as long as any node still coordinates it.
         let may_hint = |request: RequestId| {
             cluster.settings().hints.on
                 && cluster
@@ -213,8 +226,7 @@ impl Scheduler<'_> {
         Ok(true)
     }
 
-    /// Runs until each of `nodes` suspects exactly the members that it cannot hear. Does nothing without hinted
-    /// handoff.
+    /// Runs until the failure detector of each of `nodes` is accurate. Does nothing if hinted handoff is off.
     pub(super) fn wait_for_detectors(
         &mut self,
         mut nodes: Vec<NodeId>,
@@ -229,6 +241,9 @@ impl Scheduler<'_> {
     }
 }
 
+/// Whether node `id` suspects exactly those ring members that are down or cut off from it. It is also `true` if the
+/// node itself is down or has left the ring. The hidden node that coordinates a person's requests is not a member of the
+/// ring, but is checked all the same.
 fn is_detector_accurate(lab: &Lab, id: NodeId) -> bool {
     let cluster = lab.cluster();
     let running =

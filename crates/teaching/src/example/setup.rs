@@ -1,4 +1,9 @@
-//! The cluster that an example begins with: its nodes, its ring, its quorum and its mechanisms.
+//! The cluster that a typed example begins with: its nodes, its ring, its quorum and its mechanisms.
+//!
+//! The first lines of an example are its setup, such as `nodes A B C` or `x = v0`. The remaining lines are its actions,
+//! such as `Ann reads x`. The `Cast` holds the names of the example's nodes, people and keys.
+//!
+//! The type `Token` is a word of a line. A node's position on the ring is called a ring token here.
 
 use ringside_lab::crdt::{DataType, TypeError, Update};
 use ringside_lab::format::{Reason, capitalised, shortened};
@@ -13,11 +18,12 @@ use super::error::ExampleError;
 use super::line::{Line, Token};
 use super::statement::{Mechanism, ParsedLine, Statement};
 
-/// The latency of every message, between nodes or between a person and a node. The value is typical of a local network,
-/// so that a clock that is off by a few milliseconds has the effect that a slide expects.
+/// The latency of every message, between nodes or between a person and a node. It is as short as in a local network, so
+/// that a clock skew of a few milliseconds is enough to reorder the timestamps of two consecutive writes.
 const LATENCY: Duration = Duration::from_us(200);
-/// The distance between neighbouring tokens if the example does not give their positions.
+/// The distance between neighbouring ring tokens if the example does not give their positions.
 const SPACING: u32 = 100;
+/// The largest ring that an example may declare with a line such as `ring 64`.
 const MAX_POSITIONS: u32 = 1_000_000_000;
 
 /// The quorum sizes N, R and W.
@@ -29,7 +35,7 @@ pub(super) struct QuorumSizes {
 }
 
 impl QuorumSizes {
-    /// Returns the sizes that the lines before the first action set.
+    /// Returns the N, R and W that the cluster starts with, as set by the setup lines.
     pub(super) fn at_start(lines: &[ParsedLine], cast: &Cast) -> Result<Self, ExampleError> {
         let mut sizes = Self { n: cast.initial_node_count.min(3), explicit_r_w: [None; 2] };
         let mut last_sizes_line = None;
@@ -42,7 +48,7 @@ impl QuorumSizes {
         last_sizes_line.map_or(Ok(sizes), |parsed| sizes.check(parsed).map(|()| sizes))
     }
 
-    /// Applies the sizes that a line gives, after checking them against the number of nodes.
+    /// Applies the N, R and W that a line gives (in this order), after checking them against the number of nodes.
     pub(super) fn set(
         &mut self,
         line: &Line,
@@ -85,7 +91,8 @@ impl QuorumSizes {
     }
 }
 
-/// Returns the index of the first line after the setup. Lines that set quorum sizes or clocks do not end the setup.
+/// Returns the index of the first action. Lines such as `R=2` and `clock B -1min` are allowed both in the setup and
+/// among the actions, so they do not end the setup.
 pub(super) fn first_action_index(lines: &[ParsedLine]) -> usize {
     let is_action = |parsed: &ParsedLine| {
         !parsed.statement.is_setup()
@@ -132,7 +139,7 @@ pub(super) fn scenario(
         }
     }
     declare_types(lines, cast, &mut scenario)?;
-    // Without a spare node, only the coordinator can keep a hint.
+    // If every node is a replica, there is no fallback node to keep a hint, so the coordinator has to keep it.
     if !scenario.store.quorum.sloppy
         && scenario.cluster.nodes == scenario.cluster.n
         && scenario.store.hints.on
@@ -166,6 +173,7 @@ fn declare_types(
             Statement::Request(request) => {
                 (&request.key, request.operation, request.value.as_slice())
             }
+            // A starting value of a counter or a set is checked as if it were added to the key.
             Statement::KeyType { key, values, .. } => (key, Operation::Add, values.as_slice()),
             Statement::StartingValue { key, value }
                 if scenario.data_type(&cast.key(key)).is_some() =>
@@ -175,8 +183,9 @@ fn declare_types(
             _ => continue,
         };
         let data_type = scenario.data_type(&cast.key(key));
-        // A declaration without values has nothing to check, and a read or a delete has no value.
+        // A read, a delete or a bare `likes is a counter` has no value. Use "0", which is a valid amount and member.
         let value = values.first().map_or("0", |value| &value.text);
+        // `Update::of` is called only for its check that the operation and the value suit the key's type.
         if let Err(error) = Update::of(data_type, operation, value) {
             let name = &line.text[key.start..key.end];
             let sample = match data_type {
@@ -256,8 +265,9 @@ const fn enable(mechanism: Mechanism, scenario: &mut Scenario) {
     }
 }
 
-/// The layout of the ring, which has one token for each node.
+/// The positions of the nodes on the ring. Each node has one ring token.
 struct RingLayout {
+    /// The size of the ring (`ring`) and the position of each node (`at`).
     tokens: PlacedTokens,
     /// Whether the example gives the positions. Otherwise the nodes are evenly spaced, in order.
     has_explicit_positions: bool,
@@ -329,8 +339,8 @@ impl RingLayout {
         })
     }
 
-    /// Spaces the initial nodes evenly. Each node that joins splits the longest arc in half; of equal arcs, it splits
-    /// the last.
+    /// Spaces the initial nodes evenly. Each node that joins later is placed in the middle of the longest arc. If several
+    /// arcs are equally long, the last one clockwise from position 0 is split.
     fn evenly_spaced(cast: &Cast) -> Self {
         let ring_size = SPACING * u32::from(cast.initial_node_count);
         let mut tokens = PlacedTokens {
@@ -338,6 +348,7 @@ impl RingLayout {
             at: (0..ring_size).step_by(SPACING as usize).collect(),
         };
         while tokens.at.len() < cast.names.nodes.len() {
+            // Compare the arcs by length, and then by `end - 1`, so that the arc that ends at position 0 counts as the last.
             let arcs = tokens.at.iter().map(|end| {
                 (arc_before(&tokens.at, ring_size, *end), (end + ring_size - 1) % ring_size, *end)
             });
@@ -396,6 +407,8 @@ impl RingLayout {
         ringside_sorted::sort_by_key(&mut clockwise, |node| {
             (positions[node.index()] + ring_size - first_position) % ring_size
         });
+        // If the requested replicas follow each other on the ring, a position is enough. Put the key a little before the
+        // first replica: one third of the way back to the preceding node.
         if clockwise.starts_with(&replicas) {
             let position = (first_position + ring_size
                 - arc_before(positions, *ring_size, first_position) / 3)
@@ -408,11 +421,13 @@ impl RingLayout {
             let all_names = Token { end: names[names.len() - 1].end, ..names[0].clone() };
             return Err(line.error_with_fix(&all_names, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
         }
+        // No position gives the key these replicas. With `on`, each replica gets an extra ring token right after the key.
         Ok(DeclaredKey { key, on: replicas, ..DeclaredKey::default() })
     }
 }
 
-/// Returns the distance from the previous token to the token at position `end`.
+/// Returns the length of the arc that ends at position `end`: the distance from the nearest preceding position in
+/// `positions`. If `end` is the only position, the arc is the whole ring.
 fn arc_before(tokens: &[u32], ring_size: u32, end: u32) -> u32 {
     tokens
         .iter()

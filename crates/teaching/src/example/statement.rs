@@ -1,4 +1,8 @@
-//! The statements of a typed example, one for each line.
+//! Parses the statements of a typed example. Each line has one statement.
+//!
+//! An example begins with setup statements, such as `nodes A B C`. The statements after the setup are its actions, such
+//! as `Ann reads x`. A `Token` is a word or a punctuation mark. `cursor.sample` is a valid line of the kind that is being
+//! parsed, which error messages show to the user.
 
 use ringside_lab::Duration;
 use ringside_lab::crdt::DataType;
@@ -32,7 +36,8 @@ const KEYWORDS: [(&str, &str); 17] = [
     ("show", "show x"),
 ];
 
-/// The accepted names of the mechanisms. Some mechanisms have several names.
+/// The names that a `with` line accepts. Some mechanisms have several names. `Duration::ZERO` is a placeholder, which
+/// `parse_mechanisms` replaces with the time that follows the name.
 const MECHANISMS: [(&str, Mechanism); 13] = [
     ("read repair", Mechanism::ReadRepair),
     ("blocking read repair", Mechanism::BlockingReadRepair),
@@ -56,70 +61,97 @@ pub(super) struct ParsedLine {
     pub(super) statement: Statement,
     /// Whether the line begins with "meanwhile", and so starts together with the previous line.
     pub(super) is_meanwhile: bool,
-    /// Whether the line ends with a question mark.
+    /// Whether the line ends with a question mark, which hides the line's answer until the class has guessed it.
     pub(super) is_question: bool,
 }
 
+/// The meaning of a line. Each variant's comment shows such a line.
 #[derive(Debug)]
 pub(super) enum Statement {
+    /// `format 1`, the version of the example's syntax.
     Format,
+    /// `title A quorum read`
     Title(String),
+    /// `nodes A B C` or `nodes 5`
     Nodes(Vec<NewNode>),
+    /// `ring 64`, the number of positions on the ring.
     Ring(Number),
+    /// `with read repair, sloppy quorum`
     With(Vec<Mechanism>),
+    /// `x = v0`
     StartingValue {
         key: Token,
         value: Token,
     },
+    /// `x on B C D`, which chooses the key's replicas.
     KeyOnNodes {
         key: Token,
         nodes: Vec<Token>,
     },
+    /// `x at 14`, which chooses the key's position on the ring.
     KeyAtPosition {
         key: Token,
         position: Number,
     },
+    /// `likes is a counter` or `cart is a set with milk, eggs`
     KeyType {
         key: Token,
         data_type: DataType,
         /// The initial members of a set, or the initial value of a counter.
         values: Vec<Token>,
     },
-    /// N, R and W.
+    /// `N=3 R=2 W=2`, in this order. A size is `None` if the line leaves it out.
     Sizes([Option<Number>; 3]),
+    /// `Ann writes x = v1`
     Request(Box<Request>),
+    /// `Ann retries`
     Retry(Token),
+    /// `partition A B | C`, with one list of names for each side.
     Partition(Vec<Vec<Token>>),
+    /// `heal`
     Heal,
+    /// `crash C`, `restart C` or `wipe C`
     Fault(Fault, Vec<Token>),
+    /// `join F`
     Join(NewNode),
+    /// `leave C`
     Leave(Token),
+    /// `clock B -1min`
     Clock(Token, Skew),
+    /// `deliver A B`, which releases the delayed messages to these nodes. An empty list means all nodes.
     Deliver(Vec<Token>),
+    /// `deliver hints`
     DeliverHints,
+    /// `sync A B`, which starts a Merkle exchange.
     Sync(Token, Token),
+    /// `wait 10s`
     Wait(Duration),
+    /// `show x`
     Show(Token),
+    /// `show x with clocks`
     ShowClocks(Token),
 }
 
-/// A node with the position of its token, if that is given.
+/// A node in a `nodes` or `join` line, with its position on the ring if the line gives one, as in `M1 at 8`.
 #[derive(Clone, Debug)]
 pub(super) struct NewNode {
     pub(super) name: Token,
     pub(super) position: Option<Number>,
 }
 
+/// A mechanism of the store that a `with` line turns on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mechanism {
     ReadRepair,
     BlockingReadRepair,
     SloppyQuorum,
     HintedHandoff,
+    /// Hinted handoff in which the coordinator keeps the hints, and not a fallback node.
     CoordinatorHints,
     /// The time for which tombstones are kept.
     TombstoneGrace(Duration),
     LastWriteWins,
+    /// Linearizable registers.
     Registers,
     VectorClocks,
 }
@@ -169,7 +201,8 @@ impl ParsedLine {
     }
 }
 
-/// Checks that the corrected line in an error parses. If it does not, suggests a sample line instead.
+/// If `error` suggests a corrected line, checks that this line parses. If it does not parse, the suggestion is replaced
+/// with a sample line.
 pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
     if let Suggestion::Correction(corrected) = &error.suggestion {
         error.suggestion = match Line::tokenize(error.line, corrected).and_then(parse) {
@@ -198,6 +231,7 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
         });
     }
     let mut cursor = TokenCursor::new(&line, tokens);
+    // In `meanwhile = v1`, the word is a key and not a keyword.
     let meanwhile = if cursor.is_assignment() { None } else { cursor.take_keyword("meanwhile") };
     if meanwhile.is_some() {
         cursor.skip_separators();
@@ -251,6 +285,7 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
     }
     let second = cursor.peek(1);
     if let Some(operation) = second.and_then(request::operation_for_verb) {
+        // Skip the person and the verb.
         cursor.skip();
         cursor.skip();
         return Ok(Statement::Request(Box::new(request::parse(cursor, first.clone(), operation)?)));
@@ -260,6 +295,7 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
     {
         return parse_declaration(cursor);
     }
+    // The remaining statements are `x on A B C`, `x at 14` and `Ann retries`.
     if second.is_some_and(|token| token.is_keyword("retries retry on at")) {
         cursor.sample = "x on A B C";
         let subject = if second.is_some_and(|token| token.is_keyword("on at")) {
@@ -273,6 +309,7 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
             cursor.sample = "x at 14";
             Statement::KeyAtPosition { key: subject, position: cursor.number()? }
         } else {
+            // Skip the word "retries".
             cursor.skip();
             Statement::Retry(subject)
         });
@@ -286,6 +323,7 @@ fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> Examp
     let reason = text!("This word is not known here.");
     let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
     if request::operation_for_verb(first).is_some() {
+        // Suggest a person and the verb's third-person form: "write" becomes "Ann writes".
         let verb = format!("Ann {}s", first.text.to_lowercase().trim_end_matches('s'));
         return line.error_with_fix(
             first,
@@ -327,6 +365,7 @@ fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> Examp
     if first.is_keyword("recover recovers revive") {
         return line.error_with_fix(first, reason, "restart");
     }
+    // Point the error at the second word, if there is one, because that is where a verb was expected.
     if cursor.peek(1).is_some() {
         cursor.skip();
     }
@@ -397,6 +436,7 @@ fn parse_keyword_statement(
 fn parse_declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "cart is a set with milk, eggs";
     let key = cursor.key()?;
+    // Skip the word "is". The "a" after it is optional.
     cursor.skip();
     cursor.take_keyword("a");
     let Some(kind) = cursor.take_keyword("counter set") else {
@@ -407,6 +447,7 @@ fn parse_declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleE
     let data_type = if kind.is_keyword("set") { DataType::Set } else { DataType::Counter };
     let mut values = Vec::new();
     if cursor.take_keyword("with").is_some() {
+        // A counter has exactly one starting value, and a set has one or more.
         while values.is_empty() || (data_type == DataType::Set && cursor.peek(0).is_some()) {
             values
                 .push(cursor.text(text!("The value is missing. A value with a # needs quotes."))?);
@@ -445,6 +486,7 @@ fn parse_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> 
         && let Some(letter) = cursor.take_keyword("n r w")
     {
         cursor.take_punctuation(TokenKind::Equals);
+        // The index is 0 for N, 1 for R and 2 for W.
         let index = usize::from(letter.is_keyword("r")) + 2 * usize::from(letter.is_keyword("w"));
         if sizes[index].replace(cursor.number()?).is_some() {
             return Err(cursor.line.error(
@@ -462,6 +504,8 @@ fn parse_starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, Examp
     cursor.sample = "x = v0";
     let key = cursor.key()?;
     let value = cursor.value()?;
+    // Words after the value usually mean that quotes are missing, as in `x = hello world`. But a line such as
+    // `x = 1, y = 2` has two statements, which the caller reports when it checks for the end of the line.
     let has_another_key =
         cursor.line.tokens.iter().filter(|token| token.kind == TokenKind::Equals).count() > 1;
     if cursor.peek(0).is_some() && !has_another_key {
@@ -476,11 +520,13 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
         |text: &str| text.to_lowercase().replace([' ', '-'], "").trim_end_matches('s').to_owned();
     let mut mechanisms = Vec::new();
     while mechanisms.is_empty() || cursor.peek(0).is_some() {
+        // Look for an unsupported feature now, before its name is consumed. The error is used only if no mechanism matches.
         let unsupported_error = cursor.unsupported_feature_error();
         let mut phrase = cursor.text(text!("The name of a mechanism is missing."))?;
         let find_mechanism = |phrase: &Token| {
             MECHANISMS.into_iter().find(|(name, _)| normalize(name) == normalize(&phrase.text))
         };
+        // A name can have several words, so extend the phrase one word at a time until it matches.
         while find_mechanism(&phrase).is_none()
             && let Some(next) = cursor.take_if(|token| token.is_text() && !token.is_keyword("and"))
         {

@@ -1,7 +1,10 @@
 //! Finds the first seed with which a scenario meets a condition, such as a read that goes back in time.
 //!
-//! Seeds are tried in ascending order, or on several threads at once. Either way, the answer is the lowest seed that
-//! meets the condition. A seed's run can be searched in slices, so that the app or a worker stays responsive.
+//! [`Scan`] tries the seeds in ascending order. Other callers share a [`Query`] between threads. A run is searched in
+//! slices of a limited number of journal entries, so that the app or a worker stays responsive.
+//!
+//! The search reuses the machinery of stories. A story is a list of steps, each of which waits for an event that is
+//! described by a `Moment`. So a condition is a `Moment`, and searching for it means running a story with one step.
 
 mod condition;
 
@@ -27,22 +30,22 @@ pub const DEFAULT_SEED_COUNT: u32 = 1_000;
 pub struct Query {
     /// The scenario to search. Its story is replaced by a single step that waits for the condition.
     search_scenario: Scenario,
-    /// The scenario's original duration, which the links to the results use.
+    /// The scenario's duration before `until` replaced it. The link in a result opens a run of this duration.
     original_duration: Duration,
     condition: Moment,
 }
 
-/// The search of one seed's run.
+/// The search of the run with one particular seed.
 #[derive(Debug)]
 pub struct SeedSearch {
     seed: u64,
     search: StepSearch,
 }
 
-/// The result of a slice of a search.
+/// The state of a search after a call of `advance`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Progress {
-    /// The run is not over yet.
+    /// The search is not over yet.
     Searching,
     /// The run met the condition.
     Found(Found),
@@ -57,9 +60,9 @@ pub struct Found {
     pub seed: u64,
     /// The first moment at which the condition is met.
     pub at: Instant,
-    /// The operation or background task, or `None` if the event has none.
+    /// The client operation or background task to which the matching event belongs, if any.
     pub request: Option<RequestId>,
-    /// The key of the operation, or `None` if it is not an operation.
+    /// The key of that operation, or `None` if the event does not belong to a client operation.
     pub key: Option<String>,
     /// The event, as the event log describes it.
     pub caption: String,
@@ -89,6 +92,7 @@ impl Query {
         let mut search_scenario = scenario.clone();
         search_scenario.duration = until.unwrap_or(scenario.duration);
         search_scenario.story = Some(Arc::new(story));
+        // The lab is opened only to validate the scenario.
         Lab::open(search_scenario.clone())?;
         Ok(Self { search_scenario, original_duration: scenario.duration, condition })
     }
@@ -150,6 +154,7 @@ impl Query {
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
         let lines = lab.log(usize::MAX);
+        // The caption is the latest log line about the matching request or, without a request, at the matching time.
         let is_about_event = |line: &&LogLine| match request {
             Some(request) => line.request == Some(request),
             None => line.at == at,
@@ -177,6 +182,7 @@ pub struct Scan {
     searched: u32,
     /// The number of seeds to try.
     seed_count: u32,
+    /// The search of the run with `next_seed`, once it has started.
     run: Option<SeedSearch>,
 }
 

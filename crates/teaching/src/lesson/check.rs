@@ -1,4 +1,8 @@
 //! Validates lessons: their fields, their texts, and whether their runs show what the texts explain.
+//!
+//! A lesson is a series of runs. Each run has a story, which is a list of captioned steps, and multiple-choice questions
+//! that are asked after certain steps. The correct choice is not stored, but found by simulating the run. A lesson may
+//! end with a challenge, in which the student gives commands to meet some goals.
 
 use std::sync::Arc;
 
@@ -30,7 +34,7 @@ pub type Flaw = ScenarioError;
 pub struct Report {
     /// The number of questions.
     pub questions: usize,
-    /// The real time that the stories take at the default pace, in milliseconds, excluding the questions.
+    /// The real time that it takes to play all stories at the default speed, in milliseconds, without the questions.
     pub stories_ms: f64,
     /// The problems that were found.
     pub flaws: Vec<Flaw>,
@@ -85,6 +89,7 @@ impl Lesson {
             run.check().map_err(within_run)?;
             run.scenario(&self.text).map_err(within_run)?;
         }
+        // `free` is the scenario that the student can explore after the lesson.
         self.free.scenario().map_err(|error| error.within("free"))?;
         self.challenge
             .as_ref()
@@ -92,9 +97,12 @@ impl Lesson {
             .map_err(|error| error.within("challenge"))
     }
 
-    /// Runs the whole lesson and reports its flaws. A flaw is a missing or unused text, a story step that the run does
-    /// not reach, a question whose run contradicts the explained answer, a challenge that its own solution fails, or a
-    /// challenge that passes without any action.
+    /// Runs the whole lesson and reports its flaws. These are:
+    ///
+    /// - a text that is missing, unused or too long;
+    /// - a story step that the run does not reach;
+    /// - a question whose text explains one choice as correct, while the run shows a different result;
+    /// - a challenge that the lesson's own solution fails, or that passes without any commands.
     ///
     /// # Errors
     ///
@@ -105,13 +113,16 @@ impl Lesson {
         for (index, run) in self.runs.iter().enumerate() {
             let path = format!("runs[{index}]");
             let scenario = run.scenario(&self.text).map_err(|error| error.within(&path))?;
+            // `time_story` runs the scenario to find the time of each story step.
             let Some(timed_story) = scenario.time_story()? else { continue };
             if let Some(unreached) = &timed_story.unreached {
                 report.flaws.push(Flaw::new(&path, unreached));
             }
+            // `rehearse` plays the story without drawing it, to measure its length in real time.
             report.stories_ms += timed_story.rehearse(Lab::open(scenario.clone())?).length_ms;
             for question in &run.questions {
                 let path = format!("{path}.{}", question.id);
+                // `ask` returns a trial: a run that finds out, for each choice, whether its condition holds.
                 match question.ask(scenario.clone(), &timed_story) {
                     Ok(trial) => {
                         let answer = trial.answer();
@@ -189,6 +200,7 @@ impl Lesson {
 
     /// Returns a flaw for each text that is missing, too long or unused.
     fn text_flaws(&self) -> Vec<Flaw> {
+        // Every lesson needs a title, a goal, a rule to remember, a suggestion of what to try, and a note for the teacher.
         let mut required_keys: SortedSet<String> =
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {
@@ -208,6 +220,7 @@ impl Lesson {
         let missing = required_keys.iter().filter(|key| self.text.find(key).is_none());
         let mut flaws: Vec<Flaw> = missing.map(|key| flaw(key, "is missing")).collect();
         for key in self.text.keys() {
+            // Keys such as `rule.2` are entries of numbered lists, which may have any length. They never count as unused.
             let is_numbered =
                 ["rule.", "note.", "wrong."].iter().any(|prefix| key.starts_with(prefix));
             if !is_numbered && !required_keys.contains(key) {
@@ -245,6 +258,7 @@ impl super::LessonRun {
                 |error: ScenarioError| error.within(format!("questions[{index}]"));
             let error =
                 |path: &str, reason: &str| Err(within_question(ScenarioError::new(path, reason)));
+            // `after` is the number of the story step after which a question is asked.
             let previous_step = index.checked_sub(1).map(|previous| self.questions[previous].after);
             if question.after == 0
                 || previous_step.is_some_and(|previous_step| previous_step >= question.after)
@@ -255,6 +269,7 @@ impl super::LessonRun {
                 return error("after", reason);
             }
             let next_step = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
+            // `shown_by` is the number of the story step that shows the answer.
             if question.shown_by.is_some_and(|step| step < question.after || step > next_step) {
                 let reason =
                     text!("must be between this question's step and the next question's step");
@@ -271,6 +286,7 @@ impl super::LessonRun {
                     within_question(error.within(format!("choices[{choice_index}]")))
                 };
                 choice.when.check().map_err(|error| within_choice(error.within("when")))?;
+                // `refuted_by` names a built-in scenario that shows why the choice is wrong.
                 let unknown_scenario =
                     choice.refuted_by.as_deref().filter(|name| BuiltIn::find(name).is_none());
                 if let Some(unknown_scenario) = unknown_scenario {

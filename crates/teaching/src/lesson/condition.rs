@@ -1,4 +1,5 @@
-//! Conditions that decide a lesson's questions and challenges.
+//! Conditions on a run. Each choice of a lesson's question has a condition, and is correct if that condition holds. The
+//! goals of a lesson's challenge are conditions too.
 
 use ringside_language::text;
 use ringside_store::NodeId;
@@ -12,40 +13,40 @@ use ringside_lab::guarantees::Invariant;
 use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::story::Moment;
 
-/// A condition on an interval of a run.
+/// A condition on a time interval of a run. "At the end" refers to the end of that interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Condition {
-    /// The event happens during the interval.
+    /// An event that matches the `Moment` happens during the interval.
     Happens(Moment),
-    /// The event does not happen during the interval.
+    /// No event that matches the `Moment` happens during the interval.
     Never(Moment),
     /// The last successful read returns exactly these values.
     Returns(ExpectedRead),
-    /// At the end a node holds exactly these values of a key.
+    /// At the end, a node holds exactly these values of a key.
     Holds(ExpectedValues),
-    /// At the end the key has these replicas, in ring order.
+    /// At the end, the key has these replicas, in ring order.
     Replicas {
         /// The key.
         key: String,
         /// The expected replicas.
         nodes: Vec<NodeId>,
     },
-    /// At the end all replicas of the key hold the same versions.
+    /// At the end, all replicas of the key hold the same versions.
     Agreed {
         /// The key.
         key: String,
     },
-    /// The run has not violated an invariant so far, according to the history of a key.
+    /// The run has not violated an invariant up to the end. Invariants about a single key are checked for `key`.
     Keeps {
         /// The invariant.
         invariant: Invariant,
         /// The key.
         key: String,
     },
-    /// At the end a metric is within bounds.
+    /// At the end, a metric (a [`Figure`]) is within bounds.
     Figure(Bounds),
-    /// Two clocks are in this relation.
+    /// Two vector clocks have this relation. This does not depend on the run.
     Clocks {
         /// The first clock, as `A:2,B:7`.
         first: String,
@@ -54,7 +55,7 @@ pub enum Condition {
         /// The expected relation of the first clock to the second.
         are: Relation,
     },
-    /// A choice of N, R and W has the given properties.
+    /// A choice of N, R and W has the given properties. This does not depend on the run.
     Quorum(QuorumClaim),
     /// All of these conditions hold.
     All(Vec<Self>),
@@ -123,13 +124,13 @@ pub struct QuorumClaim {
     /// An upper bound on the probability that a read misses the last write.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub miss_max: Option<f64>,
-    /// The number of failed nodes that both reads and writes tolerate.
+    /// The exact number of replicas that may fail while both reads and writes still succeed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub survives: Option<u16>,
 }
 
 impl Bounds {
-    /// Whether `value` is within the bounds. `None` never is.
+    /// Whether `value` is within the bounds. A metric that was not measured (`None`) is never within bounds.
     pub(super) fn contains(&self, value: Option<f64>) -> bool {
         value.is_some_and(|value| {
             self.min.is_none_or(|min| value >= min) && self.max.is_none_or(|max| value <= max)
@@ -150,7 +151,7 @@ impl QuorumClaim {
 }
 
 impl Condition {
-    /// Checks the values that do not depend on a run.
+    /// Checks that the vector clocks and the quorum sizes in the condition are valid. This needs no run.
     ///
     /// # Errors
     ///
@@ -190,7 +191,7 @@ impl Condition {
         leaves.iter().any(|leaf| !matches!(leaf, Self::Clocks { .. } | Self::Quorum(_)))
     }
 
-    /// Describes the condition as a clause.
+    /// Describes the condition as part of a sentence, such as "the last read returns nothing".
     pub fn describe(&self) -> String {
         match self {
             Self::Happens(moment) => moment.describe(),
@@ -263,6 +264,7 @@ impl Bounds {
     }
 }
 
+/// Lists the values in quotation marks, or returns "nothing" if there are none.
 fn quoted(values: &[String]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();

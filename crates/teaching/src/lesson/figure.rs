@@ -1,4 +1,4 @@
-//! The metrics of a run that conditions and scores can refer to.
+//! The metrics of a run, called figures, that a lesson can use to decide a question or to score a challenge.
 
 use ringside_language::text;
 use ringside_store::Ring;
@@ -7,7 +7,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 use ringside_lab::Lab;
 
-/// A metric that is measured from the beginning of a run.
+/// A metric of a run. Counts and percentiles cover the whole run so far.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames,
 )]
@@ -18,7 +18,7 @@ pub enum Figure {
     StaleShare,
     /// The number of stale reads.
     StaleReads,
-    /// The 95th percentile of staleness age, in milliseconds.
+    /// The 95th percentile of staleness age (how long a read's result had been out of date), in milliseconds.
     AgeP95Ms,
     /// The 99th percentile of staleness age, in milliseconds.
     AgeP99Ms,
@@ -42,9 +42,9 @@ pub enum Figure {
     Pending,
     /// The number of reads that returned siblings.
     Conflicts,
-    /// The number of reads that went back in time for their client.
+    /// The number of reads that returned an older version than the same client had read before.
     BackwardReads,
-    /// The repair backlog: the number of pairs of key and replica in which the replica is currently stale.
+    /// The repair backlog: the number of stale replicas right now, summed over all keys.
     #[serde(rename = "debt")]
     #[strum(serialize = "debt")]
     Backlog,
@@ -56,9 +56,9 @@ pub enum Figure {
     ReadRepairs,
     /// The number of times that a Merkle exchange has repaired a key at a replica.
     MerkleRepairs,
-    /// The share of the ring whose replicas have changed since the question was asked, from 0 to 1.
+    /// The share of the ring, from 0 to 1, whose replicas have changed since the lesson asked its question.
     RingMoved,
-    /// The greatest share of the ring that a node holds, divided by the mean.
+    /// The imbalance of the ring: the largest share of the ring that any node replicates, divided by the mean share.
     RingPeak,
     /// The number of messages that were sent.
     Messages,
@@ -70,8 +70,8 @@ impl Figure {
         self.into()
     }
 
-    /// Returns the current value, or `None` if nothing was measured. `initial_placement` is the placement when the question was
-    /// asked.
+    /// Returns the metric's current value, or `None` if nothing was measured. `initial_placement` is the placement of
+    /// replicas at the time when the lesson asked its question. Only [`Figure::RingMoved`] uses it.
     pub(super) fn value(self, lab: &Lab, initial_placement: &Placement) -> Option<f64> {
         let count = |number: u64| Some(number as f64);
         match self {
@@ -100,6 +100,7 @@ impl Figure {
                     Self::HintsMost => count(measured.hint_queue.most),
                     Self::Hints => count(measured.hint_queue.held),
                     Self::ReadRepairs => count(measured.repairs.read_repairs),
+                    // The only remaining metric is `MerkleRepairs`.
                     _ => count(measured.repairs.merkle_fixed),
                 }
             }
@@ -152,6 +153,7 @@ impl Figure {
 /// A snapshot of the ring and of N, which together decide the replicas of every key.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Placement {
+    /// The ring, or `None` in the default value. Compared with the default value, no part of the ring counts as moved.
     ring: Option<std::sync::Arc<Ring>>,
     n: u16,
 }
@@ -168,7 +170,8 @@ impl Placement {
     /// Returns the share of the ring, from 0 to 1, whose replicas differ between this placement and `other`.
     fn moved_share(&self, other: &Self) -> f64 {
         let (Some(ring), Some(other_ring)) = (&self.ring, &other.ring) else { return 0.0 };
-        // The replicas can change only at a token of either ring, so one comparison for each arc is enough.
+        // The tokens of both rings together divide the ring into arcs. All keys in one such arc have the same replicas, so
+        // it is enough to compare the replicas at the end of each arc.
         let mut positions: Vec<u64> =
             ring.tokens().iter().chain(other_ring.tokens()).map(|token| token.position).collect();
         ringside_sorted::sort_few(&mut positions);
@@ -184,13 +187,14 @@ impl Placement {
                 nodes
             };
             if sorted_replicas(ring, self.n) != sorted_replicas(other_ring, other.n) {
-                // With a single token, the arc is the whole ring.
+                // With a single token, `width` is 0, but the arc is the whole ring.
                 moved_width += if positions.len() == 1 { 1 << 64 } else { u128::from(width) };
             }
         }
         moved_width as f64 / (1_u128 << 64) as f64
     }
 
+    /// Returns the mean of the nodes' shares of the ring, divided by the largest share. A perfect balance gives 1.
     fn balance_efficiency(lab: &Lab) -> f64 {
         lab.cluster().ring().load_balance_efficiency(lab.cluster().quorum().n())
     }

@@ -1,4 +1,7 @@
-//! Grades the run in a link by the criteria of a lesson's challenge.
+//! Grades a student's attempt at a lesson's challenge, in which the student gives commands to meet some criteria.
+//!
+//! The student hands in a link, which contains the scenario, the commands and the time that the run had reached. The
+//! grader replays that run, and checks each criterion.
 
 use std::sync::Arc;
 
@@ -17,8 +20,7 @@ use ringside_lab::format::{capitalised, rounded};
 /// The URL parameter that names the lesson.
 const LESSON_PARAMETER: &str = "lesson";
 
-/// The suffix that marks a link as an attempt at a lesson's challenge. Older links have a number after the `~`, which
-/// is ignored.
+/// The suffix of the `lesson` parameter in a link to a challenge, as in `lesson=quorums~challenge`.
 const CHALLENGE_SUFFIX: &str = "~challenge";
 
 /// Returns the value of the `lesson` parameter for links to the challenge of the lesson `name`.
@@ -26,8 +28,8 @@ pub fn challenge_mark(name: &str) -> String {
     format!("{name}{CHALLENGE_SUFFIX}")
 }
 
-/// Extracts the lesson's name from a value of the `lesson` parameter, or returns `None` if the value lacks the
-/// challenge suffix.
+/// Extracts the lesson's name from a value of the `lesson` parameter, or returns `None` if the value has no `~`.
+/// Anything is accepted after the `~`, because older links have a number there.
 pub fn marked_challenge(value: &str) -> Option<&str> {
     Some(value.rsplit_once('~')?.0)
 }
@@ -37,7 +39,7 @@ pub fn marked_challenge(value: &str) -> Option<&str> {
 pub struct Grading {
     /// The verdict on each criterion, in order.
     pub verdicts: Vec<CriterionVerdict>,
-    /// The challenge's score as text, if it has a score. Lower values are better.
+    /// The metric that scores the attempt, as text with its name and value, or `None` if the challenge has no score.
     pub score: Option<String>,
 }
 
@@ -48,7 +50,7 @@ pub struct CriterionVerdict {
     pub description: String,
     /// Whether the criterion is met.
     pub met: bool,
-    /// The time at which the verdict was decided.
+    /// The virtual time at which the verdict was decided.
     pub at: Instant,
 }
 
@@ -78,7 +80,7 @@ pub enum GradeError {
         /// The name of the lesson.
         name: String,
     },
-    /// The link has a different scenario than the challenge.
+    /// The link names no lesson, and its scenario differs from the challenge's scenario.
     #[error("{}", text!(
         "this link has a different scenario, \u{201c}{found}\u{201d}, but the challenge uses \
          \u{201c}{wanted}\u{201d}",
@@ -122,22 +124,24 @@ impl Grading {
 #[derive(Debug)]
 pub struct Grader {
     lesson: Arc<Lesson>,
-    /// The moment at which the link was copied.
+    /// The virtual time that the student's run had reached when the link was copied.
     link_time: Instant,
+    /// The replay, which evaluates the conditions of the challenge's goals.
     trial: Trial,
 }
 
 impl Grader {
     /// Opens the run in `link` to grade it against the lesson's challenge.
     ///
-    /// The link's scenario must produce the same run as the challenge's scenario. The texts and goals come from the
-    /// current challenge, so corrections since the link was made apply to the grade.
+    /// The link's scenario must produce the same run as the challenge's scenario, but may differ in its texts. The goals
+    /// and their descriptions come from `lesson`, so any corrections that the teacher has made since apply to the grade.
     ///
     /// # Errors
     ///
     /// Returns an error if the link cannot be opened or was not made for this challenge.
     pub fn new(lesson: Arc<Lesson>, link: &str) -> Result<Self, GradeError> {
         let challenge = lesson.challenge.as_ref().ok_or(GradeError::NoChallenge)?;
+        // Undo what mail programs do to a link, such as escaping it or wrapping it in a redirect.
         let link = clean_link(link);
         let linked_lesson = lesson_of(&link);
         if let Some(found) = linked_lesson.filter(|found| *found != lesson.name) {
@@ -156,6 +160,7 @@ impl Grader {
             let found = lab.scenario().title.clone();
             return Err(GradeError::OtherScenario { found, wanted: challenge_scenario.title });
         }
+        // Keep the student's commands, but replay them in the challenge's own scenario.
         let lab = lab
             .restart_with_scenario(challenge_scenario)
             .map_err(|error| GradeError::Challenge(error.to_string()))?;
@@ -171,6 +176,9 @@ impl Grader {
     }
 
     /// Returns the grade. Call this after [`Self::advance`] has returned `true`.
+    ///
+    /// The criteria are, in order: only allowed commands were used (if the challenge restricts them), the run lasted long
+    /// enough, and each goal of the challenge is met.
     pub fn grading(&self) -> Grading {
         let Self { lesson, link_time, trial } = self;
         let Some(challenge) = &lesson.challenge else { unreachable!("only a challenge is graded") };
@@ -205,6 +213,7 @@ impl Grader {
             at: finding.at,
         }));
         let score = challenge.score.map(|figure| {
+            // Only the metric `RingMoved` needs an initial placement of replicas. With the default placement, it is 0.
             let value = figure.value(trial.lab(), &Placement::default());
             let value = value.map_or_else(
                 || text!("unknown").to_owned(),

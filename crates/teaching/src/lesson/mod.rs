@@ -1,11 +1,13 @@
-//! Lessons: stories with questions, and perhaps a challenge at the end.
+//! Lessons: narrated runs with multiple-choice questions, and optionally a challenge at the end.
 //!
-//! A lesson runs scenarios and tells their stories. At a question the run pauses, and the student predicts what happens
-//! next. No answer is stored anywhere. Each choice has a condition on the run, and a [`Trial`] simulates ahead to find
-//! out which condition holds. A challenge works in the same way: the run in a link is replayed and checked against the
-//! criteria ([`grade`]).
+//! A lesson plays scenarios, each with a story: a list of steps, each of which shows a caption when a certain event
+//! happens. At a question the run pauses, and the student predicts what happens next. The correct choice is not stored.
+//! Instead, each choice has a condition, and a [`Trial`] simulates the run ahead to find out which condition holds.
 //!
-//! Texts are separate from the structure, so that they can be translated.
+//! In a challenge, the student gives commands to meet some goals, and hands in a link to the run. [`grade`] replays that
+//! run and checks the goals.
+//!
+//! A lesson's texts are kept in a separate table, and are referred to by key, so that they can be translated.
 
 mod built_in;
 mod check;
@@ -64,7 +66,7 @@ pub struct Lesson {
     pub after: Vec<String>,
     /// The runs, in order.
     pub runs: Vec<LessonRun>,
-    /// A scenario to try freely after the lesson.
+    /// A scenario that the student can explore freely after the lesson.
     pub free: Source,
     /// The challenge at the end, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -78,7 +80,7 @@ pub struct Lesson {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LessonRun {
-    /// The name of a built-in scenario, or a whole scenario.
+    /// The name of a built-in scenario, or a whole scenario as a JSON object.
     pub scenario: Value,
     /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
@@ -86,7 +88,7 @@ pub struct LessonRun {
     /// The steps of the story. If the list is empty, the scenario's own story is used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<LessonStep>,
-    /// The questions, in the order of their steps.
+    /// The questions, in the order in which the story asks them.
     #[serde(default)]
     pub questions: Vec<Question>,
 }
@@ -97,12 +99,12 @@ pub struct LessonRun {
 pub struct LessonStep {
     /// The event that triggers the step.
     pub when: Moment,
-    /// The key of the step's caption in the lesson's texts.
+    /// The key under which [`Lesson::text`] holds the step's caption.
     pub says: String,
-    /// The view, key and nodes to show from this step on.
+    /// What the app shows from this step on: the view, the selected key of the store, and the highlighted nodes.
     #[serde(default)]
     pub look: Look,
-    /// The real time that playback takes to reach this step, as in a story.
+    /// The real time that playback takes from the previous step to this step, or `None` for the default speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub over: Option<Duration>,
 }
@@ -111,14 +113,14 @@ pub struct LessonStep {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Challenge {
-    /// The name of a built-in scenario, or a whole scenario.
+    /// The name of a built-in scenario, or a whole scenario as a JSON object.
     pub scenario: Value,
     /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub set: Map<String, Value>,
-    /// The virtual time that the run must have reached.
+    /// The virtual time for which the student's run must last.
     pub lasts: Duration,
-    /// The moment at which the app opens the run, if the scenario has to set something up first.
+    /// The virtual time at which the student takes over. It is above zero if the scenario has to set something up first.
     #[serde(default, skip_serializing_if = "is_default")]
     pub begins: Duration,
     /// The names of the allowed commands. An empty list allows all commands.
@@ -137,14 +139,14 @@ pub struct Challenge {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Goal {
-    /// The key of the goal's description in the lesson's texts.
+    /// The key under which [`Lesson::text`] holds the goal's description.
     pub id: String,
     /// The condition that the run must meet.
     pub when: Condition,
 }
 
 impl LessonRun {
-    /// Returns the scenario with the story that the lesson tells, which stops at each question.
+    /// Builds the scenario of this run, with a story that pauses at each question.
     ///
     /// # Errors
     ///
@@ -161,15 +163,18 @@ impl LessonRun {
             let steps = self.steps.iter().map(|step| step.to_story_step(text));
             Story { steps: steps.collect(), rules: Vec::new(), suggestion: String::new() }
         };
-        // The lesson has its own rules and suggestion, so drop the story's.
+        // A story normally ends with rules to remember and a suggestion of what to try next. The lesson has its own
+        // texts for both, so drop those of the story.
         (story.rules, story.suggestion) = (Vec::new(), String::new());
         for question in &self.questions {
+            // `question.index()` is the index of the step at which the question is asked.
             if let Some(step) = story.steps.get_mut(question.index()) {
                 step.stop = true;
                 step.look.view = question.look.view.or(step.look.view);
                 step.look.nodes.extend(&question.look.nodes);
             }
-            // The picture shows the same key at the question and at its answer.
+            // If the question selects a key of the store, select that key both at the question's step and at the step
+            // that shows the answer (`shown_index`).
             for index in [question.index()].into_iter().chain(question.shown_index()) {
                 if let (Some(step), Some(key)) = (story.steps.get_mut(index), &question.look.key) {
                     step.look.key = Some(key.clone());
@@ -215,8 +220,10 @@ impl Challenge {
         match command {
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
             Command::Plan(planned) => self.allows(&planned.command),
-            // A detailed request can set its own quorum and faults, so allowing `put` or `get` does not allow it.
+            // A `Request` can set its own quorum and lose messages, which is more powerful than a plain read or write. It
+            // must therefore be allowed by its own name, even if `put` or `get` is allowed.
             Command::Request(_) => self.allowed.is_empty() || is_allowed(command.name()),
+            // Any other request is named by its operation, such as `put` or `get`.
             command => {
                 let operation = command.request().map(|request| request.operation.to_string());
                 let name = operation.as_deref().unwrap_or_else(|| command.name());

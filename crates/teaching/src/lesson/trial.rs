@@ -1,4 +1,7 @@
-//! A trial is a separate run that simulates ahead, to find out which conditions hold.
+//! A trial finds out which of a lesson's conditions hold, by simulating a scenario separately from the run on screen.
+//!
+//! It decides the correct choice of a question, and the goals of a challenge. A condition is a tree of `All`, `Any` and
+//! `Not`. The trial collects evidence for each leaf, and at the end combines it into one `Finding` per condition.
 
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
@@ -16,18 +19,20 @@ use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::story::{Moment, WatchedOperation, WatchedOperations};
 
-/// The number of journal entries that are examined at once.
+/// The approximate number of journal entries that are collected before they are examined.
 const ENTRIES_PER_SLICE: u64 = 2_000;
-/// The interval at which metrics are sampled.
+/// The virtual time between two samples of the metrics that `Condition::Figure` refers to.
 const SAMPLE_INTERVAL: Duration = Duration::from_ms(1_000);
 
-/// A run that evaluates conditions over an interval. It advances in slices, so that the app stays responsive.
+/// A run that evaluates conditions over the time interval from `from` to `until`. It advances in slices, so that the
+/// app stays responsive.
 #[derive(Debug)]
 pub struct Trial {
     lab: Lab,
     conditions: Vec<Condition>,
     /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
+    /// The key, value and kind of the operations that have begun, which conditions use to filter events.
     requests: WatchedOperations,
     from: Instant,
     until: Instant,
@@ -41,7 +46,9 @@ pub struct Trial {
 #[derive(Debug)]
 struct Leaf {
     condition: Condition,
-    /// The time of the event that decided the condition, if that event has happened.
+    /// The time that the finding will report, if there is one yet. For `Happens` and `Never`, it is the time of the first
+    /// matching event. For `Returns`, it is the time of the latest matching read. For `Figure`, it is the time since which
+    /// the metric has been out of bounds.
     decided_at: Option<Instant>,
     /// The values of the latest matching read, for a `Condition::Returns`.
     last_read_values: Option<Vec<String>>,
@@ -102,6 +109,7 @@ impl Trial {
     pub fn advance(&mut self, max_entries: u64) -> bool {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
+            // Stop first at `from` to record the placement, then at each sample time, and finally at `until`.
             let target = match (&self.initial_placement, self.next_sample_at) {
                 (None, _) => self.from,
                 (Some(_), Some(next_sample_at)) => next_sample_at.min(self.until),
@@ -129,7 +137,7 @@ impl Trial {
         }
     }
 
-    /// Runs to the end, and returns the answer.
+    /// Runs to the end, and returns the findings for all conditions.
     pub fn answer(mut self) -> Answer {
         while !self.advance(u64::MAX) {}
         Answer { findings: self.findings() }
@@ -149,10 +157,14 @@ impl Trial {
         &self.lab
     }
 
+    /// Passes new journal entries to the leaves, and then the new marks. A mark is a notable event that an observer has
+    /// detected. Some events, such as a stale read, are known only from marks.
     fn examine(&mut self, entries: &[Entry]) {
         let marks = self.lab.take_marks();
         for entry in entries {
+            // Note the start of each operation even before `from`, because the operation may end within the interval.
             let request = self.requests.observe(entry);
+            // The interval excludes `from` itself, unless the interval starts at time zero.
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
@@ -171,7 +183,8 @@ impl Trial {
         }
     }
 
-    /// Samples each bounded metric, and records since when it has been out of bounds.
+    /// Samples the metric of each `Condition::Figure`. Sets `decided_at` to the time since which the metric has been out
+    /// of bounds, or clears it if the metric is within bounds again.
     fn sample_metrics(&mut self, now: Instant) {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {
@@ -181,11 +194,13 @@ impl Trial {
         }
     }
 
+    /// Decides whether a leaf holds, once the trial has reached its end.
     fn evaluate(&self, leaf: &Leaf) -> Finding {
         let end = self.until;
         let at = leaf.decided_at.unwrap_or(end);
         let has_same_values = |one: &[String], other: &[String]| sorted(one) == sorted(other);
         let holds = match &leaf.condition {
+            // "The run reaches this time" needs no event. It holds if the time lies within the interval.
             Condition::Happens(Moment::At(time)) => {
                 let at = Instant::ZERO + *time;
                 return Finding::new(at > self.from && at <= end, at.min(end));
@@ -213,13 +228,14 @@ impl Trial {
                 clocks.is_ok_and(|clocks| clocks.relation() == *are)
             }
             Condition::Quorum(claim) => claim.holds().unwrap_or(false),
+            // These conditions are never leaves.
             Condition::All(_) | Condition::Any(_) | Condition::Not(_) => false,
         };
         Finding::new(holds, at)
     }
 
-    /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. An undecided
-    /// invariant counts as violated at the end of the trial.
+    /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. If the checker could not
+    /// decide, the invariant counts as violated at the end of the trial.
     fn violation_time(&self, invariant: Invariant, key: &str) -> Option<Instant> {
         let verdict = self.lab.verdict(key)?;
         let statuses = self.lab.invariants(Some(&verdict));
@@ -230,12 +246,14 @@ impl Trial {
         }
     }
 
+    /// Returns the current state of a key: its replicas and the versions that they hold.
     fn key_frame(&self, key: &str) -> Option<KeyFrame> {
         self.lab.frame(&Focus { key: Some(key.to_owned()), operation: None }).key
     }
 }
 
 impl Leaf {
+    /// Returns the description of the event that the condition waits for, if it is a `Happens` or a `Never`.
     const fn moment(&self) -> Option<&Moment> {
         match &self.condition {
             Condition::Happens(moment) | Condition::Never(moment) => Some(moment),
@@ -243,6 +261,7 @@ impl Leaf {
         }
     }
 
+    /// Records a journal entry as evidence, if it is the first matching event or the answer to a matching read.
     fn examine(
         &mut self,
         entry: &Entry,

@@ -1,4 +1,7 @@
-//! The search for a run that meets a condition.
+//! The Find dialog, which searches for a run in which a certain event happens, such as a stale read.
+//!
+//! A web worker runs the current scenario with one seed after another. The condition to search for is a `Moment`, which
+//! describes a kind of event.
 
 use ringside_lab::Lab;
 use ringside_lab::guarantees::Invariant;
@@ -46,7 +49,7 @@ pub enum FindPhase {
 /// An action in the Find dialog.
 #[derive(Clone, Copy, Debug)]
 pub enum FindMessage {
-    /// Opens the dialog. If an invariant is given, the condition that violates it is preselected.
+    /// Opens the dialog. If an invariant is given, the condition that detects its violation is preselected.
     Open(Option<Invariant>),
     /// Chooses a condition by its index.
     Choose(usize),
@@ -66,7 +69,8 @@ impl FindState {
         Self { conditions, chosen_index, only_key: false, phase: FindPhase::Idle }
     }
 
-    /// Returns the condition to search for, and whether it can be limited to a key.
+    /// Returns the condition to search for, which is limited to the selected `key` if `only_key` is set. The flag says
+    /// whether such a limit is possible: a key must be selected, and the condition must be about operations.
     pub fn condition(&self, key: &str) -> (Moment, bool) {
         let chosen = &self.conditions[self.chosen_index];
         match chosen.restricted_to_key(key) {
@@ -92,8 +96,9 @@ impl Default for Find {
 }
 
 impl Find {
-    /// Starts a search over the seeds of the run's scenario. The user's commands are included in that scenario.
+    /// Starts a search that runs the current scenario, including the user's commands, with many different seeds.
     fn start(&mut self, session: &mut Session) {
+        // Finish any jump in time that is still in progress, so that the link describes the whole run.
         session.complete_seek();
         self.state.phase = match session.run.timeline.link() {
             Ok(link) => {
@@ -133,13 +138,15 @@ impl Find {
             FindAnswer::Searched(seeds) => self.state.phase = FindPhase::Searching(seeds),
             FindAnswer::Nothing => self.state.phase = FindPhase::NotFound,
             FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
+            // The worker has model-checked a small cluster with the same settings. `run` is the shortest run in that
+            // cluster that meets the condition, and `show_shortest` opens it.
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
                 session.show_shortest(question, &run);
             }
             FindAnswer::Found(found) => {
                 session.layout.dialog = None;
-                // Close the panel of guarantees to make room for the operation.
+                // Close the open side panel, to make room for the details of the operation that was found.
                 session.show_panel(None);
                 open_found(session, &found);
             }
@@ -156,6 +163,7 @@ impl Feature for Find {
             }
             _ => unreachable!("the viewer routes each message to its feature"),
         };
+        // Every action in the dialog stops a running search, so `Cancel` has nothing more to do.
         self.stop(session);
         match message {
             FindMessage::Open(invariant) => {
@@ -185,16 +193,19 @@ impl Feature for Find {
     }
 }
 
-/// Opens a run that the search found, seeks to the match, and selects its operation.
+/// Opens a run that the search found, seeks to the matching event, and selects that event's operation.
 fn open_found(session: &mut Session, found: &Found) {
     let scenario = match Lab::open_link(&found.link) {
         Ok((lab, _)) => lab.scenario().clone(),
+        // `refuse` shows the user a notice with this reason.
         Err(error) => return session.refuse(error.to_string()),
     };
     let has_commands = !session.lab().commands().is_empty();
+    // The user's commands have become events of the new scenario, so it then counts as the user's own scenario.
     let origin = if has_commands { Origin::Own } else { session.run.origin };
     if session.open_scenario(scenario, origin) {
         let Found { seed, at, caption, .. } = found;
+        // The `Arrival` says what to show when the seek ends: the operation, or else a summary of what has changed.
         session.seek(Goal::Moment(*at), found.request.map_or(Arrival::Summary, Arrival::Operation));
         session.notify(Notice::undoable(text!(
             "Seed {seed}, at {at}: {caption}",

@@ -1,4 +1,6 @@
-//! The Gossip view: one node, called the subject, and whether each other node suspects it.
+//! The Gossip view. It shows one node, called the subject, and whether each other node suspects that the subject is down.
+//!
+//! The view's details panel has a chart of phi, the level of suspicion that one node (the observer) has of the subject.
 
 use std::rc::Rc;
 
@@ -12,7 +14,7 @@ use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame, format};
 
-/// The virtual time for which a line shows that two nodes have gossiped.
+/// The virtual time for which the picture draws a line between two nodes after they have gossiped.
 const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
 
 /// A choice in the details panel of the Gossip view. It lasts until the panel is closed.
@@ -44,6 +46,7 @@ pub enum Opinion {
 impl Opinion {
     /// Reduces a node's view of a peer to an opinion. Suspicion takes precedence over the gossiped status.
     pub const fn from_peer_view(peer_view: &PeerView) -> Self {
+        // `standing` is the peer's membership status as learned by gossip, or `None` if the peer is unknown.
         match peer_view.standing {
             _ if peer_view.suspected => Self::Down,
             None => Self::Unknown,
@@ -66,6 +69,7 @@ impl Opinion {
         }
     }
 
+    /// Returns the opinion as a quoted statement, such as "B is down".
     pub(crate) fn quote(self, subject: NodeId) -> String {
         text!("\u{201c}{subject} is {state}\u{201d}", state = self.label())
     }
@@ -80,9 +84,9 @@ pub struct GossipFrame {
     pub subject: NodeId,
     /// The opinion of each other running member about the subject.
     pub opinions: Vec<(NodeId, Opinion)>,
-    /// The senders and receivers of the latest gossip.
+    /// The sender and the receiver of each gossip message that arrived within the last `GOSSIP_SHOWN_FOR`.
     pub recent_gossip: Vec<(NodeId, NodeId)>,
-    /// One node's suspicion of the subject over time, while the details are open.
+    /// The observer's suspicion of the subject over time. It is recorded only while the details panel is open.
     pub phi_trace: Option<PhiTrace>,
 }
 
@@ -107,7 +111,7 @@ impl GossipFrame {
             .collect()
     }
 
-    /// Whether the subject answers other nodes.
+    /// Whether the subject really answers other nodes, which means that it is neither crashed nor paused.
     pub(crate) fn is_subject_responsive(&self) -> bool {
         self.peer_views.truths[self.subject.index()].answers()
     }
@@ -128,15 +132,16 @@ impl GossipFrame {
 /// The feature that builds the Gossip view.
 #[derive(Debug, Default)]
 pub struct Gossip {
+    /// The subject that the user has chosen in the details panel, if any.
     chosen_subject: Option<NodeId>,
     chosen_observer: Option<NodeId>,
-    /// The subject of the last picture. It stays the subject until another node is in trouble.
+    /// The subject of the previous picture. `choose_subject` prefers it among equal candidates, to keep the picture steady.
     subject: Option<NodeId>,
 }
 
 impl Gossip {
-    /// Chooses the subject: the node that the user or the story has selected, or otherwise the node in the most
-    /// trouble.
+    /// Chooses the subject. A node that the user has selected comes first, and then a node that the run's story (its
+    /// narration) highlights. If there is neither, the most interesting node is chosen, by `interest_rank` below.
     fn choose_subject(
         &self,
         session: &Session,
@@ -151,7 +156,10 @@ impl Gossip {
         {
             return Some(*node);
         }
+        // The sides of a network partition, largest first. The list is empty if there is no partition.
         let sides = session.lab().sides();
+        // Prefer, in this order: a node that is crashed or paused; a node that is cut off or that a peer does not
+        // consider up; the previous subject; and the middle node of the list, as an arbitrary default.
         let trouble_rank = |node: &NodeId| {
             let mut opinions = peer_views
                 .rows
@@ -179,6 +187,7 @@ impl Gossip {
             return None;
         }
         let nodes = session.lab().cluster().nodes().filter(|node| node.id != subject);
+        // Prefer the observer that the user has chosen, and then any node that is up. `false` sorts first.
         let observer =
             nodes.min_by_key(|node| (Some(node.id) != self.chosen_observer, !node.up))?;
         Some((observer.id, subject))
@@ -196,10 +205,12 @@ impl Feature for Gossip {
 
     fn on_change(&mut self, session: &mut Session, change: Change) {
         let node_count = session.lab().cluster().nodes().count();
+        // Forget the subject if another run was opened, or if the node does not exist at the new point in time.
         for node in [&mut self.chosen_subject, &mut self.subject] {
             node.take_if(|node| change == Change::Run || node.index() >= node_count);
         }
-        // Record the trace again, because a trace recorded during a seek covers only the time that the seek replayed.
+        // A seek records phi only for the time that it replays, which may leave a gap in the chart. `watch_phi` replays the
+        // recent past to record it again.
         let pair = self.charted_pair(session);
         session.run.timeline.watch_phi(pair);
     }
@@ -223,6 +234,7 @@ impl Feature for Gossip {
         let peer_views = lab.peer_views();
         self.subject = self.choose_subject(session, &peer_views, &snapshot.members);
         let Some(subject) = self.subject else { return };
+        // `rows[a][b]` is node a's view of node b. The row of a stopped node is `None`, so that node has no opinion.
         let opinion = |node: &NodeId| {
             Some((
                 *node,
@@ -261,6 +273,8 @@ fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
     gossip.collect()
 }
 
+/// Returns the action that the caption offers as a button, if any. It leads the user through crashing the subject and
+/// restarting it, and waits after each action until all nodes have noticed.
 fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
     let truth = frame.peer_views.truths[frame.subject.index()];
     let is_unanimous = |opinion| frame.nodes_with_opinion(opinion).len() == frame.opinions.len();

@@ -1,4 +1,12 @@
-//! Sibling sets: the versions of a key that no other known version replaces.
+//! Sibling sets: the current versions of a key, none of which replaces another.
+//!
+//! Each version has a dot and a past. The dot identifies the write, by the coordinating node (the actor) and a counter.
+//! The past is the version's clock: the set of writes that its writer had seen, and that the version therefore replaces.
+//!
+//! With [`Order::Plain`] ("plain vectors"), versions have no individual past. All siblings of a key share one version
+//! vector, which is stored as the past of each of them.
+//!
+//! A key can also be a CRDT: a counter or a set. Such a key has a single version, which holds the CRDT's whole state.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -11,14 +19,14 @@ use crate::crdt::State;
 use crate::settings::Order;
 use crate::{Instant, Value};
 
-/// Up to this many versions, comparing each version with the whole other set is faster than a bulk merge.
+/// The largest set that is merged one version at a time. For larger sets, `merge_dotted_in_bulk` is faster.
 const SMALL_SET_MAX: usize = 4;
 
-/// The versions of a key that no other known version replaces.
+/// The current versions of a key, none of which replaces another.
 ///
-/// One version is the common case; several are siblings, written without knowledge of each other.
-/// They are sorted by dot, so that the set does not depend on the order of arrival. The [`Order`]
-/// decides which version replaces which. The versions of a [counter or set](crate::crdt) merge into one instead.
+/// Usually there is one version. Several versions are siblings, which were written without knowledge of each other.
+/// The versions are sorted by dot, so that the set does not depend on the order of arrival. The [`Order`] decides which
+/// version replaces which. A [CRDT](crate::crdt) never has siblings, because its versions are merged into one.
 #[derive(Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Siblings {
@@ -47,11 +55,12 @@ impl Siblings {
         Self { versions: SmallVec::from_buf([version]) }
     }
 
-    /// Adds the other set's versions, except those that this set already has or replaces. Drops the versions that the
-    /// added versions replace. Returns whether anything changed.
+    /// Merges `other` into this set. A version of `other` is added unless this set already has it or has a version that
+    /// replaces it. Any version that an added version replaces is dropped. Returns whether anything changed.
     ///
-    /// The time grows with the size of the two sets and of their clocks, not with the number of pairs.
+    /// The running time grows with the sizes of the two sets and their clocks, and not with the number of pairs of versions.
     pub fn merge(&mut self, other: &Self, order: Order) -> bool {
+        // `with_state` returns the single version of a CRDT, which is merged regardless of `order`.
         if let Some(theirs) = other.with_state() {
             return self.merge_state(theirs);
         }
@@ -80,13 +89,14 @@ impl Siblings {
             },
             Order::LastWriteWins => {
                 let rank = |set: &Self| set.latest().map(|version| last_write_rank(version));
+                // If this set still has siblings from another `Order`, a merge would drop all but the latest.
                 rank(self) >= rank(other) && (self.len() <= 1 || other.is_empty())
             }
         }
     }
 
-    /// Returns the versions of this set that are missing from `held` and not replaced there. The result is empty if
-    /// `held` covers this set.
+    /// Returns the versions of this set that `held` lacks: `held` has neither the version itself nor a version that
+    /// replaces it. With plain vectors, last write wins or a CRDT, the result is either empty or the whole set.
     #[must_use]
     pub fn lacking(&self, held: &Self, order: Order) -> Self {
         if order != Order::Dotted || self.with_state().is_some() {
@@ -102,8 +112,8 @@ impl Siblings {
         self.filtered(|index, version| !is_replaced[index] && !held.has_write(version))
     }
 
-    /// Returns the context of a client that has read this set: a put with it replaces the whole
-    /// set.
+    /// Returns the context of a client that has read this set, which is all writes that the client has thereby seen. A put
+    /// with this context replaces the whole set.
     pub fn context(&self) -> Context {
         let mut context = Context::new();
         for version in &self.versions {
@@ -113,7 +123,7 @@ impl Siblings {
         context
     }
 
-    /// Returns the set's clock as a plain vector, which covers the set's versions and all writes that they have seen.
+    /// Returns the set's clock as one version vector, which includes the dot and the past of every version.
     pub fn clock(&self) -> VersionVector {
         let mut clock = VersionVector::new();
         for version in &self.versions {
@@ -143,12 +153,12 @@ impl Siblings {
         self.versions.iter()
     }
 
-    /// Returns the one version of a counter or a set, or `None` for any other key and for an empty set.
+    /// Returns the single version of a CRDT, which holds its state, or `None` for any other key or an empty set.
     pub fn with_state(&self) -> Option<&Arc<Version>> {
         self.versions.first().filter(|version| version.state.is_some())
     }
 
-    /// Returns the state of a counter or a set, or `None` for any other key and for an empty set.
+    /// Returns the state of a CRDT, or `None` for any other key or an empty set.
     pub fn state(&self) -> Option<&State> {
         self.versions.first()?.state.as_deref()
     }
@@ -168,7 +178,7 @@ impl Siblings {
         self.find(dot).is_ok()
     }
 
-    /// Whether the key was never written, as far as is known here.
+    /// Whether the set has no versions, not even a tombstone.
     pub fn is_empty(&self) -> bool {
         self.versions.is_empty()
     }
@@ -178,8 +188,8 @@ impl Siblings {
         self.versions.iter().any(|version| !version.is_tombstone())
     }
 
-    /// Returns a 64-bit hash that distinguishes this set from other sets of the same key. It covers the dots of the
-    /// versions, and also the clock for plain vectors, counters and sets. An empty set has digest zero.
+    /// Returns a 64-bit hash that distinguishes this set from other sets of the same key. The dots of the versions are
+    /// hashed. With plain vectors or a CRDT, the set's clock is hashed too. An empty set has digest zero.
     pub fn digest(&self, order: Order) -> u64 {
         let mut digest = 0;
         for version in &self.versions {
@@ -193,10 +203,10 @@ impl Siblings {
         digest
     }
 
-    /// Returns a dot that the two sets use for different writes. There is none unless a dot was reused.
+    /// Returns a dot that names one write in this set and a different write in `other`. Such a dot indicates a bug.
     ///
-    /// Clocks are not compared, because plain vectors rewrite them. Counters and sets are skipped, because states that
-    /// differ can share their latest dot.
+    /// The versions' clocks are not compared, because plain vectors rewrite them. CRDTs are skipped, because two different
+    /// states of a CRDT can have the same dot.
     pub(crate) fn find_reused_dot(&self, other: &Self) -> Option<Dot> {
         let is_reused = |theirs: &&Arc<Version>| {
             let Ok(index) = self.find(theirs.dot) else { return false };
@@ -233,7 +243,7 @@ impl Siblings {
         self.len() == other.len() && pairs.all(|(one, other)| Arc::ptr_eq(one, other))
     }
 
-    /// Merges the state of a counter or a set. Returns whether anything changed.
+    /// Merges the state of a CRDT. Returns whether anything changed.
     fn merge_state(&mut self, theirs: &Arc<Version>) -> bool {
         *self = Self::of(match self.with_state() {
             Some(ours) if ours.includes(theirs) => return false,
@@ -243,8 +253,8 @@ impl Siblings {
         true
     }
 
-    /// Merges a large set under dotted version vectors. The versions within one set are concurrent, so only the
-    /// versions that are in just one of the two sets need to be compared.
+    /// Merges a large set under dotted version vectors, and returns whether anything changed. No version replaces another
+    /// version of its own set. So a version that both sets have stays, and only the other versions need to be compared.
     fn merge_dotted(&mut self, other: &Self) -> bool {
         let ours = self.without(other);
         let theirs = other.without(self);
@@ -252,19 +262,20 @@ impl Siblings {
         let new = theirs.filtered(|index, _| !is_obsolete[index]);
         let is_replaced = self.replaced_by(&new);
         let replaced = self.filtered(|index, _| is_replaced[index]);
-        // Truncated clocks are not transitive: a version that is replaced may itself replace a version of the other set. The
-        // result then depends on the order of insertion.
+        // With truncated clocks, "replaces" is not transitive. One of our versions that is about to be dropped may itself
+        // replace one of theirs. The result then depends on the order of insertion, so insert the versions one by one.
         if theirs.replaced_by(&replaced).contains(&true) {
             return self.insert_each(other);
         }
         let mut changed = !new.is_empty();
+        // Interleave the surviving versions with the new versions. Both lists are sorted by dot.
         let mut new = new.versions.into_iter().peekable();
         let old_versions = std::mem::take(&mut self.versions).into_iter().zip(is_replaced);
         for (held, _) in old_versions.filter(|(_, is_replaced)| !is_replaced) {
             while let Some(earlier) = new.next_if(|version| version.dot < held.dot) {
                 self.versions.push(earlier);
             }
-            // Both sets have this write, but it may already have expired in the other set.
+            // If `other` has the same write and its value has already expired there, take that tombstone.
             let sent = other.find(held.dot).ok().map(|index| &other.versions[index]);
             let expired = sent.filter(|sent| sent.is_tombstone() && !held.is_tombstone());
             changed |= expired.is_some();
@@ -283,9 +294,12 @@ impl Siblings {
         changed
     }
 
-    /// Returns for each version whether a version in `others` replaces it. Each clock in `others` is read only once.
+    /// Returns a flag for each version of this set, which says whether a version in `others` replaces it.
     fn replaced_by(&self, others: &Self) -> Vec<bool> {
         let mut is_replaced = vec![false; self.len()];
+        // A past consists of a version vector and of single dots beyond that vector. Merge all the vectors into one, and
+        // look up the single dots directly, so that each past is read only once. A version whose past contains its own
+        // dot was written under plain vectors, and is skipped.
         let mut vector = VersionVector::new();
         for other in others.iter().filter(|other| !other.past.contains(other.dot)) {
             vector.merge(other.past.vector());
@@ -306,8 +320,8 @@ impl Siblings {
         self.iter().find(is_ordered).map(|sibling| sibling.dot)
     }
 
-    /// Among the versions that are in this set, returns the dot of a version from `older` that a version from `newer`
-    /// replaces.
+    /// Returns the dot of a version in `older` that a version in `newer` replaces. Only versions that are also in `self`
+    /// are considered.
     fn find_replaced(&self, older: &Self, newer: &Self) -> Option<Dot> {
         let older = older.filtered(|_, version| self.contains(version.dot));
         let newer = newer.filtered(|_, version| self.contains(version.dot));
@@ -315,7 +329,7 @@ impl Siblings {
         Some(older.versions[index].dot)
     }
 
-    /// Returns the versions whose writes are not in the other set.
+    /// Returns the versions of this set whose dots are not in `other`.
     fn without(&self, other: &Self) -> Self {
         self.filtered(|_, version| !other.contains(version.dot))
     }
@@ -327,6 +341,7 @@ impl Siblings {
         Self { versions: selected.map(|(_, version)| Arc::clone(version)).collect() }
     }
 
+    /// Merges `other` one version at a time under dotted version vectors. Returns whether anything changed.
     fn insert_each(&mut self, other: &Self) -> bool {
         let mut changed = false;
         for version in &other.versions {
@@ -335,6 +350,7 @@ impl Siblings {
         changed
     }
 
+    /// Merges one version under dotted version vectors. Returns whether anything changed.
     fn insert_dotted(&mut self, version: &Arc<Version>) -> bool {
         // Nearly all writes replace the one version that is held.
         if let [held] = &mut self.versions[..]
@@ -346,7 +362,7 @@ impl Siblings {
             return true;
         }
         if let Ok(index) = self.find(version.dot) {
-            // Both sets have this write, but it may already have expired in the other set.
+            // The set already has this write. Take the incoming version only if it has expired and the stored one has not.
             let expired = version.is_tombstone() && !self.versions[index].is_tombstone();
             if expired {
                 self.versions[index] = Arc::clone(version);
@@ -367,16 +383,19 @@ impl Siblings {
         true
     }
 
+    /// Whether inserting `version` would change nothing, because the set has it or has a version that replaces it.
     fn covers_version(&self, version: &Version) -> bool {
         self.has_write(version) || self.versions.iter().any(|held| held.supersedes(version))
     }
 
-    /// Whether the set has this write. If `version` is a tombstone, the set's version must be a tombstone too.
+    /// Whether the set has the write with the dot of `version`. If `version` has expired into a tombstone, the result is
+    /// `true` only if the stored version is a tombstone too.
     fn has_write(&self, version: &Version) -> bool {
         let held = self.find(version.dot).ok().map(|index| &self.versions[index]);
         held.is_some_and(|held| held.is_tombstone() || !version.is_tombstone())
     }
 
+    /// Merges `other` under plain vectors. Returns whether anything changed.
     fn merge_plain(&mut self, other: &Self) -> bool {
         if self.covers(other, Order::Plain) {
             return false;
@@ -393,6 +412,7 @@ impl Siblings {
         true
     }
 
+    /// Merges `other` under last write wins. Returns whether anything changed.
     fn merge_latest(&mut self, other: &Self) -> bool {
         if self.covers(other, Order::LastWriteWins) {
             return false;
@@ -424,12 +444,14 @@ impl Siblings {
         }
     }
 
+    /// Searches for a dot. Returns its index, or else the index at which to insert it, as `binary_search` does.
     fn find(&self, dot: Dot) -> Result<usize, usize> {
         self.versions.binary_search_by(|held| held.dot.cmp(&dot))
     }
 }
 
-/// Returns the sort key for last-write-wins. The expired form of a write sorts after its live form.
+/// Returns the sort key for last write wins. If two versions are the same write, but one has expired into a tombstone,
+/// the tombstone wins.
 const fn last_write_rank(version: &Version) -> (LastWriteRank, bool) {
     (version.last_write_rank(), version.is_tombstone())
 }

@@ -1,4 +1,7 @@
-//! The advisor's form: the latencies, the SLO, and the advice that the worker has returned.
+//! The advisor's form. The advisor predicts which choices of N, R and W meet an SLO, given the latencies of a system.
+//!
+//! The latencies come from a preset, from the network of the current run, or from a file of measurements. A web worker
+//! reads the file and computes the advice, which is a table with one row for each choice. A job is a task for that worker.
 
 use std::rc::Rc;
 
@@ -25,23 +28,23 @@ pub enum Field {
     MaxN,
     /// The number of a key's replicas that may be down.
     ReplicasDown,
-    /// The mean time between two writes of a key.
+    /// The mean time between two writes of the same key.
     WriteEvery,
     /// The number of nodes; empty if it is not known.
     Nodes,
     /// The unit of the times in the file; empty if the file states its unit.
     Unit,
-    /// The series to read from the file; empty for all series.
+    /// The name (tag) of the series of measurements to read from the file; empty for all series.
     Tag,
     /// The time of a round trip in the network; empty if it is not known.
     RoundTrip,
     /// The format of the file; empty to detect the format from the content.
     Format,
-    /// Where the latencies were measured; empty to take the location from the file.
+    /// Where the latencies were measured, such as at a replica or at a coordinator; empty to infer that from the file.
     Location,
     /// The consistency level of the measured operations; empty if it is not known.
     Level,
-    /// The replicas that a read is sent to, `choices` or `quorum`; empty to use the default of the chosen latencies.
+    /// The replicas that a read is sent to, `all` or `quorum`; empty to use the default that comes with the latencies.
     ReadsTo,
     /// The column that holds the times, if the file is a table.
     Column,
@@ -53,11 +56,11 @@ const FIELD_COUNT: usize = 14;
 /// Where the advisor's latencies come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LatencySource {
-    /// The latencies of the PBS paper.
+    /// One of the sets of latencies in the PBS paper (Bailis et al., 2012).
     Preset(Preset),
-    /// The latencies of the run's network.
+    /// The latencies of the simulated network in the current run.
     Network,
-    /// The latencies of a file.
+    /// The latencies in a file that the user has opened.
     File,
 }
 
@@ -66,22 +69,22 @@ pub enum LatencySource {
 pub struct LatencyFile {
     /// The job that read the file.
     pub job: Rc<FileJob>,
-    /// The latencies and notes that were read from the file.
+    /// The latencies that were read from the file, with any warnings about the data.
     pub content: Rc<FileContent>,
     /// The names of all series in the file.
     pub tags: Vec<String>,
-    /// The columns among which the user was asked to choose.
+    /// The columns that the user can choose from, if the file is a table with several candidates for the column of times.
     pub columns: Vec<String>,
 }
 
 /// A change to the form.
 #[derive(Clone, Debug)]
 pub(super) enum Edit {
-    /// Chooses the latencies of a preset or of the network.
+    /// Chooses the latencies of a preset or of the network. `Legs` has a delay distribution for each kind of message.
     Use(LatencySource, Legs),
-    /// Chooses the latencies of the file again.
+    /// Switches back to the latencies of the file that was read last.
     UseFile,
-    /// Stores the content of a file.
+    /// Stores the content of a file that the worker has read, with the job that read it.
     Read(Rc<FileJob>, FileContent),
     /// Sets the text of a field.
     Set(Field, String),
@@ -105,14 +108,14 @@ pub struct AdvisorState {
     fields: [String; FIELD_COUNT],
     /// The file that was read last.
     pub file: Option<LatencyFile>,
-    /// The latencies in use.
+    /// The source of the latencies in use, and the latency models that the predictions are based on.
     pub latencies: Option<(LatencySource, Rc<Models>)>,
     /// The latest advice, or the error that prevented it.
     pub advice: Option<Result<Rc<Advice>, WordedError>>,
     selected_quorum: Option<Quorum>,
-    /// The scenarios of the runs that were opened with the current latencies.
+    /// The scenarios that the user has opened from rows of the advice, since the latencies last changed.
     opened_scenarios: Vec<Rc<Scenario>>,
-    /// The measurements from those runs, for each N, R and W.
+    /// The measurements from the runs of those scenarios, with one entry for each choice of N, R and W.
     measurements: Vec<QuorumFigures>,
 }
 
@@ -121,6 +124,7 @@ impl AdvisorState {
     pub fn new(slo: &Slo) -> Self {
         let (slo, _) = AdvisorSlo::from_scenario_slo(slo);
         let slo = slo.unwrap_or_default().to_string();
+        // The initial texts, in the order of `Field`: N from 1 to 5, one replica down, and one write per second.
         let fields =
             [&slo, "1", "5", "1", "1s", "", "", "", "", "", "", "", "", ""].map(str::to_owned);
         Self {
@@ -239,12 +243,12 @@ impl AdvisorState {
     }
 
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
-    /// changed. `reading` is the job that is still running, if any.
+    /// changed. `running_job` is the job that the worker is still busy with, if any.
     pub fn file_job(&self, reading: Option<&FileJob>) -> Option<FileJob> {
         let last_job = &*self.file.as_ref()?.job;
         let job = reading.unwrap_or(last_job);
         if !Rc::ptr_eq(&job.bytes, &last_job.bytes) {
-            // A new file is being read, but the unit and the series in the form belong to the previous file.
+            // A new file is being read. The options in the form still belong to the previous file, so do not apply them.
             return None;
         }
         let text = |field| self.text(field).to_owned();
@@ -266,11 +270,14 @@ impl AdvisorState {
             Edit::Use(source, legs) => self.use_latencies(source, legs.into()),
             Edit::UseFile => self.use_file_latencies(),
             Edit::Read(job, content) => {
+                // The location and the consistency level describe one file's measurements, so clear them for a new file.
                 if self.file.as_ref().is_none_or(|file| !Rc::ptr_eq(&file.job.bytes, &job.bytes)) {
                     self.fields[Field::Location as usize].clear();
                     self.fields[Field::Level as usize].clear();
                 }
                 let previous_file = self.file.take().filter(|file| file.job.name == job.name);
+                // If the reader asks which column to use, offer its choices. Once a column is chosen, the reader no longer
+                // lists them, so keep the list from the previous reading of this file.
                 let columns = match (&content.models, &previous_file) {
                     (Err(question), _) if content.asks_about(Setting::Column) => {
                         question.choices.clone()
@@ -278,6 +285,7 @@ impl AdvisorState {
                     (_, Some(file)) if !job.column.is_empty() => file.columns.clone(),
                     _ => Vec::new(),
                 };
+                // If one series was chosen, the content lists only that series. Keep the full list from the previous reading.
                 let previous_file = previous_file.filter(|_| !job.tag.is_empty());
                 let tags = previous_file.map_or_else(|| content.tags.clone(), |file| file.tags);
                 self.fields[Field::Column as usize].clone_from(&job.column);
@@ -288,6 +296,7 @@ impl AdvisorState {
                 self.use_file_latencies();
             }
             Edit::Set(field, text) => {
+                // These fields change the scenario that a row opens, so earlier measurements no longer apply.
                 if matches!(field, Field::WriteEvery | Field::Nodes | Field::ReadsTo) {
                     self.forget_runs();
                 }
@@ -298,8 +307,8 @@ impl AdvisorState {
         }
     }
 
-    /// Uses the latencies of the file, if they could be read. Otherwise it drops the latencies of any earlier file,
-    /// because the form would show them under the new file's name.
+    /// Switches to the latencies of `self.file`, if they could be read. If they could not, and an earlier file's latencies
+    /// are in use, those are dropped. The form would otherwise show them under the new file's name.
     fn use_file_latencies(&mut self) {
         match self.file.as_ref().map(|file| file.content.models.clone()) {
             Some(Ok(models)) => self.use_latencies(LatencySource::File, models),
@@ -335,6 +344,7 @@ impl AdvisorState {
 
     /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
     pub(super) fn record_measurements(&mut self, lab: &Lab) {
+        // `by_quorum_since` is the time of the last such change, and zero if there was none.
         if lab.by_quorum_since().as_us() > 0 {
             return;
         }

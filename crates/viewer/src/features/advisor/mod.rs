@@ -1,4 +1,7 @@
-//! The advisor: which N, R and W meet an SLO with measured latencies.
+//! The advisor predicts which choices of N, R and W meet an SLO, given the latencies of a system.
+//!
+//! The user fills in a form, and may open a file of measured latencies. A web worker reads the file and computes the
+//! advice, which is a table with one row for each choice. The user can then run a row, or compare it with the current run.
 
 mod form;
 
@@ -27,7 +30,7 @@ pub enum AdvisorMessage {
     Use(LatencySource),
     /// Reads latencies from a file, given its name and its bytes. The advisor opens once the file is read.
     ReadFile(String, Rc<Vec<u8>>),
-    /// Sets the text of a field.
+    /// Sets the text of a field of the form.
     Set(Field, String),
     /// Selects a row of the advice.
     Select(Quorum),
@@ -42,15 +45,17 @@ pub enum AdvisorMessage {
 pub struct Advisor {
     /// The form. It is created when it is first needed, with the SLO of the run that is shown at that time.
     state: Option<Rc<AdvisorState>>,
-    /// The number of the latest request to the worker.
+    /// The number of the latest request to the worker. Each answer repeats its request's number, so that outdated answers
+    /// can be dropped.
     request_number: u32,
     /// The job that is reading a file, with the number of its request.
     pending_file_job: Option<(u32, Rc<FileJob>)>,
-    /// The latest job that predicts the choices of N, R and W, with the number of its request.
+    /// The latest job that asked the worker for advice, with the number of its request.
     latest_advice_job: Option<(u32, AdviceJob)>,
 }
 
 impl Advisor {
+    /// Returns the form, and creates it on first use.
     fn state(&mut self, session: &Session) -> &mut Rc<AdvisorState> {
         self.state.get_or_insert_with(|| Rc::new(AdvisorState::new(&session.run.scenario.slo)))
     }
@@ -70,7 +75,8 @@ impl Advisor {
         self.pending_file_job = Some((number, Rc::new(job)));
     }
 
-    /// Applies an edit to the form, and asks the worker to read the file or to predict again if the edit requires that.
+    /// Applies an edit to the form. If the edit changes how the file is read, or an input of the advice, the worker is
+    /// asked to redo that work.
     fn edit(&mut self, session: &mut Session, edit: Edit) {
         if matches!(edit, Edit::Use(..) | Edit::UseFile | Edit::Read(..)) {
             // These edits discard the advice, so it has to be requested again.
@@ -92,9 +98,11 @@ impl Advisor {
     fn use_latencies(&mut self, session: &mut Session, source: LatencySource) {
         let edit = match source {
             LatencySource::File => Edit::UseFile,
+            // The legs are the delay distributions of the four kinds of message: W, A, R and S (hence `wars` below).
             LatencySource::Preset(preset) => Edit::Use(source, preset.legs()),
             LatencySource::Network => match session.lab().model_parameters() {
                 Ok(model) => Edit::Use(source, model.wars.legs().clone()),
+                // `refuse` shows the user a notice with this reason.
                 Err(error) => return session.refuse(error.to_string()),
             },
         };
@@ -112,6 +120,7 @@ impl Advisor {
                     Ok(content) => {
                         self.edit(session, Edit::Read(job, content));
                         session.layout.is_advisor_open = true;
+                        // The advisor is a part of the Compare view.
                         session.show_view(ViewKind::Compare);
                     }
                     Err(error) => session.refuse_file(&job.name, &error.to_string()),
@@ -125,7 +134,8 @@ impl Advisor {
         }
     }
 
-    /// Returns the selected row with a scenario that runs it. If the scenario cannot be built, a notice says why.
+    /// Returns the selected row, and a scenario with that row's N, R and W and the chosen latencies. If the scenario
+    /// cannot be built, it shows the reason in a notice and returns `None`.
     fn selected_row_and_scenario(
         &mut self,
         session: &mut Session,
@@ -144,12 +154,15 @@ impl Advisor {
     fn run_selected(&mut self, session: &mut Session) {
         if let Some((_, scenario)) = self.selected_row_and_scenario(session) {
             Rc::make_mut(self.state(session)).record_opened_run(Rc::new(scenario.clone()));
+            // `Origin::Own` marks the scenario as the user's own, and `true` starts playing it.
             session.open_with_undo(scenario, Origin::Own, true);
         }
     }
 
-    /// Compares the current run with the selected row. It uses a twin if only R or only W differs, and otherwise a
-    /// separate run.
+    /// Shows the current run side by side with a run of the selected row, in the Twins view.
+    ///
+    /// If the current run was opened from the advisor and differs from the row in only R or only W, the second run is a
+    /// twin: the same run with that one setting changed. Otherwise the second run has the row's own scenario.
     fn compare_selected(&mut self, session: &mut Session) {
         let Some((row, scenario)) = self.selected_row_and_scenario(session) else { return };
         let Some(advised_quorum) = quorum_of(&row) else {
@@ -186,7 +199,8 @@ impl Feature for Advisor {
         match message {
             AdvisorMessage::Use(source) => self.use_latencies(session, source),
             AdvisorMessage::ReadFile(name, bytes) => {
-                // The network and the store stay. The other circumstances belong to the previous file.
+                // Keep the form's round-trip time and the replicas that reads ask, which describe the user's system. Clear
+                // the location and the consistency level, which describe only the previous file's measurements.
                 let previous_setup = self.state(session).setup().unwrap_or_default();
                 let setup = Setup { measured_at: None, level: None, ..previous_setup };
                 self.read_file(session, FileJob { name, bytes, setup, ..FileJob::default() });
@@ -205,6 +219,7 @@ impl Feature for Advisor {
             return;
         }
         let state = self.state(session);
+        // If the current run was opened from a row, record its measurements, to show them beside the predictions.
         if state.has_opened(&session.run.scenario) {
             Rc::make_mut(state).record_measurements(session.lab());
         }
@@ -212,7 +227,7 @@ impl Feature for Advisor {
     }
 }
 
-/// Returns the one setting that changes `from` into `to`, or `None` unless exactly one of R and W differs.
+/// Returns the setting that changes `from` into `to`, if they differ in only R or only W. Otherwise returns `None`.
 fn differing_setting(from: Quorum, to: Quorum) -> Option<TwinSetting> {
     match (from.n() == to.n(), from.r() == to.r(), from.w() == to.w()) {
         (true, false, true) => Some(TwinSetting::R(to.r())),

@@ -1,4 +1,7 @@
-//! A history typed into the editor: its verdicts for sequential and causal consistency, and the picture of one verdict.
+//! Shows a history that was typed into the editor: lists of reads and writes such as `P1: W(x)a R(x)b`, one per process.
+//!
+//! The history is checked against two consistency models, sequential and causal. One of the two verdicts is shown at a
+//! time, with a picture that has a horizontal lane for each process and a card for each operation.
 
 use std::rc::Rc;
 
@@ -29,7 +32,8 @@ pub struct HistoryFrame {
     pub processes: Vec<String>,
     /// One card for each operation.
     pub cards: Vec<Card>,
-    /// Whether the cards are in a total order that explains the reads. Otherwise only the order within a lane matters.
+    /// Whether the cards are in a total order in which each read returns the latest write. If not, only the order of the
+    /// cards within each lane is meaningful.
     pub is_ordered: bool,
     /// A sentence that says what the picture shows.
     pub legend: String,
@@ -38,11 +42,11 @@ pub struct HistoryFrame {
 /// An operation in the picture.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Card {
-    /// The index of the operation's process.
+    /// The index of the operation's process in [`HistoryFrame::processes`].
     pub lane: usize,
     /// The operation in textbook notation.
     pub label: String,
-    /// For a read: the index of the card that wrote the value. It is `None` unless the cards are ordered.
+    /// For a read: the index of the card that wrote the value. It is `None` unless [`HistoryFrame::is_ordered`] is set.
     pub source_write: Option<usize>,
     /// Whether the operation is part of the contradiction that the checker found.
     pub is_contradicted: bool,
@@ -51,11 +55,12 @@ pub struct Card {
 /// A history with its verdicts.
 pub(super) struct History {
     record: RecordedHistory,
-    /// A remark on the initial value that was assumed, if any.
+    /// A remark for the user, if the initial value of the keys had to be guessed.
     remark: Option<&'static str>,
+    /// The verdicts, in the order of [`MODELS`].
     verdicts: [OrderingVerdict; 2],
-    /// The stage of the presentation: 0 and 1 are the question and the answer for the first model, 2 and 3 for the
-    /// second model.
+    /// The slide that is shown. Slide 0 asks the class whether the history is sequentially consistent, and slide 1 gives
+    /// the answer. Slides 2 and 3 do the same for causal consistency. Outside a presentation, an answer is shown at first.
     stage: usize,
 }
 
@@ -67,6 +72,7 @@ impl History {
         Self { record, remark, verdicts, stage: 1 }
     }
 
+    /// Goes to the slide with the verdict for `model`.
     pub(super) fn show_model(&mut self, model: Model) {
         self.stage = 2 * usize::from(model == Model::Causal) + 1;
     }
@@ -75,6 +81,7 @@ impl History {
         self.stage = 0;
     }
 
+    /// Goes to the next or the previous slide.
     pub(super) fn step(&mut self, is_forward: bool) {
         self.stage =
             if is_forward { (self.stage + 1).min(3) } else { self.stage.saturating_sub(1) };
@@ -96,6 +103,7 @@ impl History {
             (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),
             (None, _) => Caption::new(text!("Is this history causally consistent?"), ""),
             _ if frame.is_presenting => Caption::new(headline_of(index), ""),
+            // Outside a presentation there is nothing to guess, so the caption also gives the other model's verdict.
             _ => Caption::new(headline_of(index), headline_of(1 - index)),
         });
         frame.notes =
@@ -107,7 +115,9 @@ impl History {
         }
     }
 
-    /// Returns the explanation for the process that is typed on `line`, or the first explanation if there is none.
+    /// Chooses which explanation to draw. An explanation is an order of operations that accounts for the values read.
+    /// Causal consistency has one for each process, so this picks the process that is typed on `line`. If that process
+    /// has no explanation of its own, it picks the first.
     fn explanation<'verdict>(
         &self,
         explanations: &'verdict [Explanation],
@@ -124,6 +134,7 @@ impl History {
             .or(explanations.first())
     }
 
+    /// Builds the picture for a verdict, or for `None` while the verdict is hidden. `line` is the editor's current line.
     fn picture(&self, verdict: Option<&OrderingVerdict>, line: u32) -> HistoryFrame {
         let history = &self.record.history;
         let operations = history.operations();
@@ -156,6 +167,7 @@ impl History {
         let operation = |id: &OperationId| &operations[id.0 as usize];
         let card = |(index, id): (usize, &OperationId)| {
             let current = operation(id);
+            // In an order that explains the reads, a read returns the value of the closest earlier write to its key.
             let is_source = |other: &OperationId| {
                 operation(other).key == current.key && operation(other).call.written().is_some()
             };

@@ -1,4 +1,8 @@
 //! Playback of a typed example: which line is shown, which answers are hidden, and how a line is played.
+//!
+//! A step is a line that does something, such as a request or a crash, with its start and end in virtual time. Steps
+//! that are joined by `meanwhile` have the same start. An answer is the result of a request or of a `show` line. A question
+//! is a step that ends in `?`. Its answer stays hidden until the user reveals it, so that a class can guess first.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
 use ringside_lab::format::capitalised;
@@ -12,21 +16,22 @@ use crate::session::{Arrival, Goal};
 use crate::state::view::ViewKind;
 use crate::{Deadline, Session, Snapshot, format};
 
-/// The maximum number of requests that the picture shows together.
+/// The maximum number of requests that the message diagram shows together.
 const MAX_SHOWN: usize = 3;
-/// The virtual microseconds that pass in each real millisecond while a message is in flight. A message then takes two
-/// thirds of a second.
+/// The virtual microseconds that pass in each real millisecond while a message is in flight. A message in an example
+/// has a latency of 200 microseconds, so it takes two thirds of a second on screen.
 const US_PER_MS: f64 = 0.3;
-/// The maximum real time that counts for one frame, in milliseconds.
+/// The maximum real time that counts for one animation frame, in milliseconds, so that a stall does not skip ahead.
 const LONGEST_FRAME_MS: f64 = 100.0;
 
 /// The lines of an example with their answers.
 pub(super) struct Lines {
     steps: Vec<ExampleStep>,
-    /// The time at which the setup is over.
+    /// The time at which the setup lines, such as `x = v0`, have taken effect.
     setup_end: Instant,
     answers: Vec<Answer>,
-    /// The key to show before any request: the key of the first answer, or else the first preloaded key.
+    /// The key to select before any request has run: the key of the first answer, or else the first key with a
+    /// starting value.
     first_key: Option<String>,
     /// The index of the step that is shown, or `None` before the first step.
     current_index: Option<usize>,
@@ -34,7 +39,7 @@ pub(super) struct Lines {
     revealed_starts: Vec<Instant>,
     /// The time at which playback stops, if only one line is being played.
     stop_at: Option<Instant>,
-    /// The real time of the last frame while time runs, in milliseconds.
+    /// The real time of the previous animation frame, in milliseconds. It is `None` before the first frame of a playback.
     last_frame_ms: Option<f64>,
 }
 
@@ -49,6 +54,7 @@ impl Lines {
             Command::Preload { key, .. } => Some(key.clone()),
             _ => None,
         });
+        // `answers_of` runs the whole example. `in_texts` makes the answers use the example's names for nodes and people.
         let Ok(answers) = scenario.names.clone().in_texts(|| answers_of(scenario)) else {
             unreachable!("the scenario of an example is checked");
         };
@@ -65,8 +71,9 @@ impl Lines {
         }
     }
 
-    /// Returns the line at which a new text opens: the last answered line before the first question. Without such a
-    /// line it returns the line of that question, or `u32::MAX` if there is no question either.
+    /// Returns the line to show when a text is first opened. That is the last line with an answer before the first
+    /// question, or in the whole text if there is no question. If no such line exists, it is the question's line or,
+    /// without a question, `u32::MAX`, which means the end of the text.
     pub(super) fn opening_line(&self) -> u32 {
         let question_line =
             self.steps.iter().find(|step| step.is_question).map_or(u32::MAX, |step| step.line);
@@ -74,7 +81,8 @@ impl Lines {
         lines.filter(|line| *line < question_line).max().unwrap_or(question_line)
     }
 
-    /// Whether the answers of the lines that begin at `start` are hidden.
+    /// Whether the answers of the steps that begin at `start` are hidden. They are if any of these steps is a question
+    /// that has not been revealed.
     fn is_hidden(&self, start: Instant) -> bool {
         let mut simultaneous_steps = self.steps
             [self.steps.partition_point(|step| step.start < start)..]
@@ -91,8 +99,8 @@ impl Lines {
         self.answers.iter().find(|answer| answer.line == Some(step.line))
     }
 
-    /// Seeks to the end of a line, or to its beginning if its answer is hidden. A line without a step counts as the
-    /// closest earlier line that has a step.
+    /// Seeks to the end of a line's step, or to just before the step if its answer is hidden. For a line without a step,
+    /// such as a comment, the closest earlier step is used.
     pub(super) fn move_to(&mut self, session: &mut Session, line: u32) {
         self.current_index = self.steps.partition_point(|step| step.line <= line).checked_sub(1);
         let moment = self.current_step().map_or(self.setup_end, |step| {
@@ -116,7 +124,8 @@ impl Lines {
             .iter()
             .rev()
             .filter(|answer| Some(&answer.key) == key && !self.is_hidden(answer.at));
-        // A write stays in the picture for longer than the reads after it.
+        // Show the latest requests for this key. The last free slot is reserved for a write, so that the diagram still has
+        // the write after many reads have followed it.
         let mut requests: Vec<RequestId> = Vec::new();
         for requested in key_answers.filter_map(Answer::request) {
             let is_last_slot = requests.len() + 1 == MAX_SHOWN;
@@ -126,6 +135,7 @@ impl Lines {
                 requests.insert(0, requested.request);
             }
         }
+        // Stop selecting keys automatically as the run goes on, because the example chooses the key.
         session.selection.stop_following();
         if let Some(key) = key {
             session.selection.key.clone_from(key);
@@ -135,6 +145,7 @@ impl Lines {
             .and_then(Answer::request)
             .map(|requested| requested.request);
         if session.selection.operation.is_none() {
+            // Also keep the app from falling back to the latest operation.
             session.dismiss_operation();
         }
         if let Some(position) = &mut session.example {
@@ -144,7 +155,7 @@ impl Lines {
         session.is_model_outdated = true;
     }
 
-    /// Selects the line that the run has reached, if that is no longer the line that is shown.
+    /// Updates the current line after time has moved, for example because the user dragged the timeline.
     pub(super) fn follow_time(&mut self, session: &mut Session) {
         let now = session.lab().now();
         if !session.is_playing() {
@@ -153,6 +164,8 @@ impl Lines {
         }
         let started_index = self.steps.partition_point(|step| step.start <= now).checked_sub(1);
         let start = started_index.map(|index| self.steps[index].start);
+        // There is nothing to update if the run is paused before a hidden question, or if the latest step that has
+        // started is already the current step and is not hidden.
         let is_asking = self
             .current_step()
             .is_some_and(|step| now == just_before(step) && self.is_hidden(step.start));
@@ -162,13 +175,14 @@ impl Lines {
         {
             return;
         }
-        // A user who moves time past a question has seen its answer.
+        // Time has moved into this step, so its answer is on screen. Mark it as revealed, in case it is a question.
         self.revealed_starts.extend(start);
         self.current_index = started_index;
         self.select(session, self.current_step().map_or(0, |step| step.line));
     }
 
-    /// Finishes the line that is playing, or reveals the hidden answer, or begins the next line.
+    /// Handles the Next button. It reveals the current answer if that is hidden, or else jumps to the end of the line
+    /// that is playing, or else begins the next line.
     pub(super) fn next(&mut self, session: &mut Session) {
         let now = session.lab().now();
         match self.current_step().cloned() {
@@ -184,6 +198,7 @@ impl Lines {
                 let Some(start) = self.steps.get(next_index).map(|step| step.start) else { return };
                 let mut simultaneous_steps =
                     self.steps[next_index..].iter().take_while(|step| step.start == start);
+                // Among steps that start together, make a question the current step, or else the first step.
                 let index = next_index
                     + simultaneous_steps.position(|step| step.is_question).unwrap_or_default();
                 let step = self.steps[index].clone();
@@ -215,9 +230,11 @@ impl Lines {
         session.set_playing(is_animated);
     }
 
-    /// Advances time for one frame. Time runs slowly while a message is in flight, and otherwise jumps to the next
-    /// event. It stops at the end of the line that is being played or, if all lines are played, before the next
-    /// question.
+    /// Advances time for one animation frame. Time runs slowly while a message is in flight, and otherwise jumps to the
+    /// next event.
+    ///
+    /// If a single line is being played (`stop_at` is set), playback stops at the end of that line. Otherwise it stops
+    /// before the next hidden question, or at the end of the example.
     pub(super) fn play(&mut self, session: &mut Session, deadline: &Deadline) {
         let now_ms = session.now_ms();
         let elapsed_ms = self
@@ -225,6 +242,7 @@ impl Lines {
             .replace(now_ms)
             .map(|last_ms| (now_ms - last_ms).min(LONGEST_FRAME_MS));
         let now = session.lab().now();
+        // If playback has only just started at a hidden question, treat that like the Next button.
         if elapsed_ms.is_none()
             && self.current_step().is_some_and(|step| self.is_hidden(step.start))
         {
@@ -235,6 +253,7 @@ impl Lines {
         let end = self.steps.last().map_or(self.setup_end, |step| step.end);
         let stop_at = self.stop_at.or(question.map(just_before)).unwrap_or(end);
         let timeline = &mut session.run.timeline;
+        // `repeat` calls the closure until it returns `true`, or until this frame's computing time is used up.
         deadline.repeat(&mut || {
             let lab = timeline.lab();
             let is_moving = lab.in_flight().any(|flight| {
@@ -278,6 +297,7 @@ impl Lines {
             .take(12)
             .map(String::as_str)
             .collect();
+        // Give the key's first values distinct shapes, by which the pictures tell values apart.
         session.assign_value_marks(snapshot, &values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
@@ -331,7 +351,8 @@ impl Lines {
                 ended_answers.take(2).map(Answer::sentence).collect::<Vec<_>>().join(" "),
             );
         };
-        // The ring's caption counts the votes of the selected request.
+        // The Ring view has its own caption, which counts the votes for one request. Reuse that text if it is about this
+        // line's request.
         let is_shown_on_ring = snapshot.ring.answer.as_ref().map(|ring_answer| ring_answer.request)
             == answer.request().map(|requested| requested.request);
         let votes = if is_shown_on_ring && answer.request().is_some() {
@@ -342,6 +363,7 @@ impl Lines {
         if is_asking {
             Caption::new(describe_question(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
+            // The request is still running. `question()` describes it without its result, as in "Ann writes x = v1".
             Caption::new(format!("{}.", capitalised(&answer.question())), votes)
         } else {
             Caption::new(
@@ -365,6 +387,7 @@ fn describe_question(answer: &Answer) -> String {
     }
 }
 
+/// Jumps to `moment` at once, without showing a summary of what has changed.
 fn seek(session: &mut Session, moment: Instant) {
     session.seek(Goal::Moment(moment), Arrival::Silent);
     session.complete_seek();

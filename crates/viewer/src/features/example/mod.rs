@@ -1,6 +1,13 @@
 //! The editor of typed examples: the text, the answers beside its lines, and the line-by-line presentation.
 //!
-//! Each valid text replaces the run. While the text has an error, the run of the last valid text stays on the screen.
+//! The text is one of two kinds. An example has lines such as `Ann reads x`, which the simulated store answers. A line
+//! that ends in `?` is a question, whose answer is hidden until the class has guessed. A textbook history has lines such
+//! as `P1: W(x)a R(x)b`. It is not simulated, but checked for sequential and causal consistency.
+//!
+//! The draft is the text that the user typed last, which the browser stores. Starters are built-in texts to begin with.
+//!
+//! Whenever the text is valid, its run replaces the current run. While the text has an error, the run of the last valid
+//! text stays on the screen. `session.example` is `Some` exactly while the editor is open.
 
 mod history;
 mod lines;
@@ -30,13 +37,13 @@ use lines::Lines;
 pub enum ExampleMessage {
     /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
-    /// Opens the editor at a line of the example that the run was compiled from. If the run has no example, it opens
-    /// the draft.
+    /// Opens the editor at this line of the example that the current run was compiled from, or with the draft if the run
+    /// has no example. The line is `u32::MAX` if a link gave no line, and the editor then opens at the end of the text.
     Resume(u32),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
-    /// Replaces the text with the starter example at this index, or with the draft for `None`. The stored draft is kept
-    /// until the user types.
+    /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the
+    /// stored draft until the user types.
     Start(Option<usize>),
     /// Reports the text that the user has typed, and the line of the cursor.
     Edit(String, u32),
@@ -44,15 +51,15 @@ pub enum ExampleMessage {
     MoveTo(u32),
     /// Replaces the line that has an error with the suggested correction.
     Correct,
-    /// Chooses the consistency model whose verdict is shown for a history.
+    /// Chooses the consistency model whose verdict is shown for a textbook history.
     ShowModel(Model),
-    /// Begins or ends the presentation.
+    /// Begins (`true`) or ends the presentation, in which a teacher steps through the lines on a projector.
     Present(bool),
     /// Reveals the hidden answer if there is one, and otherwise goes to the next line.
     Next,
     /// Goes to the previous line.
     Previous,
-    /// Closes the editor. The run stays.
+    /// Closes the editor, but keeps its run on the screen.
     Close,
 }
 
@@ -61,15 +68,16 @@ pub enum ExampleMessage {
 pub struct ExampleFrame {
     /// The text in the editor.
     pub text: Rc<str>,
-    /// A counter that changes whenever the text is changed by anything other than typing.
+    /// A counter that changes whenever the app, and not the user, changes the text. The text area is overwritten with
+    /// `text` only then, so that the cursor and Undo work as usual while the user types.
     pub revision: u32,
-    /// The line that the picture shows, from 1, or 0 for none.
+    /// The number of the current line, starting at 1, or 0 if no line is current.
     pub line: u32,
     /// The answers, each with its line.
     pub answers: Vec<LineAnswer>,
-    /// The sentences that explain the verdict on a history.
+    /// The sentences that explain the verdict on a textbook history.
     pub notes: Vec<String>,
-    /// The consistency model that is shown for a history, or `None` if the text is not a history.
+    /// The consistency model that is shown for a textbook history, or `None` if the text is an example.
     pub model: Option<Model>,
     /// The first mistake in the text, if any.
     pub error: Option<ExampleError>,
@@ -104,7 +112,7 @@ pub struct Editor {
     error: Option<ExampleError>,
     /// The last valid text, while the editor is open.
     last_valid: Option<ParsedText>,
-    /// The draft, once it has changed in this visit.
+    /// The draft, if it has changed since the app was loaded. Otherwise the draft is read from the browser's storage.
     draft: Option<Draft>,
 }
 
@@ -115,7 +123,9 @@ struct ParsedText {
 }
 
 enum Content {
+    /// An example, with the playback state of its lines.
     Lines(Box<Lines>),
+    /// A textbook history, with its verdicts.
     History(Box<History>),
 }
 
@@ -133,6 +143,7 @@ const SEPARATOR: char = '\0';
 fn parse_text(text: &str, title: &str) -> Result<(Content, Scenario), ExampleError> {
     if TextbookHistory::looks_like_history(text) {
         let history = TextbookHistory::parse(text)?;
+        // A textbook history is not simulated. Its scenario has no events, and only lets a link carry the text.
         let scenario = text_only_scenario(text, history.title.as_deref().unwrap_or(title));
         return Ok((Content::History(Box::new(History::new(history))), scenario));
     }
@@ -157,7 +168,8 @@ impl Editor {
         self.draft = Some(Draft { valid_text, text: self.text.to_string() });
     }
 
-    /// Opens the editor in a new entry of the browser's history.
+    /// Prepares the app for the editor. If the editor was closed, it opens an empty, paused run as a new entry in the
+    /// browser's history. The caller then sets the text.
     fn open(&mut self, session: &mut Session, title: &str) {
         title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
@@ -174,15 +186,18 @@ impl Editor {
     fn start(&mut self, session: &mut Session, starter: Option<usize>) {
         let draft = self.draft(session).filter(|_| starter.is_none());
         let starter = STARTERS[starter.unwrap_or_default().min(STARTERS.len() - 1)].text;
+        // Load the draft's last valid text first, so that there is a run to show even if the draft has an error.
         self.replace_text(session, draft.as_ref().map_or(starter, |draft| &draft.valid_text));
         if let Some(draft) = draft.filter(|draft| draft.text != draft.valid_text) {
             self.replace_text(session, &draft.text);
         }
     }
 
-    /// Puts another text into the editor, and goes to its first question, or to its end if it has no question.
+    /// Puts another text into the editor, and goes to the line with an error if there is one. Otherwise an example opens
+    /// at the last answer before its first question, or at its last answer if it has no question.
     fn replace_text(&mut self, session: &mut Session, text: &str) {
         self.revision += 1;
+        // Start from the empty text, which is valid, so that the editor opens even if `text` has an error.
         if self.last_valid.is_none() {
             self.set_text(session, "");
         }
@@ -197,6 +212,7 @@ impl Editor {
     /// Sets the editor's text. If the text is valid, its run replaces the run that is shown.
     fn set_text(&mut self, session: &mut Session, typed: &str) {
         let text = normalized(typed);
+        // If normalizing has changed the text, the text area must be overwritten.
         self.revision += u32::from(text != typed);
         self.text = text.into();
         self.error = None;
@@ -213,7 +229,8 @@ impl Editor {
         }
     }
 
-    /// Opens the editor on the example that the run was compiled from, unless the run has been changed since.
+    /// Opens the editor on the example that the current run was compiled from, or with the draft if the run has no
+    /// example. Does nothing if the run no longer matches its example, for instance because the user has given commands.
     fn resume(&mut self, session: &mut Session, line: u32) {
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
@@ -232,10 +249,12 @@ impl Editor {
         self.error = None;
         self.last_valid = Some(ParsedText { text: self.text.clone(), content });
         session.example = Some(ExamplePosition::default());
+        // `u32::MAX` means that the link gave no line. Switch to the Messages view, in which the editor normally opens.
         if line == u32::MAX {
             session.set_view(ViewKind::Messages);
         }
-        // A reload must not lose the line that was being typed.
+        // The link carries only the last valid text. If the draft continues that text with an error, restore the draft,
+        // so that reloading the app does not lose the line that was being typed.
         if let Some(draft) = self
             .draft(session)
             .filter(|draft| draft.valid_text == example.text && draft.text != example.text)
@@ -289,7 +308,8 @@ impl Editor {
         session.layout.is_stage_on = is_presenting;
         self.revision += 1;
         if is_presenting {
-            // Restart the run, because the timeline's marks for its future would give the answers away.
+            // Restart the run. The timeline shows markers for events such as stale reads wherever the run has already been,
+            // and these would give the answers away.
             self.set_text(session, &self.text.clone());
             self.move_to(session, 0);
             if let Some(ParsedText { content: Content::History(history), .. }) =
@@ -333,10 +353,11 @@ impl Feature for Editor {
                 self.replace_text(session, &text);
             }
             ExampleMessage::Resume(line) => self.resume(session, line),
+            // The remaining messages are ignored while the editor is closed.
             _ if session.example.is_none() => {}
             ExampleMessage::Start(starter) => self.start(session, starter),
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
-            // While the text has an error, its line numbers may not match the run.
+            // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
             ExampleMessage::MoveTo(line) => {
                 if self.error.is_none()
                     && session.example.as_ref().is_some_and(|position| position.line != line)
@@ -363,7 +384,8 @@ impl Feature for Editor {
     }
 
     fn on_change(&mut self, session: &mut Session, change: Change) {
-        // A reset opens the same scenario again.
+        // Resetting the run opens its scenario as a new run, which closes the editor. If the new run has the text that was
+        // being edited, open the editor again.
         let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
         let is_same_text =
             self.last_valid.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
@@ -383,12 +405,13 @@ impl Feature for Editor {
     }
 
     fn update(&mut self, session: &mut Session) {
-        // After a manual action, the example's answers no longer describe the run.
+        // If the user has given a command by hand, the example's answers no longer describe the run, so close the editor.
         if !session.lab().commands().is_empty() {
             session.example = None;
         }
         match &session.example {
             None => self.last_valid = None,
+            // Leaving Stage, the mode for projectors, also ends the presentation.
             Some(position) if position.is_presenting && !session.layout.is_stage_on => {
                 self.present(session, false);
             }
@@ -419,6 +442,7 @@ impl Feature for Editor {
             Content::Lines(lines) => lines.show(session, snapshot, &mut frame),
             Content::History(history) => history.show(session, snapshot, &mut frame),
         }
+        // The answers belong to the last valid text, so keep only those before the first line that has changed since.
         if self.error.is_some() {
             let unchanged_lines = self
                 .text
@@ -428,6 +452,7 @@ impl Feature for Editor {
                 .count();
             frame.answers.retain(|answer| answer.line as usize <= unchanged_lines);
         }
+        // Remove the buttons that the caption would offer, such as the next step of the tour.
         snapshot.offers.clear();
         snapshot.example = Some(Rc::new(frame));
     }
