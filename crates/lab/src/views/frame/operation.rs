@@ -1,4 +1,6 @@
-//! The state of an operation, built from its journal entries.
+//! Builds an [`OperationFrame`], the snapshot of one client operation that the views draw, from its journal entries.
+//!
+//! A replica's *vote* is its answer to a read, or its acknowledgement of a write.
 
 use ringside_language::{count, text};
 use ringside_sim::{
@@ -16,6 +18,7 @@ use super::{
 };
 use crate::format::{hint_refusal_reason, loss_reason};
 
+/// Returns the initial progress of a replica whose vote the coordinator is waiting for.
 const fn waiting_replica(
     coordinator: NodeId,
     node: NodeId,
@@ -77,6 +80,7 @@ pub(crate) fn operation_frame<'a>(
         }
         frame.observe(entry);
     }
+    // A replica that was asked, but has no message in flight that could bring its vote, will never vote.
     for replica in &mut frame.replicas {
         let was_asked = replica.local || replica.asked_at.is_some();
         let is_awaited = in_flight.values().any(|node| *node == replica.node);
@@ -105,6 +109,7 @@ const fn voter(message: &Envelope) -> Option<NodeId> {
 }
 
 impl OperationFrame {
+    /// Updates the frame with one journal entry of the operation.
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Node { node, event } => self.observe_event(entry.at, *node, event),
@@ -133,6 +138,7 @@ impl OperationFrame {
         replica.asked_at.get_or_insert(at);
     }
 
+    /// Marks the vote, the hint or the read repair that depended on a lost message.
     fn record_lost(&mut self, at: Instant, message: &Envelope, why: Loss) {
         if let Some(replica) = voter(message) {
             self.update_vote(replica, |vote| {
@@ -160,12 +166,12 @@ impl OperationFrame {
         }
     }
 
-    /// Returns the last repair that a replica was sent.
+    /// Returns the last read repair that was sent to `replica`.
     fn last_repair_mut(&mut self, replica: NodeId) -> Option<&mut ReadRepairFrame> {
         self.repairs.iter_mut().rev().find(|repair| repair.replica == replica)
     }
 
-    /// Records an event that concerns a hint or a repair.
+    /// Records an event that concerns a hint or a read repair, and ignores any other event.
     fn observe_side_effect(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::Hinting { target, holder, why, .. } => {
@@ -204,7 +210,8 @@ impl OperationFrame {
         }
     }
 
-    /// Sets the stage of the hint that `holder` was asked to keep for `target`.
+    /// Sets the stage of the hint that `holder` was asked to keep for `target`. If the frame does not list that hint
+    /// yet, the hint is added with an empty reason.
     fn set_hint_stage(&mut self, holder: NodeId, target: NodeId, stage: HintStage) {
         let is_same_hint = |hint: &&mut HintFrame| hint.holder == holder && hint.target == target;
         match self.hints.iter_mut().rev().find(is_same_hint) {
@@ -213,13 +220,16 @@ impl OperationFrame {
         }
     }
 
+    /// Updates the frame with an event that `node` emitted.
     fn observe_event(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::Coordinating { asked, needed, dot, level, .. } => {
                 self.coordinator = Some(node);
                 (self.needed, self.level) = (*needed, *level);
-                // A write to a register has two rounds, a read and then a write. Each round has its own votes.
+                // If keys are linearizable registers, an operation can have two rounds: a read, and then a write. Each
+                // round has its own votes, so forget the votes of the previous round.
                 self.counted_votes.clear();
+                // The coordinator assigns a dot, the ID of a new version, only in a round that writes.
                 let request_kind =
                     if dot.is_some() { ReplicaRequest::Write } else { ReplicaRequest::Versions };
                 let asked =
@@ -234,10 +244,12 @@ impl OperationFrame {
                 }
             }
             Event::DigestMismatch { asked, .. } => {
+                // The replicas in `asked` must now send their full versions, so their digests no longer count as votes.
                 self.counted_votes.retain(|vote| !asked.contains(&vote.node));
                 asked.iter().for_each(|&node| self.update_vote(node, |vote| *vote = Vote::Waiting));
             }
             Event::Speculating { replica, .. } => {
+                // The read is slow, so the coordinator asks one more replica.
                 self.add_replica(node, *replica, ReplicaRequest::Versions);
             }
             Event::Hinting { holder, .. } => {
@@ -251,6 +263,7 @@ impl OperationFrame {
                 }
             }
             Event::QuorumMet { .. } | Event::QuorumFailed { .. } => self.decided = Some(at),
+            // The coordinator ignores late answers and duplicates. A duplicate must not undo a counted vote.
             Event::Ignored { from, .. } => self.update_vote(*from, |vote| {
                 if !matches!(vote, Vote::Counted(_)) {
                     *vote = Vote::Late(at);
@@ -261,7 +274,7 @@ impl OperationFrame {
         }
     }
 
-    /// Adds a node that the coordinator asks later on, unless the node is already listed.
+    /// Adds a node that the coordinator asks in addition to the first replicas, unless the node is already listed.
     fn add_replica(&mut self, coordinator: NodeId, node: NodeId, request_kind: ReplicaRequest) {
         if self.replica_mut(node).is_none() {
             self.replicas.push(waiting_replica(coordinator, node, request_kind));
@@ -269,6 +282,7 @@ impl OperationFrame {
     }
 
     /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
+    /// `counts` is false if the consistency level needs no more answers from the replica's data centre.
     fn record_answer(&mut self, at: Instant, from: NodeId, counts: bool) {
         let is_undecided = self.decided.is_none();
         if is_undecided && counts && self.counted_votes.len() < usize::from(self.needed) {
@@ -319,6 +333,7 @@ impl OperationFrame {
         let counted = self.counted_votes.len();
         let needed = self.needed;
         let is_write = self.operation != Operation::Get;
+        // A level such as `LOCAL_QUORUM` counts answers by data centre, so the description names the level.
         if let Some(level) = self.level.filter(|level| level.needs_centres())
             && let Outcome::Answered(response) = outcome
         {
@@ -363,6 +378,7 @@ impl OperationFrame {
                     }
                 }
             }
+            // The coordinator is a person's own hidden node, which stands for the client itself.
             Outcome::Silence if self.coordinator.is_some_and(|node| node.person().is_some()) => {
                 text!("no answer: the outcome is unknown").to_owned()
             }
@@ -381,6 +397,7 @@ impl OperationFrame {
 
 /// Describes the versions that a read returned, as a clause.
 fn describe_read_result(siblings: &Siblings) -> String {
+    // `values` skips tombstones, whereas `len` and `is_empty` include them.
     match siblings.values().count() {
         0 if siblings.is_empty() => text!("nothing was found").to_owned(),
         0 => text!("the key is deleted").to_owned(),

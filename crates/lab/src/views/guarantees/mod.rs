@@ -1,10 +1,12 @@
-//! Guarantees for reads: whether every read sees the last write, now and with other N, R and W.
+//! The guarantee that every read sees the last write: whether it holds now, and whether it would hold with another N, R
+//! and W.
 //!
-//! R + W > N is a guarantee about one set of N replicas. It does not apply if fallback nodes vote, if the nodes
-//! disagree about who the replicas are, or if a write was acknowledged under other rules. A [`ReadGuarantee`] holds the
-//! arithmetic, and everything that currently invalidates it.
+//! R + W > N guarantees this only for one fixed set of N replicas. It is not enough if fallback nodes count towards a
+//! quorum, if the nodes disagree about who the replicas are, or if a write was acknowledged under earlier settings.
+//! Such a case is called an [`Exception`]. A [`ReadGuarantee`] holds the overlap of the quorums, and the exceptions
+//! that apply now.
 //!
-//! The list of [`Invariant`]s goes further: what else the configuration guarantees, and what has held in the run.
+//! An [`Invariant`] is more general: it is any property that a configuration can guarantee, such as durability.
 
 mod centres;
 mod effect;
@@ -30,17 +32,18 @@ const MAX_LISTED: usize = 3;
 /// The guarantee for reads under one choice of N, R and W.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReadGuarantee {
-    /// The minimum number of replicas that a read quorum and a write quorum share, based on their sizes alone. At zero
-    /// or below, they may not overlap.
+    /// The minimum number of replicas that a read quorum and a write quorum share, based on their sizes alone: usually
+    /// R + W - N. At zero or below, a read quorum can miss a write quorum entirely.
     pub shared: i32,
     /// The reasons why a read can miss the last write although the quorums overlap. Empty if there are no such reasons,
-    /// or if the quorums may not overlap anyway.
+    /// or if `shared` is zero or below.
     pub exceptions: Vec<Exception>,
-    /// Whether ranges are moving to other nodes.
+    /// Whether ranges of the ring are moving to other nodes, because a node joins or leaves.
     pub is_moving: bool,
-    /// Whether consistency levels are in use. With levels, the quorums can overlap even if R + W is not above N.
+    /// Whether consistency levels, such as `LOCAL_QUORUM`, are in use. With levels, the quorums can overlap even if R +
+    /// W is not above N.
     pub has_levels: bool,
-    /// Whether fallbacks can vote in place of replicas.
+    /// Whether fallback nodes can count towards a quorum in place of replicas.
     pub is_sloppy: bool,
 }
 
@@ -58,10 +61,11 @@ pub enum Strength {
 /// A reason why a read can miss the last write although R + W > N.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Exception {
-    /// The quorum is sloppy, so fallbacks answer for suspected nodes. Holds the nodes that are suspected now.
+    /// The quorum is sloppy, so fallback nodes answer in place of nodes that are suspected to be down. The value lists
+    /// the nodes that are suspected now.
     Fallbacks(Vec<NodeId>),
-    /// This many keys have an acknowledged write on so few replicas that a read can miss it. The write was made under
-    /// other settings, is only kept as a hint, or was lost with a disk.
+    /// This many keys have an acknowledged write on so few replicas that a read can miss it. Either the write was made
+    /// under other settings, or it is kept only as a hint, or a disk that held it was lost.
     UnderReplicated(u64),
     /// A node was removed, but not all nodes know that yet, so their rings differ.
     TwoRings,
@@ -140,7 +144,8 @@ impl ReadGuarantee {
         }
     }
 
-    /// Like [`Self::strength`], but only for future writes: it ignores earlier writes that are on too few replicas.
+    /// Like [`Self::strength`], but says only whether reads will see future writes. It therefore ignores
+    /// [`Exception::UnderReplicated`], which concerns earlier writes.
     pub fn strength_for_new_writes(&self) -> Strength {
         let concerns_earlier_writes =
             |exception| matches!(exception, &Exception::UnderReplicated(_));
@@ -202,10 +207,11 @@ impl Lab {
     pub fn guarantee(&self) -> ReadGuarantee {
         let quorum = self.run.cluster.quorum();
         let has_levels = self.run.cluster.levels() != Levels::default();
-        // Without data centres, a level is just a number of answers, like R and W.
+        // Without data centres (no placement), a level is just a number of answers, so R and W describe it fully.
         let Some(placement) = self.run.cluster.placement().filter(|_| has_levels) else {
             return ReadGuarantee { has_levels, ..self.guarantee_under(quorum) };
         };
+        // With data centres, take the smallest overlap of a read and a write, wherever each is coordinated.
         let shared = self.guarantee_between(placement).shared();
         let reads = self.needed_by_centre(placement, Operation::Get);
         ReadGuarantee { has_levels, ..self.guarantee_for_overlap(shared, quorum, &reads) }
@@ -213,7 +219,8 @@ impl Lab {
 
     /// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
     ///
-    /// If the quorums overlap, the call visits every key once: a tenth of a millisecond for a few thousand keys.
+    /// If the quorums overlap, the call visits every key once, which takes a tenth of a millisecond for a few thousand
+    /// keys.
     pub fn guarantee_under(&self, quorum: Quorum) -> ReadGuarantee {
         // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
         let nodes = self.run.cluster.ring().nodes().len() as u16;
@@ -221,8 +228,8 @@ impl Lab {
         self.guarantee_for_overlap(shared, quorum, &[Needed::Any(quorum.r())])
     }
 
-    /// Builds the guarantee for quorums that share `shared` replicas. `reads` lists the sets of answers that a read can
-    /// need, depending on where it is coordinated.
+    /// Builds the guarantee for quorums that share `shared` replicas. `reads` says which answers a read needs. That can
+    /// depend on the data centre of the read's coordinator, so there may be several entries.
     fn guarantee_for_overlap(
         &self,
         shared: i32,
@@ -231,6 +238,7 @@ impl Lab {
     ) -> ReadGuarantee {
         let exceptions = if shared > 0 { self.exceptions(quorum, reads) } else { Vec::new() };
         let settings = self.run.cluster.settings();
+        // Without gossip no node is ever suspected, so no fallback is used.
         let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
         ReadGuarantee {
             shared,

@@ -1,4 +1,6 @@
-//! Settings that need another setting to have their intended effect.
+//! Finds settings that need another setting to have their intended effect. For example, a sloppy quorum needs gossip.
+//!
+//! Each `check_*` function examines one setting, and returns `None` if nothing is missing.
 
 use ringside_language::text;
 use ringside_store::Quorum;
@@ -12,13 +14,13 @@ use crate::scenario::Command;
 pub enum DependentSetting {
     /// The sloppy quorum.
     Sloppy,
-    /// Digest reads.
+    /// Digest reads, in which one replica sends its versions and the others send only a hash.
     Digests,
-    /// Speculative reads.
+    /// Speculative reads, in which a slow read asks one more replica.
     Speculation,
-    /// The linearizable register.
+    /// Register mode, which makes each key a linearizable register.
     Register,
-    /// The truncation of clocks.
+    /// The truncation of vector clocks to a maximum number of entries.
     Truncation,
     /// The membership of nodes: joins, leaves and removals.
     Membership,
@@ -31,7 +33,7 @@ pub struct UnmetDependency {
     pub setting: DependentSetting,
     /// The reason why the setting is ineffective, in a sentence.
     pub reason: &'static str,
-    /// The description of the fix, in the imperative: `Switch gossip on`.
+    /// The description of the fix, in the imperative, such as `Switch gossip on`.
     pub remedy: &'static str,
     fix: SettingFix,
 }
@@ -41,17 +43,22 @@ pub struct UnmetDependency {
 enum SettingFix {
     /// Switch on gossip and hints, and let fallbacks keep hints that count towards W.
     Fallbacks,
+    /// Switch on gossip.
     Gossip,
+    /// Let a read ask all N replicas.
     AskAll,
+    /// Let a read ask only R replicas.
     AskQuorum,
+    /// Order versions by dotted version vectors.
     DottedVectors,
+    /// Switch off the sloppy quorum.
     Strict,
     /// Set R and W to the smallest majority of N.
     Majorities,
 }
 
 impl UnmetDependency {
-    /// Returns the command that applies the fix to these settings, and changes nothing else.
+    /// Returns the command that applies the fix to `settings` or `quorum`, and changes nothing else.
     pub fn command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut changed = settings.clone();
         match self.fix {
@@ -73,9 +80,10 @@ impl UnmetDependency {
     }
 }
 
-/// Lists the settings that are ineffective because another setting is missing, each at most once. `centres` is the
-/// guarantee across data centres, if there are any. It matters because consistency levels can make reads and writes
-/// overlap where R and W alone do not.
+/// Lists the settings that are ineffective because another setting is missing, each at most once.
+///
+/// `centres` says how reads and writes overlap across data centres, and is `None` without data centres. It is needed
+/// because consistency levels can make reads and writes overlap even if R + W is not above N.
 pub fn unmet_dependencies(
     settings: &Settings,
     quorum: Quorum,
@@ -92,7 +100,8 @@ pub fn unmet_dependencies(
     candidates.into_iter().flatten().collect()
 }
 
-/// Returns the most important setting that a sloppy quorum is missing.
+/// Checks that a sloppy quorum has gossip, and hints that fallback nodes keep and that count towards W. Reports only
+/// the first problem.
 fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
     let gossip_off_reason = text!(
         "It has no effect while gossip is off: no node is suspected, so no fallback takes its \
@@ -130,6 +139,7 @@ fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
     })
 }
 
+/// Checks that digest reads ask more than one replica.
 fn check_digests(settings: &Settings, quorum: Quorum) -> Option<UnmetDependency> {
     let replicas_asked = if settings.quorum.ask == Ask::All { quorum.n() } else { quorum.r() };
     (settings.quorum.digests && replicas_asked == 1 && quorum.n() > 1).then_some(UnmetDependency {
@@ -142,6 +152,7 @@ fn check_digests(settings: &Settings, quorum: Quorum) -> Option<UnmetDependency>
     })
 }
 
+/// Checks that speculative reads have a replica left to ask.
 fn check_speculation(settings: &Settings) -> Option<UnmetDependency> {
     let rules = &settings.quorum;
     (rules.speculation.is_some() && rules.ask == Ask::All).then_some(UnmetDependency {
@@ -155,13 +166,14 @@ fn check_speculation(settings: &Settings) -> Option<UnmetDependency> {
     })
 }
 
-/// Returns the setting that registers are missing in order to be linearizable.
+/// Checks that register mode has what linearizability needs: quorums that overlap and are not sloppy.
 fn check_register(
     settings: &Settings,
     quorum: Quorum,
     centres: Option<CentresGuarantee>,
 ) -> Option<UnmetDependency> {
     let rules = &settings.quorum;
+    // The minimum number of replicas that a read and a write share, or `None` without data centres.
     let shared = centres.map(|guarantee| guarantee.shared());
     let (reason, remedy, fix) = match () {
         () if !rules.register => return None,
@@ -190,6 +202,7 @@ fn check_register(
     Some(UnmetDependency { setting: DependentSetting::Register, reason, remedy, fix })
 }
 
+/// Checks that there are vector clocks to truncate.
 fn check_truncation(settings: &Settings) -> Option<UnmetDependency> {
     let versions = &settings.versions;
     (versions.truncation.is_some() && versions.order == Order::LastWriteWins).then_some(
@@ -202,6 +215,7 @@ fn check_truncation(settings: &Settings) -> Option<UnmetDependency> {
     )
 }
 
+/// Checks that gossip is on, because nodes learn of joins, leaves and removals through gossip.
 fn check_membership(settings: &Settings) -> Option<UnmetDependency> {
     (!settings.gossip.on).then_some(UnmetDependency {
         setting: DependentSetting::Membership,

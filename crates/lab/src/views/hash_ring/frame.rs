@@ -1,4 +1,6 @@
 //! Data for the Hash ring view: replica agreement, the repair backlog, and range transfers.
+//!
+//! A node's *repair backlog* consists of the keys for which the node is a replica but lacks an acknowledged write.
 
 use std::cmp::Reverse;
 
@@ -13,17 +15,18 @@ use crate::observers::metrics::RingsideStore;
 use crate::views::frame::FULL_TURN;
 use ringside_sorted::sort_by_key;
 
-/// The data that the Hash ring view needs in addition to a [`Frame`](crate::frame::Frame).
+/// The data that the Hash ring view needs in addition to a [`Frame`](crate::frame::Frame), the general snapshot of a
+/// run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct HashRingData {
     /// The keys to draw, clockwise from the top. If there are too many, keys whose replicas disagree are preferred, and
     /// then the most requested keys.
     pub keys: Vec<KeyPoint>,
-    /// The number of keys that some replica holds.
+    /// The number of keys that at least one replica holds.
     pub key_count: u64,
     /// The number of keys whose replicas differ.
     pub disagreeing: u64,
-    /// The share and the backlog of each node, in node order.
+    /// Each node's share of the ring and its repair backlog, in the order of the node IDs.
     pub nodes: Vec<HashRingNode>,
     /// The ranges that nodes still have to fetch before they own them.
     pub fetches: Vec<FetchFrame>,
@@ -52,12 +55,13 @@ pub struct HashRingNode {
     /// The fraction of the ring for which the node is the first replica, from 0 to 1. The fractions of all nodes add up
     /// to 1.
     pub primary: f64,
-    /// The fraction of the ring for which the node is a replica, from 0 to 1. The fractions of all nodes add up to the
-    /// number of replicas.
+    /// The fraction of the ring for which the node is a replica, from 0 to 1. The fractions of all nodes add up to N,
+    /// the number of replicas per key.
     pub share: f64,
     /// The node's repair backlog: the number of keys for which the node lacks an acknowledged write.
     pub backlog: u32,
-    /// The number of keys in the backlog that are older than the request timeout, and so are not merely in transit.
+    /// The number of keys that have been in the backlog for longer than the request timeout. Their writes are not
+    /// merely still in transit.
     pub overdue: u32,
 }
 
@@ -66,7 +70,7 @@ pub struct HashRingNode {
 pub struct FetchFrame {
     /// The fetching node.
     pub to: NodeId,
-    /// The sending node, or `None` while the range waits for its turn.
+    /// The sending node, or `None` if the transfer of this range has not started yet.
     pub from: Option<NodeId>,
     /// The beginning of the range, as a fraction of a full turn.
     pub start: f64,
@@ -77,10 +81,13 @@ pub struct FetchFrame {
 }
 
 impl Lab {
-    /// Counts, for each node in node order, the keys that have been in its backlog for longer than the request timeout.
+    /// Counts, for each node, the keys that have been in its backlog for longer than the request timeout. The result is
+    /// indexed by node ID.
     pub fn overdue_keys(&self) -> Vec<u32> {
         let mut overdue = vec![0; self.cluster().nodes().count()];
         for status in self.checker.metrics.key_statuses() {
+            // `debtors` lists the replicas that lack an acknowledged write, each with the time since which it lacks the
+            // write.
             for (node, since_us) in status.debtors() {
                 overdue[node.index()] += u32::from(self.is_overdue(since_us));
             }
@@ -88,24 +95,27 @@ impl Lab {
         overdue
     }
 
+    /// Whether more than the request timeout has passed since the time `since_us`.
     fn is_overdue(&self, since_us: u64) -> bool {
         self.now().since(Instant::from_us(since_us)) > self.run.scenario.cluster.request_timeout
     }
 
-    /// Whether the replicas hold more than one key.
+    /// Whether the cluster stores more than one key.
     pub fn holds_several_keys(&self) -> bool {
         self.checker.metrics.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
     }
 
-    /// Returns the data for the Hash ring view, with at most the given number of keys.
+    /// Returns the data for the Hash ring view, with at most `max_keys` keys to draw.
     ///
-    /// The call visits every key once: a tenth of a millisecond for a few thousand keys.
+    /// The call visits every key once, which takes a tenth of a millisecond for a few thousand keys.
     pub fn hash_ring_data(&self, max_keys: usize) -> HashRingData {
         let mut key_count = 0;
         let mut disagreeing = 0;
+        // For each node, the size of its backlog and the number of overdue keys in that backlog.
         let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut keys = Vec::new();
         for status in self.checker.metrics.key_statuses() {
+            // `debtors` lists the replicas that have this key in their backlog.
             for (node, since) in status.debtors() {
                 let backlog = backlogs.entry(node).or_default();
                 backlog.0 += 1;
@@ -114,11 +124,14 @@ impl Lab {
             if !status.is_held() {
                 continue;
             }
+            // `is_full` means full agreement: all replicas hold the same versions.
             let is_agreed = status.is_full();
             key_count += 1;
             disagreeing += u64::from(!is_agreed);
+            // `asked` is the number of requests for the key.
             keys.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
         }
+        // Keys whose replicas disagree rank first, then the most requested keys. The ring position breaks ties.
         let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
             (candidate.0, candidate.1, candidate.2)
         };
@@ -126,6 +139,7 @@ impl Lab {
             keys.select_nth_unstable_by_key(max_keys, rank);
             keys.truncate(max_keys);
         }
+        // Sort the remaining keys by ring position.
         sort_by_key(&mut keys, |candidate| candidate.2);
         let node = |id: NodeId| {
             let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
@@ -141,6 +155,7 @@ impl Lab {
         }
     }
 
+    /// Lists the ranges that running nodes still have to fetch.
     fn fetches(&self) -> Vec<FetchFrame> {
         // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
         let ring = self.run.cluster.ring();
@@ -158,6 +173,7 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
     let agreement = status.agreement();
     let lacking = match agreement {
         Agreement::Full => Vec::new(),
+        // `Behind`: some replicas are stale. `Apart`: the replicas hold conflicting versions.
         Agreement::Behind | Agreement::Apart => status.lacking().collect(),
     };
     KeyPoint {
@@ -173,6 +189,7 @@ fn fetch_frame(node: &Node, fetch: Fetch) -> FetchFrame {
     let Fetch { range, source, reached } = fetch;
     let start = range.start as f64 / FULL_TURN;
     let width = range.width() as f64;
+    // `reached` is the ring position of the last key that has arrived, or `None` if no key has arrived yet.
     let done = reached.map_or(0.0, |position| position.wrapping_sub(range.start) as f64 / width);
     FetchFrame { to: node.id(), from: source, start, end: start + width / FULL_TURN, done }
 }

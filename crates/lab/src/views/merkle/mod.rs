@@ -1,4 +1,8 @@
 //! Data for the Merkle view: anti-entropy exchanges, and the current Merkle trees of two nodes.
+//!
+//! In an *exchange*, two nodes compare one Merkle tree for each range of the ring that both replicate, and then send
+//! each other the versions of the keys that differ. The two nodes are the exchange's *ends*. A *bucket* is the set of
+//! keys under one leaf of a tree. A `*Frame` type is a snapshot that the view draws.
 
 mod present;
 mod trees;
@@ -23,7 +27,7 @@ pub struct ExchangeSummary {
     pub ends: [NodeId; 2],
     /// The time at which the exchange began.
     pub began: Instant,
-    /// The time and kind of the ending, or `None` while the exchange runs.
+    /// When and how the exchange ended, or `None` while it runs.
     pub ended: Option<(Instant, ExchangeEnding)>,
     /// The number of ranges that the exchange compares.
     pub ranges: u32,
@@ -52,20 +56,20 @@ pub struct ExchangeFrame {
     pub messages: Vec<ExchangeMessage>,
     /// The first 128 keys that differ, in the order in which they were found.
     pub keys: Vec<DifferingFrame>,
-    /// The bytes that the exchange moved, and the bytes that a full comparison would move.
+    /// The bytes that the exchange sent, and the bytes that a comparison without Merkle trees would send.
     pub bytes: BytesFrame,
-    /// The number of keys that the throttle left for a later exchange.
+    /// The number of keys that were left for a later exchange because of anti-entropy's rate limit.
     pub deferred_keys: u32,
 }
 
 /// A range that two nodes compare.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RangeSummary {
-    /// The last position before the range and the last position in it, as fractions of a full turn.
+    /// The range's start (exclusive) and end (inclusive), as fractions of a full turn of the ring.
     pub bounds: [f64; 2],
     /// The number of keys that each of the two nodes has in the range.
     pub keys: [u32; 2],
-    /// Whether the roots differ, or `None` if they have not been compared.
+    /// Whether the root hashes of the two trees differ, or `None` if they have not been compared.
     pub differs: Option<bool>,
     /// The number of keys that were found to differ.
     pub differing: u32,
@@ -76,7 +80,7 @@ pub struct RangeSummary {
 pub struct ExchangeMessage {
     /// The kind of the message.
     pub kind: MessageKind,
-    /// The level of the hashes that the message carries, or `None` if it carries none.
+    /// The tree level of the hashes that the message carries, where 0 is the root, or `None` if it carries no hashes.
     pub level: Option<u8>,
     /// The sender.
     pub from: NodeId,
@@ -88,8 +92,8 @@ pub struct ExchangeMessage {
     pub fate: Fate,
     /// The size of the message's payload.
     pub payload: PayloadSize,
-    /// How many hashes or keys the receiver found equal, and how many different. For a message with versions, how many
-    /// keys were unchanged, and how many changed. `None` until the message arrives.
+    /// What the receiver found, or `None` until the message arrives. For a message with hashes or keys, this is
+    /// `[equal, different]`. For a message with versions, it is `[unchanged keys, changed keys]`.
     pub match_counts: Option<[u32; 2]>,
 }
 
@@ -98,7 +102,7 @@ pub struct ExchangeMessage {
 pub struct DifferingFrame {
     /// The key.
     pub key: String,
-    /// The index of the key's range.
+    /// The index of the key's range in [`ExchangeFrame::ranges`].
     pub range: usize,
     /// The index of the key's leaf in the trees of that range.
     pub leaf: u32,
@@ -112,14 +116,16 @@ pub struct DifferingFrame {
     pub deliveries: Vec<(NodeId, Instant, bool)>,
 }
 
-/// The bytes that an exchange moved, and the bytes that a full comparison would move.
+/// The bytes that an exchange sent, and the bytes that a comparison without Merkle trees would send.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
     pub moved: u64,
-    /// The size of all keys in the ranges with the digests of their versions, on the node where this is larger.
+    /// The bytes needed to list every key in the ranges with a digest of its versions. This is the larger of the two
+    /// nodes' figures.
     pub digest_list: u64,
-    /// The size of all keys in the ranges with their versions, on the node where this is larger.
+    /// The bytes needed to send every key in the ranges with its versions. This is the larger of the two nodes'
+    /// figures.
     pub full: u64,
     /// The number of keys in the ranges, on the node that has more.
     pub keys: u64,
@@ -127,7 +133,7 @@ pub struct BytesFrame {
     pub measured_at: Instant,
 }
 
-/// The sizes of the buckets, by node and then by range.
+/// The sizes of the buckets, indexed by end (0 or 1), then by range, then by leaf.
 type BucketSizesByNode = [Vec<Vec<BucketSize>>; 2];
 
 impl Lab {
@@ -144,12 +150,15 @@ impl Lab {
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
         let begun = &record.begun;
+        // The sizes are not recorded when an exchange begins if that would cost too much. In that case, measure them
+        // now.
         let (bucket_sizes, measured_at) = match &begun.bucket_sizes {
             Some(bucket_sizes) => (bucket_sizes.clone(), record.at),
             None => (self.bucket_sizes(begun.ends, &begun.ranges, begun.depth), self.now()),
         };
         let keys = differing_keys(self, record);
         let ranges = begun.ranges.iter().enumerate().map(|(index, range)| {
+            // `compared` maps tree nodes to the hashes of both ends. Tree node 1 is the root.
             let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
             range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
         });
@@ -174,6 +183,7 @@ impl Lab {
         })
     }
 
+    /// Measures the current sizes of both ends' buckets in `ranges`.
     fn bucket_sizes(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByNode {
         let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
         ends.map(|end| {
@@ -191,6 +201,7 @@ fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
         ended: record.ended,
         ranges: record.begun.ranges.len() as u32,
         differing: record.differing,
+        // `brought` lists the deliveries of a key's versions, each with whether it changed the receiver's versions.
         has_repaired: record.keys.iter().flat_map(|key| &key.brought).any(|(.., changed)| *changed),
         bytes: record.bytes,
     }
@@ -199,6 +210,7 @@ fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
 /// Selects the requested range, or else the first range that differs, or else the range with the most keys.
 fn select_range(ranges: &[RangeSummary], requested: Option<usize>) -> Option<usize> {
     let first_differing = || ranges.iter().position(|range| range.differs == Some(true));
+    // Of the ranges with equally many keys, take the first.
     let fullest =
         || (0..ranges.len()).max_by_key(|&index| (ranges[index].keys, ranges.len() - index));
     requested.filter(|index| *index < ranges.len()).or_else(first_differing).or_else(fullest)
@@ -238,6 +250,8 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
         let position = differing_key.key.position();
         let range = begun.ranges.iter().position(|range| range.contains(position))?;
         let mut held = [0, 1].map(|end| version_frames(&differing_key.held[end]));
+        // The record starts with the versions of the node that found the difference (`by`), but the frame starts with
+        // those of the initiator.
         if differing_key.by != begun.ends[0] {
             held.swap(0, 1);
         }
@@ -254,7 +268,9 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
     keys.collect()
 }
 
+/// Describes the messages of an exchange, in the order in which they were sent.
 fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
+    // Each message with hashes descends one level of the trees, so counting those messages gives the level.
     let mut level = 0;
     let messages = record.messages.iter().map(|message| {
         let SentMessage { kind, from, to, sent, fate, payload, .. } = *message;
@@ -279,8 +295,8 @@ fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     messages.collect()
 }
 
-/// Counts the hashes or keys that the receiver of a message found equal and different. For a message with versions,
-/// counts the unchanged and the changed keys.
+/// Returns [`ExchangeMessage::match_counts`] for a message that arrived at `arrived_at`. The record does not link
+/// results to messages, so this counts the results that the message's receiver produced at that instant.
 fn match_counts(record: &ExchangeRecord, message: &SentMessage, at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {

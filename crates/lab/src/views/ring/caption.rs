@@ -1,4 +1,6 @@
 //! The caption of the Ring view, and the rule that chooses its subject.
+//!
+//! The caption is about the selected key. A *change* is an intervention in the cluster, such as a crash or a partition.
 
 use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
@@ -42,10 +44,10 @@ pub enum Narration {
     WithoutRepairs,
 }
 
-/// The topic of a caption.
+/// What a caption is about, for the app.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Topic {
-    /// The idle replicas, or a change to the cluster that has no more specific topic.
+    /// The state of the replicas while nothing happens, or a change to the cluster that has no more specific topic.
     #[default]
     Cluster,
     /// The selected operation.
@@ -58,7 +60,7 @@ pub enum Topic {
     Join(Join),
 }
 
-/// The subject of a caption, with the data needed to describe it.
+/// What a caption is about. Unlike a [`Topic`], it borrows the data that is needed to write the caption.
 pub(super) enum CaptionSubject<'run> {
     /// The selected operation, with the repair that it caused, if any.
     Request(&'run OperationFrame, Option<Repair>),
@@ -66,14 +68,17 @@ pub(super) enum CaptionSubject<'run> {
     Join(Join),
     /// A change to the cluster, with its journal entry.
     Change(&'run Entry, &'run Intervention),
+    /// Nothing is happening.
     Idle,
 }
 
 impl CaptionSubject<'_> {
+    /// Returns the operation, if the subject is a request.
     pub(super) const fn operation(&self) -> Option<&OperationFrame> {
         if let Self::Request(operation, _) = self { Some(operation) } else { None }
     }
 
+    /// Returns the repair that the operation caused, if the subject is a request.
     pub(super) const fn repair(&self) -> Option<Repair> {
         if let Self::Request(_, repair) = self { *repair } else { None }
     }
@@ -96,10 +101,11 @@ impl CaptionSubject<'_> {
 impl Lab {
     /// Chooses the subject of the caption.
     ///
-    /// The selected operation is the subject for as long as its client waits. After that, the subject is the most
-    /// recent of the operation's outcome, a change to the cluster, and a repair of the key. A repair that the operation
-    /// caused is described together with the operation's outcome. A repair that another client caused does not replace
-    /// the outcome.
+    /// The selected operation is the subject for as long as its client waits. After that, the subject is whichever
+    /// happened last: the end of the operation, a change to the cluster, or a repair of the key.
+    ///
+    /// There are two exceptions for repairs. A repair that the selected operation caused is described together with
+    /// that operation. A repair that another client's operation caused does not displace the selected operation.
     pub(super) fn choose_subject<'run>(
         &'run self,
         holdings: &ReplicaVersions,
@@ -114,14 +120,18 @@ impl Lab {
             None => Instant::ZERO,
         };
         let change = self.last_change(ended_at);
+        // A later change to the cluster displaces the operation.
         let latest_operation = operation.filter(|_| change.is_none());
         let repair = if narration == Narration::Everything {
+            // `task` is the ID of the client request or of the background task that caused the repair.
             let is_relevant = |repair: &Repair| match latest_operation {
                 Some(operation) => {
                     repair.task == operation.request || ClientId::of(repair.task).is_background()
                 }
                 None => true,
             };
+            // A completed repair counts only if it came after the change. If there is no change, the repair must have
+            // come after the operation began.
             let is_recent = |entry: &Entry| match (change, operation) {
                 (Some((change, _)), _) => entry.number > change.number,
                 (None, Some(operation)) => entry.at >= operation.invoked,
@@ -148,7 +158,7 @@ impl Lab {
         }
     }
 
-    /// Returns the latest change to the cluster that has a caption, if it happened at `since` or later.
+    /// Returns the latest change to the cluster that has a caption, unless that change happened before `since`.
     fn last_change(&self, since: Instant) -> Option<(&Entry, &Intervention)> {
         let mut entries = self.interventions().rev().take_while(|entry| entry.at >= since);
         entries.find_map(|entry| match &entry.kind {
@@ -192,7 +202,7 @@ pub(super) fn list_values<'value>(values: impl Iterator<Item = &'value str>) -> 
     }
 }
 
-/// Lists the values of some versions. Returns "the delete" if all the versions are tombstones.
+/// Lists the values of `siblings`. Returns "the delete" if all the versions are tombstones.
 pub(super) fn list_sibling_values(siblings: &Siblings) -> String {
     if siblings.is_live() || siblings.is_empty() {
         list_values(siblings.values().map(ringside_store::Value::as_str))

@@ -1,4 +1,7 @@
 //! Captions for changes to the cluster: new quorums, faults, and settings that are switched on or off.
+//!
+//! The captions are about the selected key, and `replica_versions` holds the versions that each replica has of that
+//! key.
 
 use ringside_language::{count, text};
 use ringside_sim::{Entry, EntryKind, Intervention};
@@ -12,6 +15,7 @@ use crate::lab::Lab;
 use crate::views::frame::Frame;
 
 impl Lab {
+    /// Whether a change gets a caption of its own. `entry` is the change's journal entry.
     pub(super) fn has_caption(&self, entry: &Entry, change: &Intervention) -> bool {
         match change {
             Intervention::Settings(settings) => self.settings_caption(entry, settings).is_some(),
@@ -26,6 +30,7 @@ impl Lab {
         }
     }
 
+    /// Returns the caption for a change. `entry` is the change's journal entry.
     pub(super) fn change_caption(
         &self,
         frame: &Frame,
@@ -82,7 +87,8 @@ impl Lab {
         Caption::new(headline, holdings.describe_agreement())
     }
 
-    /// Describes whether the other nodes suspect a crashed node. Returns `None` if there is no failure detector.
+    /// Describes whether the other nodes suspect a crashed node. Returns `None` if gossip is off, because nodes then
+    /// suspect nobody.
     fn describe_suspicion(&self, node: NodeId) -> Option<String> {
         if !self.cluster().settings().gossip.on {
             return None;
@@ -95,6 +101,7 @@ impl Lab {
         })
     }
 
+    /// Returns the caption for cut links. If they split the cluster, it says how many replicas each side has.
     fn partition_caption(&self, holdings: &ReplicaVersions) -> Caption {
         let sides = self.sides();
         let [first, second, ..] = sides.as_slice() else {
@@ -104,7 +111,8 @@ impl Lab {
             holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
         };
         let all = holdings.replicas.len();
-        // If the scenario names its own people, they can be on either side, so the caption does not name Ann and Ben.
+        // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
+        // that names its own people can put them on either side, so the caption then names nobody.
         let headline = if self.scenario().names.people.is_empty() {
             text!(
                 "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
@@ -119,10 +127,12 @@ impl Lab {
             )
         };
         let cluster = self.cluster();
+        // Whether a person has read all the newest versions of the key.
         let has_read = |person: Person| {
             let seen = cluster.client_context(&holdings.key, person.client());
             holdings.newest.iter().all(|version| seen.contains(version.dot))
         };
+        // Below, `Person::PLAYED` is Ann and Ben, and `is_live` means that the key has a value.
         let detail = if self.is_fault_unnoticed() {
             text!("Not all nodes have noticed that yet.").to_owned()
         } else if self.does_every_node_watch_all_others() {
@@ -141,6 +151,8 @@ impl Lab {
     /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
     /// repair on or off. Returns `None` for any other settings change.
     fn settings_caption(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
+        // The journal entry holds only the new settings. Compare them with the settings of the previous change, or else
+        // with the scenario's initial settings.
         let mut earlier =
             self.interventions().rev().skip_while(|other| other.number >= entry.number);
         let previous = earlier.find_map(|other| match &other.kind {
@@ -189,6 +201,7 @@ impl Lab {
 
 /// Returns a warning if too few replicas are up for a strict quorum.
 fn quorum_warning(frame: &Frame, holdings: &ReplicaVersions) -> Option<String> {
+    // Fallback nodes, or the new owners of a moving range, can answer too, so counting the replicas is not enough.
     if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
         return None;
     }

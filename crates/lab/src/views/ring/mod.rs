@@ -1,4 +1,7 @@
 //! Data for the Ring view: which replicas of a key have the write, which answered the read, and the caption.
+//!
+//! The view can *mark* each replica in two ways: as having the write ([`HolderFrame::is_written`]), and as having
+//! answered the read ([`HolderFrame::is_read`]). The marks show whether the write quorum and the read quorum overlap.
 
 mod answer;
 mod caption;
@@ -31,11 +34,11 @@ use requests::RequestContext;
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RingFrame {
-    /// The replicas in node order, followed by the fallbacks.
+    /// The key's replicas in the order of their node IDs, followed by the fallbacks.
     pub holders: Vec<HolderFrame>,
-    /// Whether the marks on the replicas show the worst case for a future write and read, not a real operation.
+    /// Whether the marks show the worst case for a future write and read, instead of a real operation.
     pub is_forecast: bool,
-    /// The operation as its client sees it, or `None` if the caption is about something else.
+    /// The selected operation as its client sees it, or `None` if the caption is not about that operation.
     pub answer: Option<AnswerFrame>,
     /// The replicas that lack a version which another replica holds.
     pub stale: Vec<NodeId>,
@@ -56,7 +59,8 @@ pub struct HolderFrame {
     pub versions: Vec<VersionFrame>,
     /// The replica for which this node keeps a hint, or `None` if this node is itself a replica.
     pub fallback_for: Option<NodeId>,
-    /// Whether the node has the selected write. For a read, whether the node had the latest write at that time.
+    /// If the selected operation is a write, whether the node has that write. If it is a read, whether the node had the
+    /// latest write at the time of the read.
     pub is_written: bool,
     /// Whether the node's answer counted towards the read's quorum.
     pub is_read: bool,
@@ -70,14 +74,16 @@ impl HolderFrame {
 }
 
 impl Lab {
-    /// Returns the data for the Ring view of the key that `frame` has selected. The frame must be the current frame.
+    /// Returns the data for the Ring view of the key that `frame` has selected. `frame` must be a snapshot of the run's
+    /// current moment. `narration` says whether the caption may describe repairs.
     pub fn ring_frame(&self, frame: &Frame, narration: Narration) -> RingFrame {
         let Some(key) = &frame.key else {
             let caption = Caption::new(text!("No key is selected."), "");
             return RingFrame { is_forecast: true, caption, ..RingFrame::default() };
         };
         let holdings = self.replica_versions(&self.key(&key.key));
-        // The marks and the caption come from the journal, which keeps only the latest entries.
+        // The marks and the caption come from the journal, which keeps only the latest entries. So ignore the selected
+        // operation if some of its entries may have been dropped.
         let oldest_entry = self.journal(0..u64::MAX).next();
         let operation = frame.operation.as_ref().filter(|operation| {
             let is_in_journal = oldest_entry
@@ -88,6 +94,8 @@ impl Lab {
 
         let mut holders = self.key_holders(key);
         let (answer, caption) = if let Some(operation) = subject.operation() {
+            // The earlier operations on the key explain this operation, for example by naming the write that a read
+            // missed.
             let history = self.history(operation, &holdings.key);
             self.mark_operation(operation, &history, &mut holders);
             let request = RequestContext { operation, history: &history, holders: &holders };
@@ -130,21 +138,24 @@ impl Lab {
         replicas
     }
 
-    /// Marks the worst case among the running replicas: W written replicas and R read replicas that overlap as little
-    /// as possible.
+    /// Marks the worst case among the running replicas: W replicas have the write, R replicas answer the read, and the
+    /// two groups overlap as little as possible.
     fn mark_worst_case(frame: &Frame, holdings: &ReplicaVersions, holders: &mut [HolderFrame]) {
-        // Consistency levels count answers per data centre, which R and W alone cannot express.
+        // Consistency levels count answers per data centre, which R and W alone cannot express. So mark nothing.
         if frame.guarantee.has_levels && frame.placement.is_some() {
             return;
         }
         let stale = holdings.stale();
+        // Rank the running replicas, with the up-to-date replicas before the stale ones. The write gets the first W of
+        // them, and the read gets the last R.
         let (stale_indices, mut ranked): (Vec<usize>, Vec<usize>) =
             (0..holdings.replicas.len()).partition(|index| stale.contains(&holders[*index].node));
         let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
         ranked.retain(is_up);
         let mut written_count = usize::from(frame.quorum.w());
         if frame.guarantee.strength() == Strength::Broken {
-            // Raising W does not bring a finished write to more replicas.
+            // The quorums are large enough to overlap, but reads can still be stale, for example because W was raised
+            // after the last write. So mark only the up-to-date replicas as having the write.
             written_count = written_count.min(ranked.len());
         }
         ranked.extend(stale_indices.into_iter().filter(is_up));
@@ -172,8 +183,8 @@ impl Lab {
         }
     }
 
-    /// Marks the replicas that took part in a read. If the oracle found the read stale, no replica whose answer counted
-    /// is marked as having the write.
+    /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, its
+    /// answers evidently lacked that write, so no replica gets both marks.
     fn mark_read(
         &self,
         read: &OperationFrame,
@@ -198,7 +209,7 @@ impl Lab {
         }
     }
 
-    /// Lists the nodes that stored a write, or a hint for it, between two times.
+    /// Lists the nodes that stored a write, or a hint for it, between `from` and `until`.
     fn nodes_that_stored(&self, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
         let entries = self.journal(0..u64::MAX).rev().take_while(|entry| entry.at >= from);
         let write_entries =

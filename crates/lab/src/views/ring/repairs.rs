@@ -1,4 +1,6 @@
 //! Repairs of a key by read repair, hinted handoff and anti-entropy, both in progress and completed.
+//!
+//! A *task* is the client request or the background job that a repair belongs to. Both kinds have a `RequestId`.
 
 use ringside_language::text;
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, InFlight, MessageKind};
@@ -18,7 +20,7 @@ pub struct Repair {
     pub kind: RepairKind,
     /// The client's request or the background task that the step belongs to.
     pub task: RequestId,
-    /// The sender.
+    /// The sender of the step's message. [`RepairKind`] notes the exceptions.
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
@@ -33,7 +35,7 @@ pub enum RepairKind {
     ReadRepaired,
     /// Hinted handoff: a write is on its way to the node that will keep it as a hint.
     HintSent,
-    /// Hinted handoff: the sender keeps a hint for the receiver.
+    /// Hinted handoff: `from` keeps a hint for the replica `to`.
     HintKept,
     /// Hinted handoff: a hint is on its way to its replica.
     HandoffSent,
@@ -55,7 +57,7 @@ impl RepairKind {
 }
 
 impl Lab {
-    /// Returns the task of a repair of a key that has a message in flight, or `None` if there is no such repair.
+    /// If a repair of `key` has a message in flight, returns the task of that repair.
     pub fn repair_task(&self, key: &str) -> Option<RequestId> {
         let repairs = self.repairs_under_way(&self.replica_versions(&self.key(key)), None);
         Some(repairs.first()?.task)
@@ -66,6 +68,7 @@ impl Lab {
         let cluster = self.cluster();
         let holdings = self.replica_versions(&self.key(key));
         let can_deliver = || {
+            // Hints can also be on the hidden nodes that coordinate people's own requests.
             cluster.nodes_and_people().any(|view| {
                 let mut hints = view.disk.hints().of_key(&holdings.key);
                 view.up && hints.any(|(target, ..)| self.can_arrive(view.id, target))
@@ -81,6 +84,7 @@ impl Lab {
             })
         };
         let settings = cluster.settings();
+        // `holds_hints` means that hints are delivered only when the user asks for it.
         (settings.hints.on && !cluster.holds_hints() && can_deliver())
             || (settings.anti_entropy.on && can_reconcile())
     }
@@ -93,8 +97,10 @@ impl Lab {
             && !cluster.cuts().contains(&(from, to))
     }
 
-    /// Lists the repairs of a key that have messages in flight, sorted by task. A late answer to `read` also counts as
-    /// a repair if it will update a stale coordinator.
+    /// Lists the repairs of a key that have messages in flight, sorted by task.
+    ///
+    /// `read` is the selected operation, if any. An answer to that read also counts as a read repair if it brings a new
+    /// value to a coordinator that is itself a stale replica.
     pub(super) fn repairs_under_way(
         &self,
         holdings: &ReplicaVersions,
@@ -104,6 +110,7 @@ impl Lab {
         let repairs_reads = cluster.settings().read_repair != ReadRepair::Off;
         let mut repairs = Vec::new();
         for (flight, contents, key) in cluster.in_flight_with_contents(Some(&holdings.key)) {
+            // Skip messages to or from clients, and messages that are held back.
             let InFlight {
                 from: Endpoint::Node(from),
                 to: Endpoint::Node(to),
@@ -114,6 +121,7 @@ impl Lab {
             else {
                 continue;
             };
+            // `lacks(a, b)`, used below, means that replica `a` lacks a version that replica `b` has.
             let has_key = key == Some(&holdings.key);
             let kind = match flight.kind {
                 MessageKind::Repair if has_key => RepairKind::ReadRepairSent,
@@ -126,7 +134,8 @@ impl Lab {
                     RepairKind::ReadRepairSent
                 }
                 MessageKind::Hint if has_key => RepairKind::HintSent,
-                // The same kind of message also moves a key to a new owner, which is not a repair.
+                // A `HandOff` message can also move a key to a new owner, which is not a repair. So check that the
+                // sender really has a hint.
                 MessageKind::HandOff if has_key && self.keeps_hint(from, to, &holdings.key) => {
                     RepairKind::HandoffSent
                 }
@@ -148,13 +157,14 @@ impl Lab {
         repairs
     }
 
+    /// Whether `holder` currently keeps a hint of `key` for the replica `target`.
     fn keeps_hint(&self, holder: NodeId, target: NodeId, key: &Key) -> bool {
         let holder = self.cluster().node(holder);
         holder.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
     }
 
-    /// Returns the latest completed repair step that `is_relevant` accepts. Searches the journal backwards for as long as
-    /// `is_recent` accepts the entries.
+    /// Returns the latest completed step in a repair of `key` that `is_relevant` accepts. The search goes backwards
+    /// through the journal, and stops at the first entry that `is_recent` rejects.
     pub(super) fn last_repair(
         &self,
         key: &Key,
@@ -172,7 +182,8 @@ impl Lab {
                 {
                     (RepairKind::HintKept, *node, *target)
                 }
-                // The holder drops its hint only when the acknowledgement has come back.
+                // The replica has stored the hint, so the handoff counts as done. The holder still keeps the hint until
+                // the acknowledgement arrives, which tells this case apart from a key that moves to a new owner.
                 Event::AcceptedHandoff { key: event_key, from, .. }
                     if event_key == key && self.keeps_hint(*from, *node, key) =>
                 {
@@ -198,7 +209,7 @@ impl Lab {
 }
 
 impl ReplicaVersions {
-    /// Whether a message carries a value that a replica does not hold.
+    /// Whether a message carries a value that the replica `node` does not hold.
     fn carries_new_value(&self, node: NodeId, contents: &Contents) -> bool {
         let holds = |value| {
             self.at(node).is_some_and(|held| held.values().any(|held_value| held_value == value))
@@ -212,7 +223,7 @@ impl ReplicaVersions {
 }
 
 impl Repair {
-    /// Describes the step in one line, which names the mechanism.
+    /// Describes the step in one line, which names the repair mechanism.
     pub(super) fn describe(self, lab: &Lab, key: &Key) -> String {
         let Self { from, to, .. } = self;
         let receiver = lab.cluster().node(to);

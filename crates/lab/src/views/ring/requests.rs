@@ -1,4 +1,6 @@
 //! Captions for a write or a read, both while it waits for votes and after it has ended.
+//!
+//! A replica's *vote* is its answer to a read, or its acknowledgement of a write.
 
 use std::sync::Arc;
 
@@ -19,12 +21,14 @@ use crate::views::frame::{OperationFrame, OutcomeFrame, ReplicaRequest, Vote};
 /// An operation, with the context needed to write its caption.
 pub(super) struct RequestContext<'run> {
     pub(super) operation: &'run OperationFrame,
+    /// What the earlier operations on the key explain about this operation, such as the writes that a read missed.
     pub(super) history: &'run EarlierOperations,
+    /// The nodes that hold the key: its replicas, and the fallbacks that keep a hint.
     pub(super) holders: &'run [HolderFrame],
 }
 
 impl RequestContext<'_> {
-    /// Whether the oracle found the read to be stale.
+    /// Whether the operation is a read that returned a stale result.
     pub(super) fn is_stale(&self) -> bool {
         self.operation.anomalies.iter().any(Anomaly::is_stale)
     }
@@ -33,15 +37,18 @@ impl RequestContext<'_> {
     pub(super) fn missed_write(&self) -> Option<&Arc<Version>> {
         let returned = &self.operation.outcome.as_ref()?.versions;
         let missed = &self.history.missed;
+        // Only the versions of a counter or a set have a state.
         if missed.state().is_some() {
-            // A counter's or a set's state merges many updates, so there is no single missed write to name.
+            // That state merges many updates, so there is no single missed write to name.
             None
         } else if self.is_stale() {
             missed.iter().last()
         } else if returned.iter().any(|version| version.value.is_some()) {
+            // The read is not stale, but it may have missed a sibling of the values that it returned.
             missed.iter().filter(|version| version.value.is_some()).last()
         } else {
-            // The read found no value, which may be correct if the value has expired.
+            // The read is not stale and found no value, for example because the value has expired. So name no missed
+            // write.
             None
         }
     }
@@ -56,7 +63,8 @@ impl RequestContext<'_> {
             }
             Some(_) => self.write_caption(),
         };
-        // If a fallback's vote counted, describing that vote is more useful than describing its hint.
+        // If a fallback's vote counted, the second line already says so. That is more useful than a description of the
+        // fallback's hint, so keep it.
         if let Some(repair) = repair
             && self.voters(|ask| ask == ReplicaRequest::Hint).is_empty()
         {
@@ -69,7 +77,8 @@ impl RequestContext<'_> {
         Person::of(self.operation.client).map_or_else(|| text!("A client").to_owned(), Person::name)
     }
 
-    /// Lists the nodes whose votes counted, keeping only those whose kind of request passes the filter.
+    /// Lists the nodes whose votes counted. `filter` selects nodes by what the coordinator sent them. For example, the
+    /// nodes that were sent a hint are the fallbacks.
     fn voters(&self, filter: impl Fn(ReplicaRequest) -> bool) -> Vec<NodeId> {
         let operation = self.operation;
         let voters = operation.counted_votes.iter().map(|vote| vote.node).filter(|node| {
@@ -88,6 +97,7 @@ impl RequestContext<'_> {
         let (headline, quorum_size) =
             match (operation.operation, operation.value.as_deref().map(shorten)) {
                 (Operation::Get, _) => (text!("{who} reads."), quorum.r()),
+                // An update changes a counter or a set.
                 (update, Some(value)) if update.is_update() => (
                     format!("{}.", update_clause(&who, update, &value, &shorten(&operation.key))),
                     quorum.w(),
@@ -95,6 +105,7 @@ impl RequestContext<'_> {
                 (_, Some(value)) => (text!("{who} writes {value}."), quorum.w()),
                 (_, None) => (text!("{who} deletes the value."), quorum.w()),
             };
+        // Until a coordinator has the request, the number of votes needed is unknown, so use the cluster's R or W.
         let needed =
             u64::from(if operation.coordinator.is_some() { operation.needed } else { quorum_size });
         let mut detail = if operation.operation == Operation::Get {
@@ -128,6 +139,7 @@ impl RequestContext<'_> {
         let written_nodes =
             self.holders.iter().filter(|holder| holder.is_written).map(|holder| holder.node);
         let written_nodes: Vec<NodeId> = written_nodes.collect();
+        // `needed` is still 0 if no node ever began to coordinate the operation.
         let detail = match (operation.counted_votes.len(), usize::from(operation.needed)) {
             (_, 0) if operation.operation.is_update() => {
                 text!("No replica has applied it.").to_owned()
@@ -155,6 +167,7 @@ impl RequestContext<'_> {
                 text!("No replica has it any more."),
             );
         }
+        // Only the versions of a counter or a set have a state.
         let state = self.history.written.as_ref().filter(|version| version.state.is_some());
         let headline = match Person::of(operation.client).map(Person::name) {
             _ if let Some(Version { dot, value: Some(value), .. }) = state.map(Arc::as_ref) => {
@@ -179,6 +192,7 @@ impl RequestContext<'_> {
         } else if !siblings.is_empty() {
             let value = list_values(siblings.into_iter());
             text!("Its writer had not seen {value}, so they are siblings.")
+        // The client's previous operation read several siblings, so this write replaces them.
         } else if self.history.last_read.values().count() > 1 {
             text!(
                 "One version replaces the siblings {value}.",
@@ -190,7 +204,7 @@ impl RequestContext<'_> {
         Caption { headline, detail }
     }
 
-    /// Lists the values that a replica keeps as siblings of the write's version.
+    /// Lists the values that are siblings of the written version, at the first node that has such siblings.
     fn siblings_of_write(&self) -> Vec<&str> {
         let Some(written) = &self.history.written else { return Vec::new() };
         let dot = written.dot.to_string();
@@ -232,6 +246,7 @@ impl RequestContext<'_> {
         let value_count = returned().count();
         let voters = self.voters(|_| true);
         let nodes = list_nodes(&voters);
+        // Only a counter or a set has a data type.
         if lab.key(&self.operation.key).data_type().is_some() {
             return self.crdt_read_caption(&value, &voters);
         }
@@ -249,6 +264,7 @@ impl RequestContext<'_> {
             _ => {}
         }
         if value_count > 1 {
+            // The parent is the latest acknowledged version that all the siblings replace.
             let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
             let detail = match parent.map(|parent| shorten(parent.as_str())) {
                 Some(parent) => {
@@ -259,6 +275,7 @@ impl RequestContext<'_> {
             };
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
+        // The read returned a value whose write had failed.
         if self.history.failed.is_live() {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
@@ -300,6 +317,8 @@ impl RequestContext<'_> {
         Caption { headline, detail }
     }
 
+    /// Returns the caption for a stale read. `value` lists the `value_count` values that the read returned, and
+    /// `missed_value` is the value of the write that it missed, if that is known.
     fn stale_read_caption(
         &self,
         lab: &Lab,

@@ -1,4 +1,8 @@
 //! Derives the parameters of the PBS (probabilistically bounded staleness) model from a run.
+//!
+//! The model is also called WARS, after its four *legs*, the one-way delays of an operation: W carries a write to a
+//! replica, A its acknowledgement, R a read, and S the answer. A *region* is a data centre. A *layout* lists the region
+//! of each node, in ring order starting from a key, so its first N entries are the regions of the key's replicas.
 
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
@@ -13,11 +17,12 @@ use crate::format::{Reason, joined};
 use crate::lab::Lab;
 use crate::scenario::{Distribution, Workload};
 
-/// A caveat mentions timeouts if more than this share of round trips exceed the timeout.
+/// The prediction gets a caveat about timeouts if more than this share of round trips exceed the timeout.
 const TIMEOUT_SHARE_THRESHOLD: f64 = 0.001;
-/// Writes of a key rarely overlap if the time between them is at least this many times the duration of a write.
+/// The model assumes that writes of a key do not overlap. The prediction gets a caveat if the mean time between two
+/// writes of a key is less than this many times the duration of a write.
 const MIN_WRITE_GAP_FACTOR: f64 = 20.0;
-/// A layout keeps the ring order of at least this many nodes after a key.
+/// The minimum number of nodes at the start of a layout that stay in ring order. The remaining nodes are sorted.
 const MIN_ORDERED_NODES: usize = 8;
 /// The maximum number of workload keys that are considered individually.
 const MAX_RANKED_KEYS: u32 = 1_000;
@@ -28,7 +33,7 @@ pub struct ModelParameters {
     /// The model: N, R, W, the replicas that reads ask, the coordinators, and the delays of the four legs.
     pub wars: Wars,
     /// The properties of the run that the model ignores, each in a short sentence. They may make a prediction wrong.
-    /// Empty if the run meets all assumptions of the WARS model.
+    /// Empty if the run meets all assumptions of the model.
     pub caveats: Vec<String>,
 }
 
@@ -40,8 +45,8 @@ pub struct ModelError(WarsError);
 impl Lab {
     /// Returns the parameters of the PBS model for the run's present settings.
     ///
-    /// The delay between a write and a read is measured at the coordinators: from the moment when the write's
-    /// coordinator has its quorum to the moment when the read's coordinator begins.
+    /// The model predicts whether a read sees a write after a given time. That time is measured at the coordinators:
+    /// from the moment when the write's coordinator has its quorum to the moment when the read's coordinator begins.
     ///
     /// # Errors
     ///
@@ -55,14 +60,15 @@ impl Lab {
         Ok(ModelParameters { wars, caveats })
     }
 
-    /// Returns the PBS model of the run for the given N, R and W, with the current coordinators, levels and delays.
+    /// Returns the PBS model of the run for the given N, R and W, with the current choice of coordinators, consistency
+    /// levels and delays.
     ///
     /// # Errors
     ///
     /// The same as for [`Lab::model_parameters`].
     pub fn model(&self, quorum: Quorum) -> Result<Wars, ModelError> {
         let levels = self.run.cluster.levels();
-        // The predictor has its own type for consistency levels, with the same names.
+        // The model has its own type for consistency levels, with the same names, so convert a level through its name.
         let level = |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
         let reads_to = match self.run.cluster.settings().quorum.ask {
             Ask::All => ReadsTo::All,
@@ -70,6 +76,7 @@ impl Lab {
         };
         let nodes = self.run.cluster.ring().nodes().len() as u16;
         let coordinator = match self.run.cluster.coordinator() {
+            // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
             CoordinatorChoice::Apart if nodes > quorum.n() => Coordinator::Apart,
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
                 Coordinator::Replica
@@ -81,7 +88,7 @@ impl Lab {
         Ok(wars.with_levels(level(levels.read), level(levels.write)))
     }
 
-    /// Returns the delays of the four legs, and the layouts of regions if there are several.
+    /// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.
     pub(crate) fn legs(&self) -> Legs {
         let channels = self.run.cluster.channels();
         let delay_of =
@@ -90,6 +97,8 @@ impl Lab {
         let levels = self.run.cluster.levels();
         let has_centres =
             [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
+        // Regions matter only if a consistency level counts answers by region, or if messages between regions take
+        // longer (by `apart`).
         let are_relevant = |regions: &Regions| {
             regions.count > 1 && (has_centres || regions.apart > Duration::ZERO)
         };
@@ -99,8 +108,10 @@ impl Lab {
         Legs { w: delay_of(w), a: delay_of(a), r: delay_of(r), s: delay_of(s), remote_ms, layouts }
     }
 
-    /// Lists the sequences of regions that follow keys on the ring, each with its weight. Only the order of the first
-    /// nodes matters, because no key has more replicas. Sorting the remaining nodes merges equivalent layouts.
+    /// Lists the distinct layouts of the keys, each with a weight that says how common it is.
+    ///
+    /// Only the first nodes of a layout can be replicas, so the order of the other nodes does not matter. They are
+    /// sorted, so that layouts which differ only in that order merge into one.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
         let ordered_count = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
@@ -115,8 +126,10 @@ impl Lab {
         weights.map(|(regions, weight)| Layout { weight, regions }).collect()
     }
 
-    /// Lists preference lists that extend over all nodes, each with a weight. There is one list for each key of the
-    /// workload if it has few keys, and otherwise one for each arc of the ring.
+    /// Lists all nodes in ring order from various starting points, each list with a weight.
+    ///
+    /// If the workload has few keys, there is one list for each key, weighted by the key's popularity. Otherwise there
+    /// is one list for each arc of the ring, weighted by the arc's length.
     fn weighted_preference_lists(&self) -> Vec<(f64, PreferenceList)> {
         let ring = self.run.cluster.ring();
         let workload = &self.run.workload;
@@ -146,6 +159,7 @@ impl Lab {
         let mut caveats: Vec<String> = coordinator_caveat.map(str::to_owned).into_iter().collect();
         let workload = &self.run.workload;
         let legs = wars.legs();
+        // `remote_ms` is the extra one-way delay between regions.
         let write_ms = legs.w.mean_ms() + legs.a.mean_ms() + 2.0 * legs.remote_ms;
         let busiest_key_share = key_shares(workload).first().copied().unwrap_or(1.0);
         let writes_per_second = workload.rate * (1.0 - workload.read_share) * busiest_key_share;
@@ -202,6 +216,7 @@ impl Lab {
                 text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
             });
         }
+        // A clogged link holds its messages back until it is unclogged.
         let blocked_links = cluster.cuts().len() + cluster.clogs().len();
         if blocked_links > 0 {
             caveats.push(count!(
@@ -287,8 +302,8 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
         .collect()
 }
 
-/// Returns the share of a workload's operations that goes to each of its most popular keys. If a skewed workload has
-/// more than [`MAX_RANKED_KEYS`] keys, the shares are upper bounds.
+/// Returns the share of a workload's operations that goes to each key, most popular first, for at most
+/// [`MAX_RANKED_KEYS`] keys. A Zipf distribution over more keys is cut off there, which makes its shares too high.
 fn key_shares(workload: &Workload) -> Vec<f64> {
     let keys = workload.keys.clamp(1, MAX_RANKED_KEYS);
     let popularity = match workload.distribution {
@@ -307,8 +322,11 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
     )
 }
 
-/// Estimates the probability that a round trip takes longer than `time`, for writes or for reads, whichever is higher.
-/// It adds up the probabilities that a single leg takes that long, which is accurate far out in the tail.
+/// Estimates the probability that a round trip takes longer than `time`. Returns the higher of the figures for writes
+/// and for reads.
+///
+/// The estimate adds up the probabilities that one of the two legs alone takes that long. This is accurate if `time` is
+/// far above the usual delays, because a slow round trip is then almost always due to one slow leg.
 fn round_trip_chance_above(legs: &Legs, time: Duration) -> f64 {
     let remaining_ms = time.as_ms() - 2.0 * legs.remote_ms;
     let above = |delay: &Delay| delay.chance_above(remaining_ms);

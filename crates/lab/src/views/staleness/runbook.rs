@@ -1,4 +1,8 @@
 //! The live figures that are shown beside each runbook entry.
+//!
+//! The runbook lists what to check when an SLO is missed, such as the network or the hint queues. Each function below
+//! describes the current state of one such entry. A *stale pair* is a key together with one replica that lacks an
+//! acknowledged write of that key.
 
 use ringside_language::{count, text};
 use ringside_staleness::Measured;
@@ -15,8 +19,8 @@ const MAX_LISTED: usize = 4;
 
 /// Returns the live figures for a runbook entry as text, such as `C and D are down`.
 ///
-/// The frame and the measurements must come from the same moment of the same run. The text has no full stop, because it
-/// is shown in a table cell.
+/// `frame`, the snapshot of the run, and `measured` must come from the same moment. The text has no full stop, because
+/// it is shown in a table cell.
 pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
     match entry {
         RunbookEntry::LaggingReplicas => lagging_replicas(frame, measured),
@@ -40,6 +44,7 @@ pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> Strin
     }
 }
 
+/// Describes how far apart the nodes' wall clocks are.
 fn clocks(frame: &Frame) -> String {
     let skews =
         || frame.nodes.iter().filter(|node| !node.status.is_gone()).map(|node| node.skew_us);
@@ -57,11 +62,13 @@ fn clocks(frame: &Frame) -> String {
 }
 
 fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
+    // `debt.pairs` is the number of stale pairs.
     let behind = count!(
         measured.debt.pairs,
         "# replica lacks an acknowledged write",
         "# replicas lack an acknowledged write"
     );
+    // `replica_lag` is the number of replicas that have not acknowledged a write yet when it reaches its quorum.
     let Some(mean) = measured.replica_lag.mean else { return behind };
     let n = frame.quorum.n();
     let at_ack = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");
@@ -76,6 +83,7 @@ fn network(frame: &Frame) -> String {
         None => text!("delays whose tail is so long that they have no mean").to_owned(),
     };
     let lost = text!("{share} of messages lost", share = percent(frame.loss));
+    // A clogged link holds its messages back until it is unclogged.
     let clogs = frame.clogs.len() as u64;
     let clogged = (clogs > 0).then(|| count!(clogs, "# link clogged", "# links clogged"));
     let parts = [delay, lost, partitions(frame)];
@@ -83,6 +91,7 @@ fn network(frame: &Frame) -> String {
 }
 
 fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
+    // `debt.pairs` is the number of stale pairs.
     let pairs = measured.debt.pairs;
     let anti_entropy = frame.settings.anti_entropy;
     if !anti_entropy.on {
@@ -103,6 +112,7 @@ fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
     )
 }
 
+/// Describes the request rate, and the messages that are queued at the nodes.
 fn load(frame: &Frame) -> String {
     let offered = if frame.workload.on {
         text!("{rate} operations a second", rate = rounded(frame.workload.rate, 1))
@@ -181,6 +191,7 @@ fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
     }
 }
 
+/// Describes the rate limits of anti-entropy and hinted handoff, and whether repairs keep up.
 fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     let exchanges = frame.settings.anti_entropy;
     let hints = &frame.settings.hints;
@@ -196,6 +207,7 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     };
     let throttled = frame.mechanisms.anti_entropy.throttled;
     let throttled = count!(throttled, "throttled # time", "throttled # times");
+    // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
     let backlog = text!(
         "each second, {accrual} replicas become stale and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
@@ -215,6 +227,7 @@ fn partitions(frame: &Frame) -> String {
     count!(cuts.len() as u64, "# link is cut ({links})", "# links are cut ({links})")
 }
 
+/// Names the nodes that are down, paused, slow or cut off.
 fn stuck_replica(frame: &Frame) -> String {
     let suspects = frame.nodes.iter().filter(|node| {
         !node.status.is_gone()
@@ -228,15 +241,16 @@ fn stuck_replica(frame: &Frame) -> String {
     }
 }
 
-/// Whether more than half of a node's links, counted by direction, are cut.
+/// Whether more than half of a node's links are cut. Each direction counts as one link, so a node has two links for
+/// every other node.
 fn is_cut_off(frame: &Frame, node: &NodeFrame) -> bool {
     let others = frame.nodes.iter().filter(|other| !other.status.is_gone()).count() - 1;
     let cut = frame.cuts.iter().filter(|(from, to)| [from, to].contains(&&node.id)).count();
     cut > others
 }
 
-/// Returns the number of nodes and their names, such as `C and D`. Many nodes are described by their number instead.
-/// Returns `None` if there are no nodes.
+/// Returns the number of nodes and a text that names them, such as `(2, "C and D")`. For more than [`MAX_LISTED`]
+/// nodes, the text gives only their number, such as `7 nodes`. Returns `None` if there are no nodes.
 fn count_and_name<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64, String)> {
     let nodes: Vec<NodeId> = nodes.map(|node| node.id).collect();
     let number = nodes.len() as u64;

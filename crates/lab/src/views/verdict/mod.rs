@@ -1,6 +1,9 @@
-//! The checkers' verdicts on a key, based on the history that its clients saw.
+//! Checks one key for linearizability and for the session guarantees, such as monotonic reads. The input is the key's
+//! *history*: the requests that clients made for the key, and the answers that they got.
 //!
-//! The history of a key becomes the history of a register:
+//! For the checkers, the history is translated into operations on a register. As in Jepsen, each operation ends as
+//! *ok*, as *fail* (it certainly had no effect), or as *info* (its effect is unknown). The value *nothing* stands for
+//! an absent key.
 //!
 //! | result for the client | operation for the checkers |
 //! |---|---|
@@ -13,12 +16,14 @@
 //! | a get that failed | fail |
 //! | a put whose value has a time to live | two writes: its value, and nothing, at some time or never |
 //!
-//! Two puts of the same text are different values, because a value is identified by the dot that the store assigned to
-//! its write.
+//! Two puts of the same text count as different values, because a value is identified by its dot, the unique ID that
+//! the store assigned to its write.
 //!
-//! The oracle (`ringside_staleness::oracle`) checks reads against the session guarantees. The order of writes is
-//! checked with the versions themselves (`versions.rs`). With plain vectors, a version includes everything that its
-//! clock claims, which may be more than its writer had seen. An expired value is the same version as before.
+//! The two session guarantees for reads are checked during the run by the oracle (`ringside_staleness::oracle`), an
+//! observer that knows every write. The two session guarantees for writes are checked by comparing the clocks of the
+//! versions (`versions.rs`). That comparison trusts the clocks, although a plain (not dotted) version vector can cover
+//! writes that its writer had not seen. It also ignores expiry: a version whose value has expired is still the same
+//! version.
 
 mod breach;
 mod descriptions;
@@ -51,23 +56,23 @@ pub struct Verdict {
     pub linearizable: Option<bool>,
     /// The reason why linearizability is unknown, or `None` if it is known.
     pub unknown: Option<String>,
-    /// Operations that contradict each other, or `None` if no contradiction was found.
+    /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
     /// The answer that first made the history non-linearizable, or `None` if no violation was found.
     pub broken_by: Option<Breach>,
     /// The verdicts on the session guarantees. Empty if the key's history was not kept.
     pub sessions: Vec<SessionVerdict>,
-    /// A note that explains how sessions are counted, if one person counts as several clients.
+    /// A note for the user, if the user's requests went through several nodes and so count as several clients.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clients: Option<&'static str>,
-    /// The first read that returned siblings which were not concurrent, or `None` if there was none.
+    /// The first read that returned siblings which were not concurrent, or `None` if there was no such read.
     pub related: Option<FalseSiblings>,
 }
 
 /// A read that returned two siblings, although the writer of one sibling had seen the other.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct FalseSiblings {
-    /// The read's answer.
+    /// The request, the time and the journal entry of the read's answer.
     pub read: Breach,
     /// A sentence that describes the two versions.
     pub why: String,
@@ -86,7 +91,7 @@ pub struct SessionVerdict {
     pub broken_by: Option<Breach>,
 }
 
-/// Operations that show a violation.
+/// A witness: a few operations that together prove a violation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct WitnessFrame {
     /// The contradiction, in a sentence.
@@ -112,8 +117,8 @@ pub struct WitnessOperation {
 impl Lab {
     /// Checks the history of a key so far. Returns `None` if no client has sent a request for the key.
     ///
-    /// The verdict is unknown for a counter or a set. Once there have been too many keys to keep the history of each,
-    /// it is also unknown for every key without a history.
+    /// The verdict is unknown for a counter or a set. Histories are recorded for only a limited number of keys. Once
+    /// that limit is reached, the verdict is also unknown for every key without a history.
     ///
     /// The cost grows with the number of operations, so the app should call this at most once a second. The verdict
     /// stays the same as long as [`Lab::history_length`] does.
@@ -125,6 +130,7 @@ impl Lab {
             );
             return Some(unknown_verdict(key, why));
         }
+        // `show` decodes the key's history and passes it to the closure. It returns `None` if there is no history.
         let verdict =
             self.observers.histories.show(&self.key(key), |history| check_history(key, history));
         let why = || text!("there were too many keys to record the history of each").to_owned();
@@ -140,9 +146,11 @@ impl Lab {
         keys.filter_map(|key| self.verdict(key)).collect()
     }
 
-    /// Returns the length of a key's history so far, in records and left-out operations.
+    /// Returns a number that grows whenever a key's history grows, so that a caller can tell when to check the key
+    /// again.
     ///
-    /// An operation adds several records. The length is zero for an unknown key, and never decreases.
+    /// It counts the stored records, of which an operation has several, plus the operations that were too many to keep.
+    /// It is zero for an unknown key.
     pub fn history_length(&self, key: &str) -> u64 {
         self.observers.histories.length(&self.key(key))
     }
@@ -164,8 +172,7 @@ fn check_history(key: &str, history: &KeyHistory) -> Verdict {
     }
 }
 
-/// Returns a note on how sessions are counted, if the user's requests went through several nodes without naming a
-/// client.
+/// Returns the `clients_note` of a [`Verdict`], if the user's requests count as more than one client.
 fn session_note(history: &KeyHistory) -> Option<&'static str> {
     let clients = history.operations.iter().map(KeyOperation::client);
     // The user counts as one client at each node, and as one more client for requests that name no node.
@@ -192,7 +199,7 @@ fn unknown_verdict(key: &str, why: String) -> Verdict {
     }
 }
 
-/// Builds a witness from the operations with the given numbers and the explanation `why`.
+/// Builds a witness with the explanation `why`. `operation_indices` are indices into `history.operations`.
 fn witness_frame(history: &KeyHistory, numbers: &[usize], why: &str) -> WitnessFrame {
     let to_witness_operation = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,

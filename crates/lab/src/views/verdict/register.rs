@@ -1,4 +1,7 @@
 //! Checks whether a key behaved as a linearizable register.
+//!
+//! The key's *history*, the requests and answers that its clients saw, is translated into operations on a register,
+//! which `ringside_checker` then checks. A violation comes with a *witness*: a few operations that together prove it.
 
 use std::fmt;
 
@@ -14,16 +17,19 @@ use crate::observers::verdict::{
     HistoryEvent, KeyHistory, KeyOperation, OperationResult, Versions,
 };
 
-/// The limits of the search, for histories to which the zone check does not apply. They are low because the app waits
-/// for the result.
+/// The limits of the checker's search for a linearization. The checker searches only if its fast algorithm, which needs
+/// all written values to be distinct, does not apply. The limits are low because the app waits for the result.
 const LIMITS: SearchLimits = SearchLimits { steps: 200_000, memory_bytes: 16 << 20 };
 
-/// The number of the imaginary process that expires values. No client has this number.
+/// The checker calls each client a process. The expiry of a value is modelled as a write by an imaginary process with
+/// this number, which no client has.
 const EXPIRY_PROCESS: u64 = 1 << 16;
 
 /// The result of checking a key for linearizability.
 pub(super) struct RegisterVerdict {
+    /// Whether the key was linearizable, or `None` if the search reached its limits.
     pub(super) linearizable: Option<bool>,
+    /// The reason why `linearizable` is `None`.
     pub(super) unknown: Option<String>,
     pub(super) witness: Option<WitnessFrame>,
 }
@@ -33,8 +39,9 @@ pub(super) struct RegisterVerdict {
 enum Value<'log> {
     /// No value: not yet written, deleted or expired.
     Nothing,
-    /// The value of a put. The write's dot distinguishes it from other puts of the same text. A put without a dot was
-    /// never read, and is identified by its request instead.
+    /// The value of a put. `id` tells it apart from other puts of the same text. It is `Ok` with the write's dot (the
+    /// ID of its version) if that is known, and otherwise `Err` with the ID of the request. `Err` is no failure here: a
+    /// put whose dot is unknown was just never read.
     Put { id: Result<Dot, RequestId>, text: &'log str },
 }
 
@@ -49,7 +56,7 @@ impl fmt::Display for Value<'_> {
 }
 
 impl<'log> Value<'log> {
-    /// Returns the value that a write leaves.
+    /// Returns the value that the register holds after a write.
     fn from_write(key_operation: &KeyOperation<'log>) -> Self {
         match key_operation.value {
             Some(value) => Self::Put {
@@ -66,6 +73,7 @@ impl<'log> Value<'log> {
             let text = version.value.as_ref().map_or("", |value| value.as_str());
             Self::Put { id: Ok(version.dot), text }
         };
+        // `live` skips tombstones.
         let mut live = versions.live();
         match (live.next(), live.next()) {
             (None, _) => Some(Self::Nothing),
@@ -78,22 +86,22 @@ impl<'log> Value<'log> {
 /// The event in the run that an operation in the register's history stands for.
 #[derive(Clone, Copy)]
 enum OperationSource {
-    /// The client operation with this number.
+    /// The client operation at this index of `KeyHistory::operations`.
     Client(usize),
-    /// The expiry of the value that the client operation with this number wrote.
+    /// The expiry of the value that the client operation at this index wrote.
     Expiry(usize),
 }
 
 /// A key's history as the history of a register, up to the first read that returned siblings.
 struct Translation<'log> {
     register: Register<(), Value<'log>>,
-    /// The source of each operation in the register's history.
+    /// The source of each operation in `register`, indexed by `OperationId`.
     sources: Vec<OperationSource>,
-    /// The number of the read that returned siblings, if there is one.
+    /// The index of the client's read that returned siblings, if there is one.
     siblings_read: Option<usize>,
 }
 
-/// Checks whether a key was a linearizable register in the first `until` events of its history.
+/// Checks whether a key was a linearizable register in the first `event_count` events of its history.
 ///
 /// A read that returns siblings is a violation by itself. It is reported only if the earlier operations show no
 /// violation.
@@ -122,6 +130,7 @@ const fn violated(witness: WitnessFrame) -> RegisterVerdict {
     RegisterVerdict { linearizable: Some(false), unknown: None, witness: Some(witness) }
 }
 
+/// Builds the witness for the read at `read_index`, which returned siblings.
 fn siblings_witness(history: &KeyHistory, read: usize) -> WitnessFrame {
     let key_operation = &history.operations[read];
     let count = match key_operation.answer {
@@ -136,10 +145,12 @@ fn siblings_witness(history: &KeyHistory, read: usize) -> WitnessFrame {
     super::witness_frame(history, &[read], &why)
 }
 
+/// Translates the first `event_count` events of a history into operations on a register.
 fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log> {
     let mut register = Register::new();
     let mut sources = Vec::new();
-    // For each client operation, its ID in the register's history, and the ID of its value's expiry.
+    // For each client operation, its ID in `register`, and the ID of the write that expires its value, if there is one.
+    // `OperationId(0)` is a placeholder until the operation is invoked.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
     let mut siblings_read = None;
     for event in &history.events[..until] {
@@ -152,6 +163,7 @@ fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log
                 };
                 let id = register.invoke(u64::from(key_operation.client().0), (), call);
                 sources.push(OperationSource::Client(number));
+                // The expiry is a write that never ends, so it may take effect at any later time, or never.
                 let expiry = key_operation.has_ttl.then(|| {
                     sources.push(OperationSource::Expiry(number));
                     register.invoke(EXPIRY_PROCESS, (), Call::Write(Value::Nothing))
@@ -173,6 +185,7 @@ fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log
                         register.fail(id);
                         expiry.into_iter().for_each(|expiry| register.fail(expiry));
                     }
+                    // `info` records that the operation may take effect at any time, or never.
                     OperationResult::Unsure | OperationResult::Open => register.info(id),
                 }
             }
@@ -188,6 +201,7 @@ struct WitnessExplainer<'checked, 'log> {
 }
 
 impl WitnessExplainer<'_, '_> {
+    /// Describes one operation of a witness.
     fn operation(&self, id: OperationId) -> WitnessOperation {
         let source = self.translation.sources[id.0 as usize];
         let (OperationSource::Client(number) | OperationSource::Expiry(number)) = source;
@@ -201,6 +215,7 @@ impl WitnessExplainer<'_, '_> {
         WitnessOperation { request, description: self.name(id), invoked, returned }
     }
 
+    /// Names an operation for use in a sentence.
     fn name(&self, id: OperationId) -> String {
         match self.translation.sources[id.0 as usize] {
             OperationSource::Client(number) => descriptions::name(&self.history.operations[number]),
@@ -218,6 +233,7 @@ impl WitnessExplainer<'_, '_> {
         value.map_or_else(String::new, ToString::to_string)
     }
 
+    /// Explains a contradiction in a sentence. `count` is the number of operations in the witness.
     fn explain(&self, contradiction: &Contradiction, count: usize) -> String {
         let name = |id: &OperationId| self.name(*id);
         match contradiction {
@@ -232,6 +248,8 @@ impl WitnessExplainer<'_, '_> {
             Contradiction::BeforeItsWrite { read, write } => {
                 text!("{one} ended before {other} began", one = name(read), other = name(write))
             }
+            // Two values must each have come before the other. `first` and `again` are operations on one value, and
+            // `then` and `second` are operations on the other value. `first` is `None` for the initial value.
             Contradiction::TwoOrders { first, then, second, again } => {
                 let one = self.value(*again);
                 let other = self.value(*then);
@@ -250,6 +268,7 @@ impl WitnessExplainer<'_, '_> {
                     ),
                 }
             }
+            // `order` is the longest valid sequence of operations. `stuck` must come next, but cannot.
             Contradiction::NoOrder { order, stuck } => {
                 let names: Vec<String> = order.iter().map(name).collect();
                 let last_written = order.iter().rev().find_map(|id| {

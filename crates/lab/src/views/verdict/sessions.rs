@@ -1,4 +1,8 @@
-//! The verdicts on the session guarantees for a key's clients.
+//! Checks the four session guarantees on a key's history: the requests that clients made, and the answers they got.
+//!
+//! A version *includes* itself and every version that it replaces. A *witness* is the pair of operations that proves a
+//! violation, and a [`Breach`] identifies the answer that revealed it. Operations are identified by their index in
+//! `KeyHistory::operations`. `seen_versions` holds every version that any client has seen, and compares versions.
 
 use std::fmt;
 
@@ -12,11 +16,11 @@ use super::versions::{SeenVersions, Standing};
 use super::{Breach, SessionVerdict, descriptions};
 use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult, Versions};
 
-/// The versions that an operation returned or wrote, which are its value for the session checker.
+/// The versions that an operation returned or wrote. The session checker treats them as the operation's value.
 #[derive(Clone, Copy, Debug)]
 struct OperationVersions<'log> {
     versions: Option<Versions<'log>>,
-    /// The rank of the latest of these versions under last write wins.
+    /// The rank of the latest of these versions, in the total order that last write wins uses.
     latest_rank: Option<Standing>,
     /// Whether last write wins was in use for the operation.
     latest_wins: bool,
@@ -39,20 +43,22 @@ impl<'log> OperationVersions<'log> {
         self.versions.into_iter().flat_map(Versions::iter)
     }
 
-    /// Whether each of the `other` versions is included in one of these versions.
+    /// Whether each version of `other` is included in one of the versions of `self`.
     fn includes(self, other: Self, seen: &SeenVersions) -> bool {
         if self.latest_wins || other.latest_wins {
             return self.latest_rank >= other.latest_rank;
         }
+        // `false` selects the comparison by vector clocks instead of by timestamps.
         other.iter().all(|older| self.iter().any(|newer| seen.includes(newer, older, false)))
     }
 }
 
-/// Checks the four session guarantees. The two read guarantees use the oracle's findings, and the two write guarantees
-/// use the order of the versions.
+/// Checks the four session guarantees. Violations of the two guarantees for reads were already recorded during the run,
+/// in `history.violations`. The two guarantees for writes are checked here, by comparing versions.
 ///
-/// A linearizable register keeps all four guarantees, even where the store has not ordered two writes. So no guarantee
-/// counts as broken before `register_breach`, the answer that first made the history non-linearizable.
+/// A linearizable history keeps all four guarantees, even if the store's clocks leave two writes unordered. So a
+/// guarantee for writes counts as broken only from `register_breach` on, which is the answer that first made the
+/// history non-linearizable.
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
@@ -62,6 +68,8 @@ pub(super) fn check(
     let sessions = translate(history, &seen);
     let report = check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen));
     let to_session_verdict = |(guarantee, checked)| {
+        // The outer `Option` is `Some` for the two guarantees for reads. The inner `Option` is the first read that
+        // broke the guarantee, if any.
         let first_violation = match guarantee {
             Guarantee::ReadYourWrites => Some(history.violations.missed_own),
             Guarantee::MonotonicReads => Some(history.violations.went_back),
@@ -79,6 +87,8 @@ pub(super) fn check(
         };
         let numbers: Vec<usize> = witness.operations.iter().map(|id| id.0 as usize).collect();
         let why = explain_violation(history, guarantee, &numbers);
+        // The violation shows once a client has seen the result of the witness's last operation, but it counts no
+        // earlier than `register_breach`.
         let proof = numbers.last().and_then(|later| first_answer_showing(history, *later, &seen));
         let broken_by = proof.into_iter().chain(register_breach).max_by_key(|breach| breach.entry);
         let witness = Some(super::witness_frame(history, &numbers, &why));
@@ -87,7 +97,8 @@ pub(super) fn check(
     report.judgements.into_iter().map(to_session_verdict).collect()
 }
 
-/// Returns the verdict on a read guarantee. `read` is the first read that broke it, or `None` if it has held.
+/// Returns the verdict on a guarantee for reads. `violating_read` is the first read that broke it, or `None` if it has
+/// held.
 fn read_guarantee_verdict(
     history: &KeyHistory,
     seen: &SeenVersions,
@@ -109,7 +120,9 @@ fn read_guarantee_verdict(
     }
 }
 
-/// Returns the same client's latest operation whose result a read should have included but did not.
+/// Finds the operation that the read at `read_index` missed: the latest earlier operation of the read's client whose
+/// versions the read does not include. If the versions show no such operation, returns that client's latest earlier
+/// write (for read your writes) or read (for monotonic reads).
 fn missed_operation(
     history: &KeyHistory,
     seen: &SeenVersions,
@@ -150,8 +163,8 @@ const fn guarantee_name(guarantee: Guarantee) -> &'static str {
     name.english()
 }
 
-/// Returns the first answer that shows the result of an operation: its own answer, or the answer of a read that
-/// returned what it wrote.
+/// Returns the first answer that reveals the result of the operation at `operation_index`. That is either the
+/// operation's own answer, or the answer of a read that includes the version which the operation wrote.
 fn first_answer_showing<'log>(
     history: &KeyHistory<'log>,
     later: usize,
@@ -174,7 +187,7 @@ fn first_answer_showing<'log>(
     })
 }
 
-/// Explains how operations violate a guarantee.
+/// Explains how the first and the last operation in `operation_indices` violate a guarantee.
 fn explain_violation(history: &KeyHistory, guarantee: Guarantee, numbers: &[usize]) -> String {
     let name = |number: Option<&usize>| {
         number.map_or_else(String::new, |number| descriptions::name(&history.operations[*number]))
@@ -198,7 +211,7 @@ fn explain_violation(history: &KeyHistory, guarantee: Guarantee, numbers: &[usiz
     )
 }
 
-/// Translates a history for the session checker. The operations keep their numbers.
+/// Translates a history for the session checker. The `OperationId` of each operation equals its index in the history.
 fn translate<'log>(
     history: &KeyHistory<'log>,
     seen: &SeenVersions<'log>,
@@ -222,7 +235,8 @@ fn translate<'log>(
                 if key_operation.operation != Operation::Get
                     && seen.written(key_operation).is_none()
                 {
-                    // No client has seen the write, so it proves nothing.
+                    // No client has seen the version of this write, so it cannot show a violation. Marking the write as
+                    // failed makes the checker ignore it.
                     sessions.fail(id);
                 }
             }
@@ -237,6 +251,7 @@ fn translate<'log>(
                     }
                     OperationResult::Stored(_) => sessions.ok(id),
                     OperationResult::Failed => sessions.fail(id),
+                    // `info` records that the operation may take effect at any time, or never.
                     OperationResult::Open | OperationResult::Unsure => sessions.info(id),
                 }
             }

@@ -1,4 +1,8 @@
-//! Builds a key's lineage from the recorded events and the current contents of the disks.
+//! Builds a key's lineage, the graph of which version descends from which, from the recorded events and the current
+//! contents of the disks.
+//!
+//! A version is identified by its *dot*, the unique ID of its write. An *actor* is a node that assigns dots, and has
+//! one entry in a vector clock. A version's *generation* is the length of its longest chain of ancestors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,12 +26,14 @@ const MAX_LISTED_VERSIONS: usize = 40;
 /// Everything that is known about one version.
 #[derive(Clone, Debug, Default)]
 pub(super) struct VersionFacts {
-    /// The number of versions that were discovered before this version.
+    /// The position of this version in the order in which the catalog learned of the versions.
     ordinal: usize,
-    /// The version as its writer received it, or else as it was first seen.
+    /// The version as it was acknowledged to its writer, or else as it was first recorded. `None` if only its dot is
+    /// known.
     pub(super) version: Option<Arc<Version>>,
     pub(super) value: Option<String>,
     writer: Option<VersionWriter>,
+    /// Whether the write was acknowledged or failed.
     pub(super) ending: WriteEnding,
     /// Whether some node stores the version now, as a replica or in a hint.
     pub(super) is_stored: bool,
@@ -46,12 +52,13 @@ pub(super) struct VersionCatalog {
 }
 
 impl VersionCatalog {
+    /// Returns the facts about a version, and first adds the version to the catalog if it is new.
     fn facts_mut(&mut self, dot: Dot) -> &mut VersionFacts {
         let ordinal = self.facts.len();
         self.facts.entry(dot).or_insert_with(|| VersionFacts { ordinal, ..VersionFacts::default() })
     }
 
-    /// Records the versions in a sibling set. The flag says whether a node stores them now.
+    /// Records the versions in a sibling set. `is_stored` says whether a node stores them now.
     fn record_siblings(&mut self, siblings: &Siblings, is_stored: bool) {
         for version in siblings.iter() {
             let facts = self.facts_mut(version.dot);
@@ -81,6 +88,8 @@ impl VersionCatalog {
             VersionEvent::Held(_, siblings) | VersionEvent::Found(siblings) => {
                 self.record_siblings(siblings, false);
             }
+            // A node received the write but kept its own versions. Only the dot is known, so just add it to the
+            // catalog.
             VersionEvent::Unchanged(_, dot) => _ = self.facts_mut(*dot),
             VersionEvent::Acknowledged(version) => {
                 let facts = self.facts_mut(version.dot);
@@ -105,6 +114,7 @@ struct NodeKeyState<'lab> {
     rank: Option<usize>,
     up: bool,
     versions: Siblings,
+    /// The hints that the node keeps for the key: the target replica, the versions, and when the hint was stored.
     hints: Vec<(NodeId, &'lab Siblings, Instant)>,
 }
 
@@ -128,8 +138,10 @@ fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab>> {
     holders
 }
 
+/// Builds the lineage of a key, including which of its current versions `client` has not seen.
 pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let order = lab.run.cluster.settings().versions.order;
+    // `since` is the time from which the events are complete, or `None` if no event was dropped.
     let (since, events) = lab.observers.lineages.history_of(key);
     let mut catalog = VersionCatalog::default();
     events.iter().for_each(|event| catalog.record_event(event));
@@ -145,6 +157,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     if merged.len() > 1 {
         catalog.sibling_sets.insert(merged.iter().map(|version| version.dot).collect());
     }
+    // Work out which writes last write wins drops, or would drop.
     let last_write_wins = LatestWins::new(&catalog, &events, order);
     let (mut dots, left_out) = select_versions(&catalog);
     let (graph, generations) = sort_by_generation(&catalog, &mut dots);
@@ -153,6 +166,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         siblings.iter().filter_map(|version| index_of(version.dot)).collect()
     };
     let actors = actors(&catalog, &dots);
+    // The writes that the client has seen itself, or could have learned of from the user's other clients.
     let seen = lab.run.cluster.informed_context(key, client);
     let current = indices_of(&merged);
     let unseen = current.iter().copied().filter(|index| !seen.contains(dots[*index])).collect();
@@ -201,6 +215,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
 /// of versions that are left out.
 fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
     let mut dots: Vec<(&Dot, &VersionFacts)> = catalog.facts.iter().collect();
+    // Stored versions sort first, and within each group the newest sort first.
     sort_by_key(&mut dots, |(_, facts)| (!facts.is_stored, usize::MAX - facts.ordinal));
     let left_out = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
     dots.truncate(MAX_LISTED_VERSIONS);
@@ -208,7 +223,8 @@ fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
     (dots.into_iter().map(|(dot, _)| *dot).collect(), left_out)
 }
 
-/// Sorts versions by generation, and returns their graph and their generations in that order.
+/// Sorts `dots` by generation. Returns the graph of the versions and the generation of each, both indexed like the
+/// sorted `dots`.
 fn sort_by_generation(catalog: &VersionCatalog, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
     let generations = Graph::new(&graph_nodes(catalog, dots)).generations();
     let mut ranked: Vec<(u16, Dot)> = generations.into_iter().zip(dots.iter().copied()).collect();
@@ -219,7 +235,9 @@ fn sort_by_generation(catalog: &VersionCatalog, dots: &mut Vec<Dot>) -> (Graph, 
     (Graph::new(&graph_nodes(catalog, dots)), generations)
 }
 
+/// Returns the input for a [`Graph`]: one vertex for each version in `dots`.
 fn graph_nodes(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<graph::Node> {
+    // For each version, a bit mask of the indices of the versions that were ever in a sibling set with it.
     let mut siblings = vec![0; dots.len()];
     for set in &catalog.sibling_sets {
         let indices = || set.iter().filter_map(|dot| dots.iter().position(|other| other == dot));
@@ -253,12 +271,14 @@ fn describe_version(
     let mut clock = version.map(|version| version.past.clone()).unwrap_or_default();
     clock.insert(dot);
     if order == Order::Plain {
-        // A plain vector has no gaps: it claims all writes up to its counters.
+        // Unlike a dotted version vector, a plain version vector cannot have gaps: it covers all writes up to its
+        // counters. Converting the clock to a vector and back fills the gaps.
         clock = Context::from_vector(clock.to_vector());
     }
     LineageVersion {
         dot,
         value: facts.value.clone(),
+        // A version that was written with a value, but is now stored as a tombstone, has expired.
         expired: facts.is_tombstone && facts.value.is_some(),
         past: version.map(|version| version.past.to_string()),
         cells: cells(&clock, actors),

@@ -1,4 +1,7 @@
 //! The versions of a key: their ancestry, the nodes that hold them, and the writes that last write wins would drop.
+//!
+//! A version is identified by its *dot*, such as `A2`: an *actor* (the node that numbered the write) and a counter. A
+//! *context* is a set of dots, namely the writes that a client has seen.
 
 mod collect;
 mod graph;
@@ -19,23 +22,26 @@ use ringside_store::{Instant, NodeId, RequestId};
 use crate::lab::Lab;
 use graph::Graph;
 
-/// The versions of a key, as far back as they are known. Indices refer to [`versions`](Self::versions).
+/// The versions of a key and their ancestry, as far back as they are known.
+///
+/// The fields that refer to versions, here and in [`Holder`] and [`HintHeld`], hold indices into
+/// [`versions`](Self::versions).
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lineage {
     /// The key.
     pub key: String,
     /// The rule by which one version replaces another.
     pub order: Order,
-    /// The time from which the key's history is complete, or `None` if it is complete from the start of the
-    /// run.
+    /// The time from which all events of the key are still on record, or `None` if no event has been dropped.
     pub since: Option<Instant>,
     /// The number of known versions that are not listed because there are too many.
     pub left_out: usize,
-    /// The writers that appear in the versions' clocks. Each writer is one column of the clock table.
+    /// The actors that appear in the versions' clocks. The view shows the clocks as a table with one column per actor.
     pub actors: Vec<String>,
-    /// The versions, by generation and then in the order in which they became known.
+    /// The versions, sorted by [`LineageVersion::generation`] and then by the order in which they became known.
     pub versions: Vec<LineageVersion>,
-    /// The pairs of an older and a newer version without another version between them.
+    /// The edges of the ancestry graph, as `(older, newer)`. The newer version descends directly from the older
+    /// version.
     pub edges: Vec<(usize, usize)>,
     /// The nodes of the key's preference list, followed by the other nodes that store the key or a hint for it.
     pub holders: Vec<Holder>,
@@ -44,11 +50,11 @@ pub struct Lineage {
     /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
     /// if the store's merge rule keeps only one.
     pub heads: Vec<usize>,
-    /// The user's context of the key as text, which covers the versions that the user has seen.
+    /// The user's context for the key, as text.
     pub seen: String,
     /// The current versions that the user has not seen. The user's next write would not replace them.
     pub unseen: Vec<usize>,
-    /// The conflicts and the dropped writes of last write wins.
+    /// The conflicts between the key's writes, and the writes that last write wins drops or would drop.
     pub last_write_wins: LatestWins,
     graph: Graph,
 }
@@ -62,10 +68,9 @@ pub struct LineageVersion {
     pub value: Option<String>,
     /// Whether the value has expired.
     pub expired: bool,
-    /// The context of the write as text, as the store keeps it in the clock, or `None` if only the version's dot was
-    /// recorded.
+    /// The context that the write carried, as text, or `None` if only the version's dot was recorded.
     pub past: Option<String>,
-    /// The version's clock, including its own write, as one cell for each of the lineage's actors.
+    /// The version's clock, including its own write, as one cell for each of [`Lineage::actors`].
     pub cells: Vec<ClockCell>,
     /// The length of the version's longest chain of ancestors.
     pub generation: u16,
@@ -120,9 +125,9 @@ pub struct Holder {
     pub rank: Option<usize>,
     /// Whether the node is up.
     pub up: bool,
-    /// The number of versions that the node holds, including those that are not listed.
+    /// The number of versions that the node holds, including versions that are left out of [`Lineage::versions`].
     pub count: usize,
-    /// The listed versions that the node holds.
+    /// The versions that the node holds, as indices into [`Lineage::versions`].
     pub holds: Vec<usize>,
     /// The hints that the node keeps for other nodes.
     pub hints: Vec<HintHeld>,
@@ -135,7 +140,7 @@ pub struct HintHeld {
     pub target: NodeId,
     /// The time from which the hint has been kept.
     pub since: Instant,
-    /// The listed versions in the hint.
+    /// The versions in the hint, as indices into [`Lineage::versions`].
     pub holds: Vec<usize>,
 }
 
@@ -171,13 +176,15 @@ impl std::fmt::Display for ClockCell {
 }
 
 impl Lab {
-    /// Returns the versions of a key, including which versions `client`, one of the user's clients, has seen.
+    /// Returns the lineage of a key. `client` decides which versions count as seen by the user.
     pub fn lineage(&self, key: &str, client: ClientId) -> Lineage {
         collect::lineage(self, &self.key(key), client)
     }
 
-    /// Returns the writes among `dots` that one of the user's clients has not seen. The client's next write would not
-    /// replace them, even after [`Command::Inform`](crate::Command::Inform) tells it what the user has read elsewhere.
+    /// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.
+    ///
+    /// The user has one client at each node. A write also counts as seen if [`Command::Inform`](crate::Command::Inform)
+    /// could pass it on from another of those clients.
     pub fn unseen(&self, key: &str, client: ClientId, dots: &[Dot]) -> Vec<Dot> {
         let seen = self.run.cluster.informed_context(&self.key(key), client);
         dots.iter().copied().filter(|dot| !seen.contains(*dot)).collect()
@@ -188,6 +195,7 @@ impl Lab {
 fn cells(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockCell> {
     let cell = |actor: &ringside_store::version::Actor| ClockCell {
         upto: context.vector().get(*actor),
+        // `beyond` holds the dots above the vector's counters, which follow a gap.
         beyond: (context.beyond().iter().filter(|dot| dot.actor == *actor))
             .map(|dot| dot.counter)
             .collect(),

@@ -57,7 +57,8 @@ impl Invariant {
         Self::Linearizable,
     ];
 
-    /// Whether the invariant is checked on the history of a single key. The other invariants are measured on all keys.
+    /// Whether the invariant is checked for one key at a time, on the record of that key's operations. The other
+    /// invariants are tracked for all keys together.
     pub const fn is_per_key(self) -> bool {
         matches!(
             self,
@@ -128,7 +129,7 @@ pub struct InvariantStatus {
 pub enum Finding {
     /// Nothing in the run so far contradicts the invariant.
     Holds,
-    /// The run broke the invariant. Holds the first event that did so.
+    /// The run broke the invariant. The value is the first event that did so.
     Broken(Violation),
     /// The replicas of some keys differ now, which may be temporary.
     Differs {
@@ -137,7 +138,7 @@ pub enum Finding {
         /// One of the keys. This is the selected key if its replicas differ.
         key: String,
     },
-    /// It is unknown whether the invariant has held, for this reason.
+    /// It is unknown whether the invariant has held. The string gives the reason.
     Unknown(String),
 }
 
@@ -146,17 +147,17 @@ pub enum Finding {
 pub struct Violation {
     /// The time of the event.
     pub at: Instant,
-    /// The number of the journal entry.
+    /// The number of the event's journal entry.
     pub entry: u64,
-    /// The operation, or `None` if it is not known.
+    /// The client operation that broke the invariant, or `None` if it is not known.
     pub request: Option<RequestId>,
-    /// The key, if the violation was found by checking that key's history.
+    /// The key, if the violation was found by the check of a single key.
     pub key: Option<String>,
-    /// The event, in a sentence.
+    /// A sentence that describes the event.
     pub why: String,
 }
 
-/// The summary of an invariant's status that a list shows.
+/// An invariant's status in one word, for the list of invariants in the app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// The invariant is guaranteed, and has held.
@@ -165,12 +166,12 @@ pub enum Outcome {
     Broken,
     /// The invariant is not guaranteed, but has held anyway.
     HeldWithoutGuarantee,
-    /// The replicas differ for now, or it is unknown whether the invariant has held.
+    /// The result is undecided: the replicas differ for now, or it is unknown whether the invariant has held.
     Open,
 }
 
 impl InvariantStatus {
-    /// Combines the guarantee and the finding into one outcome.
+    /// Returns the outcome, which combines whether the invariant is guaranteed with whether it has held.
     pub const fn outcome(&self) -> Outcome {
         match (&self.finding, &self.exception) {
             (Finding::Holds, None) => Outcome::Kept,
@@ -209,7 +210,7 @@ impl InvariantStatus {
     pub fn describe_guarantee(&self) -> String {
         let text = match (&self.exception, &self.finding) {
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
-            // A guaranteed invariant cannot break, so the guarantee did not apply at that time.
+            // An invariant cannot break while it is guaranteed, so it must have broken before the guarantee applied.
             (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
             (None, _) if self.invariant == Invariant::Agreement => {
                 text!("Guaranteed once writes stop.")
@@ -221,10 +222,10 @@ impl InvariantStatus {
 }
 
 impl Lab {
-    /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. The per-key invariants are taken
-    /// from `verdict`, and are left out if it is `None`.
+    /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. `verdict` is the result of
+    /// checking one key's operations. It decides the per-key invariants, which are left out if `verdict` is `None`.
     ///
-    /// The call visits every key once: a few tenths of a millisecond for a few thousand keys.
+    /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
         let guarantee = self.guarantee();
         let available = Invariant::ALL
@@ -238,18 +239,21 @@ impl Lab {
         available.map(status).collect()
     }
 
-    /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper, because it visits no keys.
+    /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper than that call, because it
+    /// visits no keys.
     pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
         let available = Invariant::ALL
             .into_iter()
             .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
+        // Replicas that disagree give `Finding::Differs`, never `Finding::Broken`, so skip that expensive check.
         let breakable = available.filter(|invariant| *invariant != Invariant::Agreement);
         breakable
             .filter(|invariant| matches!(self.finding(*invariant, verdict), Finding::Broken(_)))
             .count()
     }
 
-    /// Like [`Lab::invariants`], but checks the history of every key. An invariant is broken if any key has broken it.
+    /// Like [`Lab::invariants`], but checks the operations of every key. An invariant is broken if any key has broken
+    /// it.
     ///
     /// The cost grows with the total number of operations.
     pub fn invariants_of_all_keys(&self) -> Vec<InvariantStatus> {
@@ -261,6 +265,7 @@ impl Lab {
         let Some((first, others)) = verdicts.split_first() else { return self.invariants(None) };
         let mut statuses = self.invariants(Some(first));
         for status in &mut statuses {
+            // The finding on `Agreement` already covers all keys and is expensive, so it is not computed again.
             for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {
                 let finding = std::mem::replace(&mut status.finding, Finding::Holds);
                 status.finding = finding.combine(self.finding(status.invariant, Some(verdict)));
@@ -271,7 +276,8 @@ impl Lab {
 }
 
 impl Finding {
-    /// Combines the findings on two keys. The earliest violation wins, and any other doubt wins over `Holds`.
+    /// Combines the findings on two keys. `Broken` takes precedence, and of two violations the earlier is kept.
+    /// `Differs` and `Unknown` take precedence over `Holds`.
     fn combine(self, other: Self) -> Self {
         match (self, other) {
             (Self::Broken(one), Self::Broken(other)) => {

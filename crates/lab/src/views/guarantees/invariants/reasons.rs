@@ -1,4 +1,8 @@
 //! The reasons why an invariant is not guaranteed.
+//!
+//! Each `why_*` method returns a sentence for the user, or `None` if its problem cannot occur in this run.
+//!
+//! In *register* mode, a write reads a quorum first, and a read writes its result back to a quorum before it replies.
 
 use ringside_language::{count, text};
 use ringside_sim::{EntryKind, Intervention};
@@ -10,8 +14,8 @@ use crate::lab::Lab;
 use crate::views::guarantees::{Exception, ReadGuarantee, Strength};
 
 impl Lab {
-    /// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. The second argument is
-    /// the current guarantee for reads.
+    /// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. `guarantee` says
+    /// whether reads are currently guaranteed to see the last write.
     pub(super) fn why_not_guaranteed(
         &self,
         invariant: Invariant,
@@ -33,7 +37,8 @@ impl Lab {
                 self.why_reads_can_be_stale(guarantee).or_else(|| self.why_reads_can_go_back())
             }
             Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
-                // The writes of a register are ordered by what their coordinators have read.
+                // In register mode, a write is ordered after the versions that its coordinator read first. If that read
+                // can be stale, the write can be ordered too early.
                 let is_register = self.run.cluster.settings().quorum.register;
                 let stale_reason =
                     || self.why_reads_can_be_stale(guarantee).filter(|_| is_register);
@@ -72,6 +77,7 @@ impl Lab {
             );
             return Some(reason.to_owned());
         }
+        // With plain version vectors, as opposed to dotted ones, all siblings of a key share one vector.
         if settings.versions.order == Order::Plain && !settings.quorum.register {
             let reason = text!(
                 "Plain vectors have one clock for all siblings, so a write can replace a version \
@@ -79,10 +85,12 @@ impl Lab {
             );
             return Some(reason.to_owned());
         }
+        // Truncated clocks forget which versions a writer had seen, so the store can misorder versions.
         if settings.versions.truncation.is_some() {
             return self.why_contexts_are_incomplete();
         }
-        // If two writes to a register read the same version first, the register keeps only one of them.
+        // In register mode, a write reads first. If that read misses the previous write, both writes build on the same
+        // version, and the register keeps only one of them. So stale reads can lose writes.
         if settings.quorum.register
             && let Some(reason) = self.why_reads_can_be_stale(guarantee)
         {
@@ -95,6 +103,8 @@ impl Lab {
             );
             return Some(reason.to_owned());
         }
+        // `grace` is the time after which tombstones are dropped. With W < N, a replica can miss a delete, and later
+        // bring the deleted value back.
         if let Some(grace) = settings.deletes.grace
             && quorum.w() < quorum.n()
         {
@@ -124,7 +134,8 @@ impl Lab {
         losses.count() as u64
     }
 
-    /// Returns the smallest W that any write could have used so far.
+    /// Returns the smallest W that any write could have used so far: the initial W, any later W, or a W that a single
+    /// request chose for itself.
     fn min_w(&self) -> u16 {
         let changed_ws =
             self.observers.interventions.iter().filter_map(|entry| match &entry.kind {
@@ -144,8 +155,11 @@ impl Lab {
     /// Returns the reason why a read can miss the last write.
     fn why_reads_can_be_stale(&self, guarantee: &ReadGuarantee) -> Option<String> {
         match guarantee.strength() {
+            // The quorums overlap, and nothing undermines that.
             Strength::Kept => None,
+            // The quorums overlap, but an exception applies, such as a sloppy quorum.
             Strength::Broken => guarantee.reason(),
+            // The quorums are too small to always overlap.
             Strength::Absent => {
                 if let Some(centres) = self.centres_guarantee().filter(|_| guarantee.has_levels) {
                     return Some(centres.reads().to_owned());
@@ -160,15 +174,17 @@ impl Lab {
         }
     }
 
-    /// Returns the reason why a read can return a write that a later read misses.
+    /// Returns the reason why one read can return a write and a later read can miss that write.
     fn why_reads_can_go_back(&self) -> Option<String> {
         let settings = self.run.cluster.settings();
         let quorum = self.run.cluster.quorum();
+        // Some request has chosen a smaller R for itself than the cluster's R.
         if self.run.min_request_r < quorum.r() {
             return Some(Exception::PerRequestQuorums.describe());
         }
         let reads_all_replicas = |quorum: Quorum| quorum.r() == quorum.n();
-        // A blocking repair updates only the replicas that the read asked, so it helps only if any two reads overlap.
+        // With blocking read repair, a read updates the replicas that it asked before it replies. The next read is sure
+        // to ask one of those replicas only if any two read quorums overlap.
         let has_blocking_repair =
             settings.read_repair == ReadRepair::Blocking && self.reads_overlap(quorum);
         let reason = if !settings.quorum.register
@@ -184,7 +200,8 @@ impl Lab {
                  progress during the move, even after a read has seen it."
             )
         } else {
-            // A read can also see a failed delete, no matter how high W is.
+            // A read can see a delete that failed and reached only some replicas, however high W is. If tombstones are
+            // dropped after a grace period, a later read can then return the deleted value again.
             return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).describe());
         };
         Some(reason.to_owned())
@@ -202,18 +219,20 @@ impl Lab {
         })
     }
 
-    /// Whether any two reads share a replica.
+    /// Whether every two read quorums share a replica.
     fn reads_overlap(&self, quorum: Quorum) -> bool {
+        // Without a placement there are no data centres, so a read quorum is any R replicas.
         let Some(placement) = self.run.cluster.placement() else {
             return 2 * quorum.r() > quorum.n();
         };
+        // What a read needs depends on the data centre of its coordinator, so compare every pair of data centres.
         let reads = self.needed_by_centre(placement, Operation::Get);
         let overlaps_all =
             |read: &Needed| reads.iter().all(|other| read.overlap(other, &placement.replicas) > 0);
         reads.iter().all(overlaps_all)
     }
 
-    /// Returns the reason why a client can replace a version without having seen its own last write.
+    /// Returns the reason why a client can write without having seen its own previous write.
     fn why_own_writes_can_be_missed(&self) -> Option<String> {
         let has_read_modify_writes = self.run.workload.on && self.run.workload.modify_share > 0.0;
         has_read_modify_writes.then(|| {
@@ -225,7 +244,8 @@ impl Lab {
         })
     }
 
-    /// Returns the reason why the store may not know everything that the writer of a version had seen.
+    /// Returns the reason why a write's context, the record of the versions that its writer had seen, can be
+    /// incomplete.
     fn why_contexts_are_incomplete(&self) -> Option<String> {
         if let Some(rule) = self.run.cluster.settings().versions.truncation {
             return Some(count!(
@@ -243,6 +263,7 @@ impl Lab {
 
     /// Returns the reason why timestamps can put writes in the wrong order.
     fn why_clocks_misorder(&self) -> Option<String> {
+        // `clocks_off` lists the nodes whose wall clocks are wrong.
         let wrong_clocks = self.clocks_off();
         let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
         (is_last_write_wins && !wrong_clocks.is_empty())
