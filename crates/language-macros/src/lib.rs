@@ -1,4 +1,4 @@
-//! The macros of `ringside-language`, which exports and documents them.
+//! The procedural macros that mark texts for translation. `ringside-language` re-exports and documents them.
 
 mod template;
 
@@ -16,13 +16,13 @@ pub fn text(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     tokens_or_compile_error(parse_macro_input!(input as Text).expand())
 }
 
-/// Returns a constant text, which is translated when it is read: `label!("Copy link")`.
+/// Returns a `Label`, a text that can be stored in a constant and is translated later: `label!("Copy link")`.
 #[proc_macro]
 pub fn label(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     tokens_or_compile_error(parse_macro_input!(input as Text).expand_label())
 }
 
-/// Returns a number with its noun: `count!(keys, "# key", "# keys")`.
+/// Returns the singular or the plural text, with the number in place of `#`: `count!(keys, "# key", "# keys")`.
 #[proc_macro]
 pub fn count(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     tokens_or_compile_error(parse_macro_input!(input as Count).expand())
@@ -32,9 +32,10 @@ fn tokens_or_compile_error(tokens: syn::Result<TokenStream>) -> proc_macro::Toke
     tokens.unwrap_or_else(syn::Error::into_compile_error).into()
 }
 
-/// An entry of the translation catalogue: `"text"`, or `"text" in "context"`.
+/// A text to translate, written as `"Cut"` or as `"Cut" in "link"`.
 struct Entry {
     english: LitStr,
+    /// A word that tells two meanings of the same English text apart, so that each can have its own translation.
     context: Option<LitStr>,
 }
 
@@ -47,7 +48,7 @@ impl Parse for Entry {
 }
 
 impl Entry {
-    /// Returns the key of the text in the translation files.
+    /// Returns the key under which the translation files list the text, such as `Cut`, or `Cut [link]` with a context.
     fn key(&self) -> String {
         let text = self.english.value();
         self.context
@@ -69,9 +70,11 @@ impl Parse for Text {
 }
 
 impl Text {
+    /// Expands `text!`.
     fn expand(&self) -> syn::Result<TokenStream> {
         let key = self.entry.key();
         let text = &self.entry.english;
+        // Find the placeholders in the text, such as `{node}`.
         let placeholders = template::read(text)?;
         let translated = if self.entry.context.is_some() {
             quote!(::ringside_language::in_context(#key, #text))
@@ -85,6 +88,7 @@ impl Text {
         Ok(quote!(::ringside_language::fill(#text, #translated, &[#(&#values),*])))
     }
 
+    /// Expands `label!`.
     fn expand_label(&self) -> syn::Result<TokenStream> {
         let key = self.entry.key();
         let text = &self.entry.english;
@@ -99,6 +103,7 @@ impl Text {
 struct Count {
     number: Expr,
     singular: LitStr,
+    /// The plural, with the context if there is one. It is the key in the translation files.
     plural: Entry,
     arguments: Arguments,
 }
@@ -114,6 +119,7 @@ impl Parse for Count {
 }
 
 impl Count {
+    /// Expands `count!`.
     fn expand(&self) -> syn::Result<TokenStream> {
         let Self { number, singular, plural: entry, arguments } = self;
         let key = entry.key();
@@ -133,6 +139,7 @@ impl Count {
 
 /// Arguments as in `format!`: positional arguments first, then named arguments.
 struct Arguments {
+    /// Each argument's name, or `None` if it is positional, and its value.
     entries: Vec<(Option<Ident>, Expr)>,
 }
 
@@ -141,9 +148,11 @@ impl Parse for Arguments {
         let mut entries = Vec::new();
         while !input.is_empty() {
             input.parse::<Token![,]>()?;
+            // Allow a trailing comma.
             if input.is_empty() {
                 break;
             }
+            // `name = value` is a named argument, but `name == value` is an expression.
             let name = if input.peek(Ident::peek_any)
                 && input.peek2(Token![=])
                 && !input.peek2(Token![==])
@@ -161,13 +170,15 @@ impl Parse for Arguments {
 }
 
 impl Arguments {
-    /// Returns the expression that fills each placeholder of a text, in the order of the placeholders.
+    /// Returns the expression that fills each placeholder of `text`, in the order of the placeholders. Fails if a
+    /// positional placeholder has no argument, or if an argument is unused.
     fn values(&self, placeholders: &[Placeholder], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
         let mut unnamed =
             self.entries.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
         let mut values = Vec::new();
         for placeholder in placeholders {
             let value = match &placeholder.name {
+                // `{}` takes the next positional argument.
                 Name::Next => {
                     let value = unnamed
                         .next()
@@ -178,12 +189,14 @@ impl Arguments {
                     let argument = self.entries.iter().find(|(name, _)| {
                         name.as_ref().is_some_and(|name| name == placeholder_name)
                     });
+                    // Without a named argument, `{name}` captures the variable `name`, as in `format!`.
                     let captured = format_ident!("{placeholder_name}", span = text.span());
                     argument.map_or_else(|| quote!(#captured), |(_, value)| quote!((#value)))
                 }
             };
             values.push(match &placeholder.format {
-                // Numbers with a fixed number of decimals have the decimal separator of the language.
+                // A placeholder with a format, such as `{age:.1}`, holds a number. Format the number first, and then
+                // replace its decimal point with the separator of the reader's language.
                 Some(format) => {
                     let format = format!("{{:{format}}}");
                     quote!(::ringside_language::number(&::std::format!(#format, #value)))

@@ -1,10 +1,10 @@
 //! Translates texts into the reader's language.
 //!
 //! English is built into the program. Every other language is a file in `static/languages/` that maps English texts to
-//! their translations. [`choose`] sets the language once, before the first text is read. A text is English if no
+//! their translations. [`choose`] sets the language once, before the first text is used. A text stays in English if no
 //! language was chosen, or if the language has no translation for it.
 //!
-//! Three macros mark the program's texts.
+//! Three macros mark the texts that need translation:
 //!
 //! ```
 //! use ringside_language::{count, label, text};
@@ -17,13 +17,15 @@
 //! ```
 //!
 //! - `text!` takes the placeholders of `format!`, with variables, arguments, and formats such as `{age:.1}`. It returns
-//!   a `&'static str` if it has no placeholder, and a `String` otherwise. `text!("Cut" in "link")` is a separate text,
-//!   `Cut [link]` in the files, for a word that has several translations.
-//! - `count!` chooses between singular and plural; `#` is the number. The files have the singular as `# keys [one]`. A
-//!   context follows the plural.
-//! - `label!` is a constant.
+//!   a `&'static str` if it has no placeholder, and a `String` otherwise. If one English word needs several
+//!   translations, add a *context*: `text!("Cut" in "link")` has its own key in the language files, `Cut [link]`.
+//! - `count!` chooses between singular and plural, and replaces `#` with the number. In the language files, the plural
+//!   has the key `# keys`, and the singular has the key `# keys [one]`. To add a context, write `in "context"` after
+//!   the plural.
+//! - `label!` makes a [`Label`], which can be stored in a constant and is translated later.
 //!
-//! The functions behind the macros are not inlined: the app calls them thousands of times.
+//! The functions that the macros call are never inlined, because they have thousands of call sites, and inlining them
+//! would enlarge the app.
 //!
 //! Text from a data file, such as the title of a scenario, is translated by [`translated`] when it is shown.
 
@@ -37,6 +39,7 @@ use ringside_sorted::SortedMap;
 static LANGUAGE: OnceLock<Language> = OnceLock::new();
 
 thread_local! {
+    /// Whether [`in_english`] has turned translation off on this thread.
     static IS_ENGLISH: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -49,13 +52,13 @@ pub struct Language {
     pub decimal: String,
     /// The thousands separator.
     pub group: String,
-    /// Returns the plural category of a number, by its name in Unicode's rules: `singular`, `few`, `other`.
+    /// Returns the name of a number's plural category in Unicode's plural rules, such as `one`, `few` or `other`.
     pub category: fn(u64) -> String,
 }
 
 /// Sets the language of all texts. Only the first call has an effect.
 pub fn choose(language: Language) {
-    // A second call is ignored, because texts that were already read would stay in the first language.
+    // A second call is ignored, because the texts that are already in use would stay in the first language.
     let _ = LANGUAGE.set(language);
 }
 
@@ -80,16 +83,18 @@ pub fn translated(text: &str) -> &str {
     language().and_then(|language| language.texts.get(text)).copied().unwrap_or(text)
 }
 
-/// Returns the translation of a text whose meaning depends on its context. `key` is the text with its context.
+/// Returns the translation of a text that has a context. For example, `key` is `Cut [link]` and `text` is `Cut`.
+/// Returns `text` if there is no translation.
 #[doc(hidden)]
 #[inline(never)]
 pub fn in_context(key: &'static str, text: &'static str) -> &'static str {
     language().and_then(|language| language.texts.get(key)).copied().unwrap_or(text)
 }
 
-/// A text that can be stored in a constant, and is translated when it is read.
+/// A text that can be stored in a constant, and is translated when [`Label::text`] is called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Label {
+    /// The key in the language files: the English text, with its context if it has one.
     key: &'static str,
     english: &'static str,
 }
@@ -105,7 +110,7 @@ impl Label {
         in_context(self.key, self.english)
     }
 
-    /// Returns the English text, for names in links and files.
+    /// Returns the English text, for use as a name in URLs and saved files.
     pub const fn english(self) -> &'static str {
         self.english
     }
@@ -122,6 +127,8 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
     while let Some((before, after)) = rest.split_once('{') {
         let (placeholder, after) = after.split_once('}').unwrap_or((after, ""));
         let name = placeholder.split(':').next().unwrap_or_default();
+        // Find the same placeholder in the English text: `{}` by counting the positional ones, and `{name}` by its
+        // name.
         let index = if name.is_empty() {
             positional_count += 1;
             placeholder_names(english)
@@ -150,7 +157,7 @@ fn placeholder_names(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Chooses the singular or plural of a text for `number`, translates it, and fills in the number and the values. `key`
-/// is the English plural with its context.
+/// is the text's key in the language files: the English plural, with its context if it has one.
 #[doc(hidden)]
 #[inline(never)]
 pub fn counted(
@@ -160,6 +167,7 @@ pub fn counted(
     values: &[&dyn Display],
 ) -> String {
     let translated = language().and_then(|language| {
+        // Prefer the form for the number's plural category, such as `# keys [few]`, to the general plural.
         let category_key = format!("{key} [{}]", (language.category)(number));
         let translation = language.texts.get(category_key.as_str());
         translation.or_else(|| language.texts.get(key)).copied()
@@ -183,7 +191,7 @@ pub fn grouped(number: u64) -> String {
     text
 }
 
-/// Replaces the point in a formatted number, such as `2.5`, with the decimal separator of the current language.
+/// Replaces the decimal point in a formatted number, such as `2.5`, with the decimal separator of the current language.
 #[inline(never)]
 pub fn number(digits: &str) -> String {
     match language() {

@@ -1,4 +1,11 @@
-//! The breadth-first search through all states.
+//! The breadth-first search through all states of a *plan*: a small cluster, a few operations on one key, and the
+//! faults that may happen.
+//!
+//! A *history* is the sequence of requests and answers that the clients have seen. Histories, messages, node states and
+//! disk contents are interned, so each appears here as a `u32` ID.
+//!
+//! The search skips redundant interleavings with *sleep sets* (Godefroid, 1996). Two deliveries commute if they go to
+//! different nodes and neither changes the history or the time. Only one of their two orders is tried.
 
 use std::collections::VecDeque;
 
@@ -18,7 +25,7 @@ const STATE_BYTES: u64 = 200;
 pub struct Limits {
     /// The maximum number of states.
     pub states: u32,
-    /// The maximum memory, estimated from the numbers of states and nodes.
+    /// The maximum memory. The memory in use is estimated from the sizes of the search's tables.
     pub megabytes: u32,
 }
 
@@ -33,7 +40,7 @@ impl Default for Limits {
 pub enum Progress {
     /// The search is not finished, and has no new outcome to report.
     Searching,
-    /// A shortest run to a new outcome. Outcomes are returned in order of the lengths of their runs.
+    /// A shortest run to a new outcome, which is a result that clients can observe. Shorter runs are returned first.
     Outcome(Run),
     /// Every state has been explored, and every outcome has been returned.
     Exhausted,
@@ -44,20 +51,22 @@ pub enum Progress {
 /// The parent state and the step by which the search first reached a state.
 #[derive(Debug)]
 struct Origin {
+    /// The index of the parent state in `Explorer::states`.
     parent: u32,
     step: CompactStep,
-    /// The sleep set, as a bit mask over the state's messages in flight. These messages need not be delivered next,
-    /// because an equivalent interleaving already delivers them.
+    /// The state's sleep set: bit `i` is set if the search need not deliver `in_flight[i]` next, because it tries an
+    /// equivalent interleaving elsewhere.
     sleep_set: u32,
 }
 
-/// The observable result of a run: the clients' history, and the contents of the disks if the plan watches them.
+/// The observable result of a run: the clients' history, and the contents of the disks if `Plan::watches_disks` is set.
 #[derive(Debug, PartialEq, Eq, Hash)]
 struct Outcome {
     history: u32,
-    /// The IDs of the distinct disk contents, each with whether the disk belongs to a replica of the key.
+    /// The distinct contents of the disks, sorted, as `(is the node a replica of the key, ID of the contents)`.
     disk_contents: SmallVec<[(bool, u32); 4]>,
-    /// Whether the last step ended an operation. Whether a write is lost depends on the disks at that moment.
+    /// Whether the last step ended an operation. This is part of the outcome because the check for lost writes looks at
+    /// the disks at the moment when an operation ends.
     ends_operation: bool,
 }
 
@@ -70,12 +79,14 @@ pub struct Explorer {
     states: HashTable<State, Origin>,
     /// The index of the first state that has not been expanded.
     next_state: usize,
-    /// The number of steps from the initial state to `next`.
+    /// The number of steps from the initial state to the state at `next_state`.
     depth: u32,
     /// The index of the first state at the next depth.
     next_depth_start: usize,
+    /// The set of outcomes found so far.
     outcomes: HashTable<Outcome, ()>,
-    /// The outcomes that have not been returned yet, each as a state and the step from it that reaches the outcome.
+    /// The outcomes that have not been returned yet. Each is the index of a state, and the step that leads from that
+    /// state to the outcome.
     pending_outcomes: VecDeque<(usize, CompactStep)>,
     steps_tried: u64,
 }
@@ -89,6 +100,7 @@ impl Explorer {
     pub fn new(plan: Plan, limits: Limits) -> Self {
         assert!(plan.operations.len() <= MAX_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
         let (space, initial_state) = StateSpace::new(plan);
+        // The initial state has no origin, so its `parent` and `step` are placeholders that are never used.
         let states =
             [(initial_state, Origin { parent: 0, step: CompactStep::Timeout, sleep_set: 0 })]
                 .into_iter()
@@ -153,7 +165,7 @@ impl Explorer {
         Progress::Searching
     }
 
-    /// Tries each step that can follow the next state in the queue.
+    /// Tries each step that is possible in the state at `next_state`, and adds the resulting states.
     fn expand_next_state(&mut self) {
         let Some((state, &Origin { sleep_set, .. })) = self.states.get_index(self.next_state)
         else {
@@ -162,7 +174,8 @@ impl Explorer {
         let state = state.clone();
         let sleeping_messages =
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
-        // The deliveries that are invisible to clients and were already tried, in this state or in an ancestor.
+        // The deliveries that need no further try: those in the sleep set, and then those that the loop below has tried
+        // and found invisible. A delivery is invisible if it changes neither the history nor the time.
         let mut tried: SmallVec<[u32; 8]> =
             sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
@@ -174,6 +187,8 @@ impl Explorer {
             let next = self.space.after(&state, step);
             let invisible_delivery = message
                 .filter(|_| (next.history, next.elapsed_us) == (state.history, state.elapsed_us));
+            // After an invisible delivery, the successor's sleep set holds the tried deliveries that commute with it.
+            // After any other step, the sleep set is empty.
             let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {
                     tried.contains(&other) && self.receiver(other) != self.receiver(message)
@@ -198,24 +213,29 @@ impl Explorer {
 
     /// Adds the state that a step has led to, and records its outcome if that is new.
     fn add_successor(&mut self, parent_state: &State, state: State, origin: Origin) {
+        // `ended` is the bit mask of the operations that have ended.
         let ended = self.space.histories.clients(state.history).ended;
         let ends_operation = ended != self.space.histories.clients(parent_state.history).ended;
         if ends_operation {
             self.record_outcome(&state, &origin, true);
         }
         if let Some((index, _, known_origin)) = self.states.get_full_mut(&state) {
-            // A shortest run passes each state at its minimum depth, so a longer path need not shrink the sleep set.
+            // The state is already known. If it lies at the next depth, this path is as short as the first path to it,
+            // so a delivery may be skipped only if both paths allow that. If it lies at a lower depth, this path is
+            // longer and cannot be part of a shortest run, so the sleep set stays.
             if index >= self.next_depth_start {
                 known_origin.sleep_set &= origin.sleep_set;
             }
             return;
         }
+        // Once an operation has ended, a change of the disks alone can be a new outcome, such as a lost write.
         if !ends_operation && ended != 0 && self.space.plan.watches_disks {
             self.record_outcome(&state, &origin, false);
         }
         self.states.insert(state, origin);
     }
 
+    /// Queues the outcome of `state` for [`Self::advance`] to return, unless that outcome was found before.
     fn record_outcome(&mut self, state: &State, origin: &Origin, ends_operation: bool) {
         let StateSpace { plan, interner, .. } = &self.space;
         let mut disk_contents = SmallVec::new();
@@ -246,7 +266,7 @@ impl Explorer {
         }
         let mut steps = Vec::new();
         let mut history = 0;
-        // Every message sent so far, with its ID while it is still in flight.
+        // Every message sent so far. The first element is its interned ID while it is in flight, and `None` after that.
         let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
         for (parent, step) in path.into_iter().rev() {
             let mut find_in_flight = |message: u32, stays_in_flight: bool| {
@@ -268,6 +288,8 @@ impl Explorer {
                 CompactStep::Crash(node, is_wiped) => Some(RunStep::Crash { node, is_wiped }),
                 CompactStep::Timeout => Some(RunStep::Timeout),
             });
+            // Repeat the step, to get the new history and to fill `self.space.sent` with the messages that the step
+            // sends.
             if let Some((state, _)) = self.states.get_index(parent) {
                 history = self.space.after(state, step).history;
             }
@@ -276,6 +298,7 @@ impl Explorer {
                 let kind = message.kind();
                 let operation = operation_of(message.cause()).into();
                 let sent = MessageRef { from: *from, to: *to, kind, operation, earlier: 0 };
+                // `earlier` counts the previous messages with the same sender, receiver, kind and operation.
                 let earlier = messages
                     .iter()
                     .filter(|entry| MessageRef { earlier: 0, ..entry.1 } == sent)

@@ -1,6 +1,10 @@
-//! Interns nodes and messages, so that a state holds only their IDs, and caches each node's response to each input.
+//! Interns node states and messages, so that a state of the search holds only their IDs. Also caches each node state's
+//! response to each input.
 //!
-//! Fingerprints are compared byte by byte, so a hash collision cannot merge two states.
+//! Values are interned by their [`Fingerprint`]. Fingerprints are compared byte by byte, so a hash collision cannot
+//! merge two states.
+//!
+//! A [`Plan`] describes what is checked: the nodes, one key, and the operations, which are identified by their index.
 
 use std::hash::{Hash, Hasher};
 
@@ -12,6 +16,8 @@ use crate::plan::{operation_of, request_of};
 use crate::{Answer, Plan};
 
 /// All bytes that a value writes to a hasher. Two values are treated as equal if these bytes are equal.
+///
+/// The type implements `Hasher` to collect the bytes, and `Hash` to serve as the key of a table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Fingerprint(Vec<u8>);
 
@@ -21,6 +27,7 @@ impl Hasher for Fingerprint {
     }
 
     fn finish(&self) -> u64 {
+        // The trait requires this method, but only the collected bytes are used.
         self.0.len() as u64
     }
 }
@@ -39,7 +46,7 @@ struct NodeState {
     node: Node,
     /// The operations that the node is coordinating, as a bit mask.
     open_operations: u8,
-    /// The ID of the disk's contents for the key: its versions and hints.
+    /// The interned ID of the versions and hints that the node's disk holds for the plan's key.
     disk_id: u32,
 }
 
@@ -54,12 +61,14 @@ pub(crate) struct Envelope {
 /// An event that a node handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Input {
-    /// A client's request: the index of the operation, and the ID of the history so far.
+    /// A client's request: the index of the operation, and the ID of the clients' history (their requests and answers
+    /// so far). The history determines the context that the request carries, so it must be part of the cache key.
     Request(u8, u32),
     /// The arrival of the message with this ID.
     Message(u32),
     /// A crash, and whether the disk is lost.
     Crash(bool),
+    /// Enough time passes for all of the node's operations to time out.
     Timeout,
 }
 
@@ -70,18 +79,22 @@ pub(crate) struct Effect {
     pub(crate) node: u32,
     /// The IDs of the messages that the node sent.
     pub(crate) sent: SmallVec<[u32; 4]>,
-    /// The operations that end, with their answers.
+    /// The indices of the operations that end, with their answers.
     pub(crate) answers: Vec<(u8, Answer)>,
-    /// Whether the node wrote a version whose timestamp the store compares. The clock must then advance.
+    /// Whether the node wrote a version whose timestamp the store compares. The clock must then advance, so that the
+    /// next write gets a later timestamp.
     pub(crate) advances_clock: bool,
 }
 
-/// The nodes and messages of all states found so far. The store's code runs once for each node state, input and time.
+/// The node states and messages found so far. An ID is an index into one of the tables.
 #[derive(Debug, Default)]
 pub(crate) struct Interner {
     nodes: HashTable<Fingerprint, NodeState>,
     messages: HashTable<Fingerprint, Envelope>,
+    /// The distinct contents of disks.
     disks: HashTable<Fingerprint, ()>,
+    /// The cached effects, by node state ID, input, and microseconds since the plan began. So the store's code runs
+    /// only once for each such combination.
     effects: HashTable<(u32, Input, u64), Effect>,
 }
 
@@ -111,21 +124,22 @@ impl Interner {
         &self.messages[message_id as usize]
     }
 
-    /// Returns the ID of the contents of a node's disk for the key.
+    /// Returns the ID of the disk contents in a node state.
     pub(crate) fn disk_id(&self, node: u32) -> u32 {
         self.nodes[node as usize].disk_id
     }
 
-    /// Whether a node coordinates any operation.
+    /// Whether a node in this state is coordinating any operation.
     pub(crate) fn is_busy(&self, node: u32) -> bool {
         self.nodes[node as usize].open_operations != 0
     }
 
-    /// Whether a message answers an operation that its receiver has already ended. `nodes` has the state ID of each
-    /// node.
+    /// Whether a message answers an operation that its receiver is no longer coordinating. `node_state_ids` is indexed
+    /// by node.
     pub(crate) fn is_late_answer(&self, message_id: u32, nodes: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Envelope { to, message, .. } = self.envelope(message_id);
+        // The second condition tests the operation's bit in the receiver's `open_operations`.
         matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
             && self.nodes[nodes[to.index()] as usize].open_operations
                 >> operation_of(message.cause())
@@ -135,11 +149,12 @@ impl Interner {
 
     /// An estimate of the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
+        // A node state takes roughly 4,000 bytes, and a cached effect roughly 150.
         self.nodes.len() as u64 * 4_000 + self.effects.len() as u64 * 150
     }
 
-    /// Returns the effect of an input on a node, from the cache if possible. `cache_key` is the node's state ID, the input,
-    /// and the microseconds since the plan began. `contexts` has the context of each client.
+    /// Returns the effect of an input on a node, from the cache if possible. `cache_key` is the node's state ID, the
+    /// input, and the microseconds since the plan began. `contexts` has the versions that each client has seen.
     pub(crate) fn effect(
         &mut self,
         plan: &Plan,
@@ -172,13 +187,16 @@ impl Interner {
                 node.handle_message(now, *from, message.clone());
             }
             Input::Crash(is_wiped) => node = node.restarted(now, is_wiped),
-            // A fingerprint omits deadlines, so this node's deadlines may come from any run. Pass all of them.
+            // Fingerprints omit deadlines, so the interned node may carry the deadlines of another interleaving that
+            // reached the same state at another time. Use a time that is later than every possible deadline.
             Input::Timeout => {
                 let all_timeouts_us = plan.timeout.as_us() * (u64::from(plan.faults.timeouts) + 1);
                 node.handle_timeout(plan.now + Duration::from_us(all_timeouts_us));
             }
         }
-        // In a register, a put is assigned a dot when its read phase begins, and again when it writes.
+        // A node writes a new version only if it both assigns a dot (the version's ID) and stores or sends a version.
+        // Assigning a dot alone is not enough: in register mode, a put is also assigned a dot when its initial read
+        // begins.
         let mut effect = Effect::default();
         let mut assigns_dot = false;
         let mut writes_version = false;
@@ -197,13 +215,15 @@ impl Interner {
                 Output::Event(_) => {}
             }
         }
+        // Discard the node's log of changes, which only observers need.
         node.drain_changes().for_each(drop);
         node.take_hint_changes();
         let advances_clock = assigns_dot && writes_version && node.compares_times();
         Effect { node: self.add_node(plan, node), advances_clock, ..effect }
     }
 
-    /// Interns a message, and returns its ID. Returns `None` for a background task's message, which is never delivered.
+    /// Interns a message, and returns its ID. Returns `None` for a message of a background task, such as gossip,
+    /// because the model checker never delivers those.
     fn add_message(&mut self, envelope: Envelope) -> Option<u32> {
         let mut fingerprint = Fingerprint(Vec::with_capacity(128));
         (envelope.from, envelope.to).hash(&mut fingerprint);

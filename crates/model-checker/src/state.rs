@@ -1,4 +1,8 @@
 //! States of the cluster and its clients, and the steps between them.
+//!
+//! A [`Plan`] describes what is checked: the nodes, a few operations on one key, and the faults that may happen. A
+//! *history* is the sequence of requests and answers that the clients have seen. Sets of operations are bit masks, in
+//! which bit `i` stands for operation `i` of the plan.
 
 use std::hash::{Hash, Hasher};
 
@@ -12,13 +16,16 @@ use crate::{Answer, Faults, Plan};
 /// A state of the cluster and its clients. The history, the nodes and the messages are stored as interned IDs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct State {
+    /// The ID of the history. The empty history has ID 0.
     pub(crate) history: u32,
-    /// The faults that may still happen.
+    /// How many faults of each kind may still happen.
     faults: Faults,
-    /// The nodes that have coordinated an operation, as a bit mask.
+    /// The nodes that have coordinated an operation, as a bit mask. Unused nodes that differ only in their names are
+    /// interchangeable, so the search tries just one of them as a coordinator.
     used_coordinators: u32,
     /// The microseconds since the plan's beginning.
     pub(crate) elapsed_us: u64,
+    /// The ID of each node's state, indexed by node.
     pub(crate) nodes: SmallVec<[u32; 4]>,
     /// The IDs of the messages in flight, sorted.
     pub(crate) in_flight: SmallVec<[u32; 8]>,
@@ -26,6 +33,7 @@ pub(crate) struct State {
 
 impl Hash for State {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
+        // Two `u32` fields are packed into one `u64`, so that the hasher has one word less to process.
         (
             self.faults,
             self.elapsed_us,
@@ -36,14 +44,18 @@ impl Hash for State {
     }
 }
 
-/// The compact form of a [`Move`](crate::Move), which refers to a message by its interned ID.
+/// The compact form of a [`RunStep`](crate::RunStep), which refers to a message by its interned ID.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum CompactStep {
+    /// The operation with this index begins, with this node as its coordinator.
     Begin(u8, NodeId),
     Deliver(u32),
+    /// The message is delivered, but also stays in flight.
     Duplicate(u32),
     Lose(u32),
+    /// The node crashes and restarts. The flag says whether it loses its disk.
     Crash(NodeId, bool),
+    /// All open operations time out.
     Timeout,
 }
 
@@ -53,7 +65,7 @@ pub(crate) struct StateSpace {
     pub(crate) plan: Plan,
     pub(crate) interner: Interner,
     pub(crate) histories: Histories,
-    /// The messages that the latest step has sent, in their order.
+    /// The IDs of the messages that were sent during the latest call of [`Self::after`], in the order of sending.
     pub(crate) sent: Vec<u32>,
 }
 
@@ -74,7 +86,8 @@ impl StateSpace {
         (Self { histories: Histories::new(&plan), plan, interner, sent: Vec::new() }, state)
     }
 
-    /// Lists the steps that can follow a state and can lead to another outcome.
+    /// Lists the steps that are possible in a state. The list is empty once all operations have ended, unless the plan
+    /// also checks the disks, which can still change.
     pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
         let plan = &self.plan;
         let clients = self.histories.clients(state.history);
@@ -85,11 +98,13 @@ impl StateSpace {
         for operation in
             (0..plan.operations.len()).filter(|operation| clients.begun >> operation & 1 == 0)
         {
+            // An operation can begin once all its prerequisites have ended.
             if plan.prerequisites(operation) & !clients.ended == 0 {
                 let nodes = plan.coordinators(operation, state.used_coordinators);
                 steps.extend(nodes.map(|node| CompactStep::Begin(operation as u8, node)));
             }
         }
+        // `in_flight` is sorted, so equal messages are adjacent.
         let distinct_messages = || state.in_flight.chunk_by(u32::eq).map(|equal| equal[0]);
         let Faults { losses, duplicates, crashes, timeouts } = state.faults;
         steps.extend(distinct_messages().map(CompactStep::Deliver));
@@ -107,7 +122,7 @@ impl StateSpace {
         steps
     }
 
-    /// Returns the state after a step.
+    /// Returns the state after a step, and records the messages that the step sends in `self.sent`.
     pub(crate) fn after(&mut self, state: &State, step: CompactStep) -> State {
         let mut next = state.clone();
         self.sent.clear();
@@ -118,6 +133,7 @@ impl StateSpace {
         }
         match step {
             CompactStep::Begin(operation, node) => {
+                // Extend the history. `None`, in place of an answer, means that the operation begins.
                 next.history = self.histories.after(&self.plan, state.history, operation, None);
                 next.used_coordinators |= 1 << node.0;
                 self.apply_input(&mut next, node, Input::Request(operation, state.history));
@@ -137,11 +153,13 @@ impl StateSpace {
             }
             CompactStep::Timeout => self.time_out(&mut next),
         }
+        // A coordinator ignores answers to an operation that it has ended. Dropping them now saves states.
         next.in_flight.retain(|message| !self.interner.is_late_answer(*message, &next.nodes));
         next
     }
 
-    /// Times out every coordinator, and then every client whose coordinator has crashed.
+    /// Lets every coordinator time out. An operation that is still open after that has lost its coordinator in a crash,
+    /// so its client gives up, and the operation fails.
     fn time_out(&mut self, state: &mut State) {
         state.faults.timeouts -= 1;
         state.elapsed_us += self.plan.timeout.as_us();
@@ -156,12 +174,13 @@ impl StateSpace {
         }
     }
 
-    /// Passes an input to a node of a state.
+    /// Passes an input to a node, and updates `state` with the node's new state, its messages and its answers.
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
         let contexts = &self.histories.clients(state.history).contexts;
         let cache_key = (state.nodes[node.index()], input, state.elapsed_us);
         let effect = self.interner.effect(&self.plan, contexts, cache_key);
         state.nodes[node.index()] = effect.node;
+        // One microsecond is enough to give the next write a later timestamp.
         state.elapsed_us += u64::from(effect.advances_clock);
         for &message in &effect.sent {
             state

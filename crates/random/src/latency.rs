@@ -1,4 +1,4 @@
-//! Latency models of a channel.
+//! Distributions of message delays.
 
 use serde::Serialize;
 
@@ -6,14 +6,14 @@ use crate::Draws;
 
 /// The longest delay that a model can draw: 1,000 days in microseconds.
 ///
-/// It keeps sums of instants far from overflow. It does not cap the distributions noticeably: less
-/// than one part in 10^12 of the models' tails lies beyond it.
+/// The limit keeps sums of times far from overflow. It is far above any realistic delay, so it does not noticeably
+/// distort the distributions.
 const MAX_US: f64 = 86_400e9;
 
 /// A distribution of one-way delays, in microseconds.
 ///
-/// The families are those that PBS (Bailis et al., VLDB 2012, section 5) fits to production
-/// systems: an exponential or Pareto body, and mixtures of them for long tails.
+/// These are the kinds of distribution that the PBS paper (Bailis et al., VLDB 2012, section 5) fits to production
+/// systems: an exponential or a Pareto distribution, or a mixture of both for a long tail.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Latency {
@@ -22,7 +22,7 @@ pub enum Latency {
         /// The delay.
         us: u64,
     },
-    /// Any whole delay between two bounds, both included, equally likely.
+    /// A whole number of microseconds between two inclusive bounds. Every value is equally likely.
     Uniform {
         /// The shortest delay.
         min_us: u64,
@@ -41,7 +41,8 @@ pub enum Latency {
         /// The tail index, called alpha. A smaller value gives a heavier tail.
         shape: f64,
     },
-    /// One of several models, chosen for each delay in proportion to its weight.
+    /// A list of `(weight, model)`. Each delay comes from one of the models, which is chosen in proportion to its
+    /// weight.
     Mixture(Vec<(f64, Latency)>),
 }
 
@@ -76,11 +77,12 @@ impl Latency {
     ///
     /// # Errors
     ///
-    /// Returns the first invalid parameter and the reason.
+    /// Returns an error for the first invalid parameter.
     pub fn check(&self) -> Result<(), LatencyError> {
         self.check_at(0)
     }
 
+    /// Checks a model that is nested inside `depth` mixtures.
     fn check_at(&self, depth: usize) -> Result<(), LatencyError> {
         match self {
             Self::Constant { us } => check_not_too_long("the delay", *us as f64),
@@ -106,7 +108,7 @@ impl Latency {
         }
     }
 
-    /// Draws one delay in whole microseconds, rounded to the nearest.
+    /// Draws one delay from the random number generator `draws`, rounded to the nearest microsecond.
     ///
     /// A model that fails [`Latency::check`] yields an arbitrary delay, and never panics.
     pub fn sample_us(&self, draws: &mut Draws) -> u64 {
@@ -115,6 +117,7 @@ impl Latency {
             Self::Uniform { min_us, max_us } => {
                 min_us.saturating_add(draws.below(max_us.saturating_sub(*min_us).saturating_add(1)))
             }
+            // Inverse transform sampling. `unit` is uniform in (0, 1], so its logarithm is finite.
             Self::Exponential { mean_us } => whole_us(-mean_us * libm::log(draws.unit())),
             Self::Pareto { scale_us, shape } => {
                 whole_us(scale_us * libm::pow(draws.unit(), -1.0 / shape))
@@ -127,7 +130,8 @@ impl Latency {
                     remaining_weight -= weight;
                     remaining_weight <= 0.0
                 });
-                // Rounding can push the draw above the sum of the weights. In that case the last part is chosen.
+                // Rounding errors can leave a little weight after the last part, so that no part is chosen. In that
+                // case, use the last part.
                 chosen.or(last).map_or(0, |(_, part)| part.sample_us(draws))
             }
         }

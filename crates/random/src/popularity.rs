@@ -1,14 +1,16 @@
-//! Popularity of keys: uniform, Zipf, the newest first, or a hot set.
+//! Distributions that say how often each key is requested: uniform, Zipf, Zipf with the newest key first, or a small
+//! set of hot keys.
 
 use crate::Draws;
 
-/// A distribution over the key numbers `0..keys`, to which keys can be added.
+/// A distribution over the key numbers `0..keys`. Keys can be added later.
 ///
-/// Zipf's law gives the key of rank `k` a weight of `1 / k^exponent`; an exponent of zero is the
-/// uniform distribution. YCSB (Cooper et al., `SoCC` 2010) made 0.99 the usual exponent. It calls the newest-first
-/// distribution *latest* and the hot set *hotspot*.
+/// Zipf's law gives the `k`-th most popular key a weight of `1 / k^exponent`, so an exponent of zero gives the uniform
+/// distribution. The YCSB benchmark (Cooper et al., `SoCC` 2010) made 0.99 the usual exponent. YCSB calls the
+/// newest-first distribution *latest*, and the distribution with hot keys *hotspot*.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Popularity {
+    /// The number of keys.
     keys: u32,
     shape: Shape,
 }
@@ -19,7 +21,7 @@ enum Shape {
     Uniform,
     Zipf {
         exponent: f64,
-        /// The running total of the weights, indexed by rank.
+        /// The running total of the weights: element `i` is the total weight of the `i + 1` most popular keys.
         cumulative: Vec<f64>,
         /// Whether the highest key number is the most popular. Otherwise key 0 is.
         newest_first: bool,
@@ -28,7 +30,7 @@ enum Shape {
     Hotspot {
         /// The share of the keys that are hot. The hot keys have the lowest numbers.
         hot_key_share: f64,
-        /// The share of the draws that choose a hot key.
+        /// The probability that a sample is one of the hot keys.
         hot_draw_share: f64,
     },
 }
@@ -40,7 +42,7 @@ pub enum PopularityError {
     Keys(u32),
     /// The exponent is negative, too large or NaN.
     Exponent(f64),
-    /// The share of hot keys or of hot draws is outside 0 to 1.
+    /// The share of the keys that are hot, or of the samples that go to them, is outside 0 to 1.
     Share(f64),
 }
 
@@ -65,8 +67,8 @@ impl Popularity {
         }
     }
 
-    /// Creates the distribution in which the key of rank `k` (from 1) is `k^exponent` times less
-    /// popular than the first. Number 0 is the most popular.
+    /// Creates a Zipf distribution, in which the most popular key is drawn `k^exponent` times as often as the `k`-th
+    /// most popular key. Key 0 is the most popular.
     ///
     /// # Errors
     ///
@@ -75,8 +77,8 @@ impl Popularity {
         Self::by_rank(keys, exponent, false)
     }
 
-    /// Creates a Zipf distribution in which the highest key number is the most popular, so each added key takes the
-    /// first rank (YCSB's *latest*).
+    /// Creates a Zipf distribution in which the highest key number is the most popular, so each added key becomes the
+    /// most popular (YCSB's *latest*).
     ///
     /// # Errors
     ///
@@ -86,6 +88,7 @@ impl Popularity {
     }
 
     fn by_rank(keys: u32, exponent: f64, newest_first: bool) -> Result<Self, PopularityError> {
+        // This call only validates the number of keys.
         Self::uniform(keys)?;
         if !(0.0..=10.0).contains(&exponent) {
             return Err(PopularityError::Exponent(exponent));
@@ -96,8 +99,8 @@ impl Popularity {
         Ok(popularity)
     }
 
-    /// Creates a distribution with a hot set (YCSB's *hotspot*). The share `hot_draws` of the draws goes to the share
-    /// `hot_keys` of the keys, and the other draws go to the other keys. At least one key is hot.
+    /// Creates a distribution with a set of hot keys (YCSB's *hotspot*). For example, with `hot_keys` 0.2 and
+    /// `hot_draws` 0.8, a fifth of the keys get 80% of the samples. At least one key is hot.
     ///
     /// # Errors
     ///
@@ -113,7 +116,7 @@ impl Popularity {
         }
     }
 
-    /// Adds keys until there are `keys`, up to a million. It never removes keys.
+    /// Adds keys until their number is `keys`, up to a million. Never removes keys.
     pub fn grow_to(&mut self, keys: u32) {
         let keys = keys.min(Self::MAX_KEYS).max(self.keys);
         if let Shape::Zipf { exponent, cumulative, .. } = &mut self.shape {
@@ -126,7 +129,7 @@ impl Popularity {
         self.keys = keys;
     }
 
-    /// Returns the probability of a key number.
+    /// Returns the probability that a sample is the key with this number.
     pub fn share(&self, key: u32) -> f64 {
         if key >= self.keys {
             return 0.0;
@@ -141,6 +144,7 @@ impl Popularity {
             }
             Shape::Hotspot { hot_key_share: share, hot_draw_share: draws } => {
                 let hot = hot_key_count(self.keys, *share);
+                // If there are no cold keys, the hot keys get all samples.
                 match (key < hot, self.keys - hot) {
                     (true, 0) => 1.0 / f64::from(hot),
                     (true, _) => draws / f64::from(hot),
@@ -150,12 +154,13 @@ impl Popularity {
         }
     }
 
-    /// Draws a key number.
+    /// Draws a key number from the random number generator `draws`.
     pub fn sample(&self, draws: &mut Draws) -> u32 {
         let keys = self.keys;
         match &self.shape {
             Shape::Uniform => draws.below(u64::from(keys)) as u32,
             Shape::Zipf { cumulative, newest_first, .. } => {
+                // Pick a random point in the total weight, and find the rank whose weight covers that point.
                 let point = draws.unit() * cumulative.last().copied().unwrap_or_default();
                 let index = cumulative.partition_point(|&sum| sum < point);
                 let rank = (index as u32).min(keys - 1);

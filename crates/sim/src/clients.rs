@@ -1,4 +1,10 @@
 //! Clients: their pending operations and the writes that they have seen.
+//!
+//! A client has one *session* for each key. The session holds the client's *context*: the writes that the client has
+//! seen, which its next write replaces.
+//!
+//! The user has several clients, one at each node. Writes that one of them sees are *offered* to the others, but enter
+//! their sessions only when [`Clients::inform`] is called.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -16,11 +22,11 @@ use crate::ClientId;
 pub(crate) struct Pending {
     /// The request. If a node refuses it, the client sends it to the next candidate.
     pub(crate) request: Request,
-    /// The nodes that may be asked, in order.
+    /// The nodes that the client may ask to coordinate the request, in the order in which it tries them.
     candidates: PreferenceList,
     /// The number of candidates tried so far.
     tried_count: usize,
-    /// For the get of a read-modify-write, the put that follows if the get succeeds.
+    /// If this is the get of a read-modify-write, the put that follows when the get succeeds.
     pub(crate) modification: Option<Modification>,
 }
 
@@ -43,9 +49,9 @@ struct SessionKey {
 struct Session {
     /// The writes that the client has seen.
     seen: Context,
-    /// For each member that the client has added to a set, the set's clock at the time of the add.
+    /// If the key is a set: each member that the client has added, with the set's clock after that add.
     added: Vec<(Value, VersionVector)>,
-    /// The replica that answered first in the client's last read of the key.
+    /// The replica that answered first in the client's last read of the key. It can be preferred as a coordinator.
     fastest: Option<NodeId>,
 }
 
@@ -58,8 +64,8 @@ pub(crate) struct Clients {
     deadlines: VecDeque<(Instant, RequestId)>,
     /// The session of each client for each key.
     sessions: HashTable<SessionKey, Session>,
-    /// The writes that each of the user's clients could have learned of from other clients, by key. Requests do not
-    /// use them until [`Clients::inform`] adds them to the client's session.
+    /// The writes that were offered to each client, by key. Requests do not use them until [`Clients::inform`] adds
+    /// them to the client's session.
     shareable_writes: BTreeMap<(ClientId, Key), Context>,
     /// The number of requests that each of the user's clients has made.
     request_counts: BTreeMap<ClientId, u64>,
@@ -74,14 +80,14 @@ impl Clients {
         request
     }
 
-    /// Returns a client's context of a key.
+    /// Returns the writes to `key` that a client has seen.
     pub(crate) fn context(&self, client: ClientId, key: &Key) -> Context {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
         session.map(|session| session.seen.clone()).unwrap_or_default()
     }
 
-    /// Returns a clock that covers the adds of `member` that a client has seen, by reading the set or by adding the
-    /// member itself.
+    /// Returns a clock that covers the adds of `member` to the set `key` that a client has seen. A client sees an add
+    /// by reading the set, or by making the add itself. A remove cancels only these adds.
     pub(crate) fn seen_adds(&self, client: ClientId, key: &Key, member: &Value) -> VersionVector {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
         let Some(session) = session else { return VersionVector::new() };
@@ -92,7 +98,7 @@ impl Clients {
         seen
     }
 
-    /// Returns a client's context of a key, merged with the writes that it could have learned of from other clients.
+    /// Returns the context that a client would have after [`Clients::inform`], without changing its session.
     pub(crate) fn informed_context(&self, client: ClientId, key: &Key) -> Context {
         let mut seen = self.context(client, key);
         if let Some(shared) = self.shareable_writes.get(&(client, key.clone())) {
@@ -101,8 +107,8 @@ impl Clients {
         seen
     }
 
-    /// Adds the writes that a client could have learned of from other clients to its session, and returns those
-    /// writes.
+    /// Adds the writes to `key` that were offered to a client to its session. Returns those writes, or `None` if none
+    /// were offered.
     pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
         let shared = self.shareable_writes.get(&(client, key.clone()))?;
         let session = SessionKey { client, key: key.clone() };
@@ -110,7 +116,7 @@ impl Clients {
         Some(shared.clone())
     }
 
-    /// Records writes that a client could learn of from another client.
+    /// Offers the writes in `seen` to a client. They enter its session at the next [`Clients::inform`].
     pub(crate) fn offer_writes(&mut self, client: ClientId, key: &Key, seen: &Context) {
         self.shareable_writes.entry((client, key.clone())).or_default().merge(seen);
     }
@@ -135,7 +141,7 @@ impl Clients {
         client.request(self.request_counts.get(&client).copied().unwrap_or_default())
     }
 
-    /// Sets the deadline of a pending operation. The deadline must not be earlier than any other.
+    /// Sets the deadline of a pending operation. Deadlines must be set in chronological order.
     pub(crate) fn set_deadline(&mut self, id: RequestId, deadline: Instant) {
         debug_assert!(
             self.deadlines.back().is_none_or(|(last, _)| *last <= deadline),
@@ -156,8 +162,8 @@ impl Clients {
         self.pending.insert(id, Pending { request, candidates, tried_count: 0, modification });
     }
 
-    /// Returns the next node to ask, with the request, or `None` if all have refused or the
-    /// operation is no longer pending.
+    /// Returns the next node to ask, with the request, and counts that node as tried. Returns `None` if all candidates
+    /// have been tried, or if the operation is no longer pending.
     pub(crate) fn next_candidate(&mut self, id: RequestId) -> Option<(NodeId, Request)> {
         let pending = self.pending.get_mut(&id)?;
         let node = *pending.candidates.get(pending.tried_count)?;
@@ -177,6 +183,7 @@ impl Clients {
         request: &Request,
         response: &Response,
     ) {
+        // A failure teaches the client nothing. Neither does a read that names no version and no fastest replica.
         let first = match response {
             Response::Found { siblings, first } if !siblings.is_empty() || first.is_some() => {
                 *first
@@ -198,19 +205,22 @@ impl Clients {
         session.fastest = first.or(session.fastest);
     }
 
-    /// Returns the time at which the client gives up an operation, or `None` if the operation has ended.
+    /// Returns the time at which the client gives up on an operation, or `None` if the operation has ended or has no
+    /// deadline yet.
     pub(crate) fn deadline(&self, id: RequestId) -> Option<Instant> {
         self.pending.get(&id)?;
         self.deadlines.iter().find(|(_, request)| *request == id).map(|(at, _)| *at)
     }
 
-    /// Takes the earliest deadline, if it is not after `now`, and returns its operation.
+    /// Removes the earliest deadline if it is due at `now`, and returns its operation. That operation may have ended
+    /// already.
     pub(crate) fn pop_due(&mut self, now: Instant) -> Option<RequestId> {
         let (_, id) = self.deadlines.pop_front_if(|(at, _)| *at <= now)?;
         Some(id)
     }
 
-    /// Returns the earliest deadline of a pending operation.
+    /// Returns the earliest deadline of a pending operation. First drops the deadlines of ended operations from the
+    /// front of the queue.
     pub(crate) fn next_deadline(&mut self) -> Option<Instant> {
         let pending = &self.pending;
         while self.deadlines.pop_front_if(|(_, id)| !pending.contains_key(id)).is_some() {}
@@ -226,7 +236,8 @@ pub(crate) fn add_response_writes(seen: &mut Context, response: &Response) {
     };
     match response {
         Response::Found { siblings, .. } => siblings.iter().for_each(|version| add(version)),
-        // The acknowledgement of an update does not reveal the counter's or set's state to the client.
+        // A version has a `state` only if the key is a counter or a set. The acknowledgement of an update does not show
+        // that state to the client, so the client has not seen those writes.
         Response::Stored { version } if version.state.is_none() => add(version),
         Response::Stored { .. } | Response::Unavailable { .. } => {}
     }

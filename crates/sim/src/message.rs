@@ -6,10 +6,13 @@ use ringside_store::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A client, by number.
+/// The ID of a client. The range of the number says what kind of client it is.
 ///
-/// Client zero is the user, whose operations go to any suitable node or to a node that the user names. The workload's
-/// clients count from one. Each node also has its own client, which sends requests to that node only.
+/// Client 0 is the user, and the workload's clients count up from 1. A *person* is a named client, such as Ben in a
+/// typed example. The user is person 0, and the other people count down from `0x3FFF`.
+///
+/// `0x4000 + n` stands for the background work of node `n`. `0x8000 + n` is the *client at* node `n`, through which the
+/// user sends requests to that node only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClientId(pub u16);
@@ -18,7 +21,8 @@ impl ClientId {
     /// The user, whose operations go to any suitable node.
     pub const USER: Self = Self(0);
 
-    /// A second person besides the user. This client never learns of writes from other clients.
+    /// The second person. Unlike [`ClientId::USER`], this client is not told which writes the clients at nodes have
+    /// seen.
     pub const OTHER: Self = Self(0x3FFF);
 
     /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. The first two are
@@ -29,6 +33,7 @@ impl ClientId {
 
     /// Returns the number of the person whose client this is, or `None` for any other client.
     pub const fn person(self) -> Option<usize> {
+        // Except for the user, person `p` has the ID `BACKGROUND - p`.
         match Self::BACKGROUND.wrapping_sub(self.0) as usize {
             _ if self.0 == Self::USER.0 => Some(0),
             person @ 1..NodeId::MAX_PEOPLE => Some(person),
@@ -36,15 +41,15 @@ impl ClientId {
         }
     }
 
-    /// The lowest id of the clients at nodes.
+    /// The lowest ID of the clients at nodes.
     const AT_NODES: u16 = 0x8000;
 
-    /// Returns the client at a node.
+    /// Returns the client at a node, which sends its requests to that node only.
     pub const fn at(node: NodeId) -> Self {
         Self(Self::AT_NODES | node.0)
     }
 
-    /// Returns the client at a node, or the user if none is named.
+    /// Returns the client at `node`, or [`ClientId::USER`] if `node` is `None`.
     pub const fn through(node: Option<NodeId>) -> Self {
         match node {
             Some(node) => Self::at(node),
@@ -52,11 +57,11 @@ impl ClientId {
         }
     }
 
-    /// The lowest id of the nodes' background work.
+    /// The lowest of the IDs that stand for the nodes' background work.
     const BACKGROUND: u16 = 0x4000;
 
-    /// Returns the identifier under which a node does its background work: gossip, anti-entropy,
-    /// handoff. No client asked for that and none waits for it.
+    /// Returns the pseudo-client under whose ID a node does its background work: gossip, anti-entropy and hinted
+    /// handoff. No real client waits for that work.
     pub const fn background(node: NodeId) -> Self {
         Self(Self::BACKGROUND | node.0)
     }
@@ -66,7 +71,7 @@ impl ClientId {
         self.0 >= Self::BACKGROUND && self.0 < Self::AT_NODES
     }
 
-    /// Whether this client belongs to the user rather than to the workload.
+    /// Whether the user controls this client: it is a person or the client at a node.
     pub const fn is_user(self) -> bool {
         self.person().is_some() || self.0 >= Self::AT_NODES
     }
@@ -76,24 +81,26 @@ impl ClientId {
         if self.0 >= Self::AT_NODES { Some(NodeId(self.0 - Self::AT_NODES)) } else { None }
     }
 
-    /// Returns the id of this client's request number `ordinal`, from zero. It is unique in the
-    /// run, and does not depend on anything else that happens in it.
+    /// Returns the ID of this client's request number `ordinal`, counted from zero. The top 16 bits are the client, and
+    /// the low 48 bits are the ordinal. So the ID is unique, and does not depend on what other clients do.
     pub const fn request(self, ordinal: u64) -> RequestId {
         RequestId(((self.0 as u64) << 48) | (ordinal & 0xFFFF_FFFF_FFFF))
     }
 
-    /// The bit of an ordinal that distinguishes the put of a read-modify-write from its get.
+    /// The bit of a request ID that is set for the put of a read-modify-write. Apart from this bit, the put has the
+    /// same ID as its get.
     const MODIFICATION_BIT: u64 = 1 << 47;
 
-    /// Returns the id of the put of a read-modify-write, whose get has the id `read`.
+    /// Given the ID `read` of the get of a read-modify-write, returns the ID of its put.
     pub const fn modification_of(read: RequestId) -> RequestId {
         RequestId(read.0 | Self::MODIFICATION_BIT)
     }
 
-    /// For the put of a read-modify-write, returns the id of its get. Returns `None` for any other request.
+    /// Given the ID of the put of a read-modify-write, returns the ID of its get. Returns `None` for any other request.
     pub const fn modified_by(request: RequestId) -> Option<RequestId> {
         let client = Self::of(request);
         let modifies = request.0 & Self::MODIFICATION_BIT != 0;
+        // Only the workload's clients make read-modify-writes.
         if modifies && !client.is_user() && !client.is_background() {
             Some(RequestId(request.0 & !Self::MODIFICATION_BIT))
         } else {
@@ -117,7 +124,7 @@ impl ClientId {
 #[serde(transparent)]
 pub struct MessageId(pub u64);
 
-/// An endpoint of a channel.
+/// The sender or the receiver of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Endpoint {
@@ -128,7 +135,8 @@ pub enum Endpoint {
 }
 
 impl Endpoint {
-    /// Returns the endpoint as pictures show it: a person's own node is drawn as that person.
+    /// Returns the endpoint as the app draws it. A person's own node, the hidden node that coordinates that person's
+    /// requests, is drawn as the person's client.
     #[must_use]
     pub const fn shown(self) -> Self {
         match self {
@@ -139,7 +147,7 @@ impl Endpoint {
         }
     }
 
-    /// Returns a number that identifies this endpoint.
+    /// Returns a number that identifies this endpoint. Bit 16 tells a client from the node with the same number.
     pub(crate) const fn identity(self) -> u64 {
         match self {
             Self::Client(client) => 1 << 16 | client.0 as u64,
@@ -151,18 +159,21 @@ impl Endpoint {
 /// The content of a message.
 #[derive(Clone, Debug)]
 pub(crate) enum Payload {
-    /// Boxed: a put carries its context, and all other messages are far smaller.
+    /// A client's request. It is boxed because a put, which carries a vector clock, is far larger than any other
+    /// message.
     Request(Box<Request>),
+    /// A coordinator's reply to a client.
     Reply(Response),
+    /// A message between two nodes.
     Node(Message),
 }
 
-/// A summary of a message's contents, for pictures.
+/// A summary of a message's contents, from which the app draws the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Contents {
     /// A value.
     Value(Value),
-    /// The last two of several siblings.
+    /// The values of the last two of several siblings.
     Siblings(Value, Value),
     /// A delete, or an answer without a value.
     NoValue,
@@ -176,7 +187,7 @@ pub enum Contents {
     Failure,
     /// Hashes of a Merkle tree, or of the keys in its leaves.
     Hashes,
-    /// A part of a streamed range, with this many keys (at least one).
+    /// A part of a ring range that is being moved to another node, with this many keys (at least one).
     Keys(u32),
     /// Gossip, or anything else without a value.
     Other,
@@ -231,6 +242,8 @@ impl Payload {
             Self::Node(Message::TreeVersions { items, .. }) => {
                 match items.iter().find(|(key, _)| Some(key) == key_of_interest) {
                     Some((key, siblings)) => (summarize(siblings), Some(key)),
+                    // The message does not carry the key of interest, so it is drawn as a request for the peer's
+                    // versions.
                     None => (Contents::Question, None),
                 }
             }
@@ -250,10 +263,10 @@ impl Payload {
     }
 }
 
-/// A message in flight or held.
+/// A message in flight. It may be *held*: stopped on its way until it is released.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InFlight {
-    /// The message.
+    /// The ID of the message.
     pub id: MessageId,
     /// Its kind.
     pub kind: MessageKind,
@@ -265,8 +278,8 @@ pub struct InFlight {
     pub to: Endpoint,
     /// The time at which it was sent.
     pub sent: Instant,
-    /// The time at which it arrives, unless it is lost on the way. For a held message, this excludes the current
-    /// hold.
+    /// The time at which it arrives, unless it is lost on the way. For a held message, this time does not yet include
+    /// the current wait, which is added on release.
     pub arrives: Instant,
     /// The time since which it is held, or `None` if it is moving.
     pub held: Option<Instant>,

@@ -1,4 +1,7 @@
 //! Chaos: random faults that begin and end by themselves.
+//!
+//! Chaos shares the cluster with *interventions*, the changes that the simulator's caller makes, such as a crash that
+//! the user asks for.
 
 use ringside_sorted::SortedMap;
 
@@ -11,20 +14,30 @@ use crate::ClusterError;
 use crate::chaos::{Fault, gap, mean_gap, plan_fault};
 use crate::journal::Intervention;
 
-/// The action that ends a fault. It reverts the fault's own change, and leaves the caller's interventions in place.
+/// The action that ends a fault. It reverts only the fault's own change.
 #[derive(Clone, Debug, PartialEq)]
 enum Undo {
+    /// Restart the node that the fault crashed.
     Restart(NodeId),
+    /// Resume the node that the fault paused.
     Resume(NodeId),
+    /// Heal the links that the fault cut.
     Heal(Vec<Link>),
+    /// The fault slowed `node` by `by`. Restore the `previous` delay, unless an intervention has changed the delay
+    /// since.
     Slow { node: NodeId, previous: Duration, by: Duration },
+    /// Let messages flow again on a link that held them back, given by its sender and its receiver.
     Unclog(NodeId, NodeId),
+    /// The fault set the loss rate to `burst`. Restore `previous`, unless an intervention has changed the rate since.
     Loss { previous: f64, burst: f64 },
+    /// Like `Loss`, for the duplication rate.
     Duplication { previous: f64, burst: f64 },
+    /// End the swizzle with this ID. A swizzle isolates nodes one after another, and reconnects them in another order.
     Swizzle(u64),
 }
 
 impl Undo {
+    /// Whether this action ends a fault that slows the node `slowed`.
     fn slows(&self, slowed: NodeId) -> bool {
         matches!(self, Self::Slow { node, .. } if *node == slowed)
     }
@@ -34,7 +47,8 @@ impl Undo {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chaos {
     intensity: f64,
-    /// The number of times that the intensity was set. A fault that was scheduled in an earlier epoch is skipped.
+    /// The number of times that the intensity was set. Each scheduled fault carries this number, and is skipped if the
+    /// number has changed since.
     epoch: u64,
     /// The number of the next fault.
     ordinal: u64,
@@ -84,7 +98,7 @@ impl Cluster {
         self.schedule_fault();
         let nodes = self.ring().nodes().to_vec();
         let Some(planned) = plan_fault(self.chaos_seed(), ordinal, &nodes) else { return };
-        // The fault has no effect if, for example, its node is already down.
+        // A fault that fails or has no effect, for example because its node is already down, needs no end.
         if let Ok(Some(undo)) = self.apply_fault(ordinal, planned.fault) {
             self.chaos.active_faults.insert(ordinal, undo);
             self.queue.push(self.now + planned.duration, QueuedEvent::FaultEnd(ordinal));
@@ -102,13 +116,14 @@ impl Cluster {
         self.seed.child(purpose::CHAOS)
     }
 
+    /// Queues the start of the next fault, after a random gap that depends on the intensity.
     fn schedule_fault(&mut self) {
         let at = self.now + gap(self.chaos_seed(), self.chaos.ordinal, self.chaos.intensity);
         self.queue.push(at, QueuedEvent::FaultStart { epoch: self.chaos.epoch });
     }
 
-    /// Applies a fault through the same methods as interventions. Returns the action that ends the fault, or `None`
-    /// if the fault has no effect.
+    /// Applies a fault by calling the same methods that interventions use. Returns the action that ends the fault, or
+    /// `None` if the fault is skipped.
     fn apply_fault(&mut self, ordinal: u64, fault: Fault) -> Result<Option<Undo>, ClusterError> {
         let active_faults = &self.chaos.active_faults;
         let channels = &self.network.channels;
@@ -133,8 +148,8 @@ impl Cluster {
                 let links = self.links_across(&side)?;
                 Undo::Heal(self.cut_known_links(&links))
             }
-            // Allow one such fault at a time. Otherwise ending the second fault would restore the first fault's
-            // value.
+            // Two slowdowns of one node must not overlap: the second would save the first's delay as `previous`, and
+            // later restore it for good. The same holds for loss and duplication below.
             Fault::Slow(node, _) if active_faults.values().any(|undo| undo.slows(node)) => {
                 return Ok(None);
             }
@@ -209,7 +224,7 @@ impl Cluster {
         };
     }
 
-    /// Whether no other node could serve a client.
+    /// Whether all nodes other than `node` are stopped or paused.
     fn is_last_live(&self, node: NodeId) -> bool {
         self.ids().all(|other| other == node || !self.hosts[other].is_live())
     }

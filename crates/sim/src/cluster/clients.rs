@@ -1,4 +1,12 @@
 //! Client operations, from the request through retries to the response or timeout, and the workload.
+//!
+//! Besides the workload's clients, there are the *user's clients*: [`ClientId::USER`], one client at each node, and one
+//! client for each *person*, such as Ann in a typed example. A person can have a hidden node of their own, which
+//! coordinates their requests and stores no keys.
+//!
+//! For each key, a client's *session* holds its *context*: the writes that it has seen, which its next write replaces.
+//! An *update* is an operation on a counter or a set. A [`Handling`] scripts the fate of one request's messages, such
+//! as "lost to C".
 
 use ringside_random::PopularityError;
 use ringside_store::crdt::Update;
@@ -30,12 +38,13 @@ struct ClientOperation {
 }
 
 impl Cluster {
-    /// Starts an operation of the user now, and returns its request id. `value` is the value of a put, or the amount
-    /// or member of an update.
+    /// Starts an operation of the user now, and returns its request ID. `value` is the value of a put, the amount by
+    /// which a counter changes, or the member that is added to or removed from a set.
     ///
-    /// With `through`, the request goes to that node only, and comes from the client at that node. Each node has its
-    /// own client with its own session, so two puts through two nodes are concurrent. Without `through`, the request
-    /// goes to one of the key's replicas, and to the next replica if that one is stopped.
+    /// If `through` names a node, the request goes to that node only, and comes from the client at that node. Each node
+    /// has its own client with its own session, so two puts through two nodes are concurrent. If `through` is `None`,
+    /// the client chooses a coordinator, by default one of the key's replicas, and tries the next candidate if that
+    /// node is stopped.
     ///
     /// # Errors
     ///
@@ -117,8 +126,8 @@ impl Cluster {
         through.map_or(Ok(()), |node| self.check_node(node))
     }
 
-    /// Returns the first replica that a person can reach from their own node. An update goes straight to that
-    /// replica, because only a replica can apply it.
+    /// Returns the first running replica that the request `id` can reach from a person's own node without being lost or
+    /// held back. An update goes straight to that replica, because only a replica can apply it.
     fn reachable_replica(&self, id: RequestId, own_node: NodeId, key: &Key) -> Option<NodeId> {
         let handling = self.handlings.get(&id);
         self.preference_list(key).into_iter().find(|replica| {
@@ -130,7 +139,7 @@ impl Cluster {
         })
     }
 
-    /// Starts an operation like [`Cluster::request_as`], with scripted handling of its messages.
+    /// Starts an operation like [`Cluster::request_as`]. `handling` scripts what happens to its messages.
     ///
     /// # Errors
     ///
@@ -173,12 +182,12 @@ impl Cluster {
         )
     }
 
-    /// Returns a client's context of a key, which the client's next put will carry.
+    /// Returns a client's context for a key: the writes that the client has seen, which its next put replaces.
     pub fn client_context(&self, key: &Key, client: ClientId) -> Context {
         self.clients.context(client, key)
     }
 
-    /// Returns the context of a key that one of the user's clients would have after [`Cluster::inform`].
+    /// Returns the context for a key that one of the user's clients would have after [`Cluster::inform`].
     pub fn informed_context(&self, key: &Key, client: ClientId) -> Context {
         self.clients.informed_context(client, key)
     }
@@ -188,11 +197,12 @@ impl Cluster {
         self.clients.is_writing(client, key)
     }
 
-    /// Adds to a client's session the writes to a key that the user's other clients saw while they could reach it.
-    /// The client is the one at the node `through`, or [`ClientId::USER`] if `through` is `None`.
+    /// Tells one of the user's clients about the writes to `key` that the user's other clients have seen, except for
+    /// writes that they saw while a cut link separated them from this client. The client that is told is the client at
+    /// the node `through`, or [`ClientId::USER`] if `through` is `None`.
     ///
-    /// This lets one user write through several nodes. Versions then conflict only if they were written at the same
-    /// time or on two sides of a partition.
+    /// This lets one user write through several nodes without creating siblings. Versions then conflict only if they
+    /// were written at the same time or on two sides of a partition.
     ///
     /// # Errors
     ///
@@ -221,6 +231,7 @@ impl Cluster {
         }
     }
 
+    /// Adds the writes that were offered to a client to its session, and tells the observers.
     fn inform_client(&mut self, client: ClientId, key: &Key) {
         if let Some(shared) = self.clients.inform(client, key) {
             let writes = Box::new(shared);
@@ -228,7 +239,8 @@ impl Cluster {
         }
     }
 
-    /// Offers the writes that one of the user's clients has seen to the other clients that it can reach.
+    /// Offers the writes that the client `from` has seen to the clients at nodes and to [`ClientId::USER`], if it can
+    /// reach them. An offered write enters a client's session only at the next [`Cluster::inform`].
     fn share_writes(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();
         for to in clients {
@@ -264,6 +276,8 @@ impl Cluster {
         self.set_workload(workload)
     }
 
+    /// Replaces the workload without writing a journal entry. The new epoch invalidates the arrival that is already
+    /// queued.
     pub(super) fn start_workload(
         &mut self,
         workload: Option<Workload>,
@@ -275,6 +289,7 @@ impl Cluster {
         Ok(())
     }
 
+    /// Queues the arrival of the workload's next operation.
     fn schedule_arrival(&mut self) {
         if let Some(workload) = &self.workload {
             let at = self.now + workload.gap(self.arrival_count);
@@ -292,17 +307,21 @@ impl Cluster {
             );
             return;
         };
+        // A blind write carries an empty context, as if its client had seen no version.
         let Arrival { client, kind, key, blind } = workload.arrival(ordinal, &self.inserted_keys);
         let key = workload.key(key);
         let ttl = workload.workload().ttl;
+        // The scenario may have declared a type or a ring position for a key of this name.
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
         let id = client.request(ordinal);
         if kind == ArrivalKind::Insert {
+            // Other clients use a newly inserted key only after its insert has ended.
             self.inserted_keys.begin(id);
         }
         self.arrival_count += 1;
         self.schedule_arrival();
         let operation = kind.operation();
+        // On a counter or a set, every write of the workload becomes an update.
         if let Some(data_type) = key.data_type().filter(|_| kind != ArrivalKind::Get) {
             let (operation, value) = Workload::update(data_type, kind, ordinal);
             return self.start_operation(ClientOperation {
@@ -330,6 +349,7 @@ impl Cluster {
         });
     }
 
+    /// Builds the request for an operation, writes the invocation to the journal, and sends the request.
     fn start_operation(&mut self, operation: ClientOperation) {
         let ClientOperation { id, operation, key, value, ttl, basis, modification, through } =
             operation;
@@ -358,13 +378,15 @@ impl Cluster {
             self.observe_client(ObservationKind::Basis { request: id, siblings });
         }
         self.clients.add_pending(id, request, candidates, modification);
+        // If the request's handling holds messages back, the timeout starts only when they are released.
         if !self.options_of(id).postpones_timeout {
             self.start_client_timeout(id);
         }
         self.ask_next_candidate(id);
     }
 
-    /// Builds the request for an update. A remove carries the adds that its client has seen.
+    /// Builds the request for an update. A remove from a set carries the adds that its client has seen, because it
+    /// cancels only those adds.
     fn update_request(
         &mut self,
         id: RequestId,
@@ -414,10 +436,12 @@ impl Cluster {
             }
         };
         if !candidates.is_empty() {
-            // The choice uses the draw's high bits, so it moves only a little when the list grows.
+            // Start at a random candidate. `below` scales the random number instead of taking a remainder, so the
+            // chosen index changes only a little when a node is added.
             let first = seed.draws().below(candidates.len() as u64) as usize;
             candidates.rotate_left(first);
         }
+        // Move the replica that answered this client's last read first to the front.
         if self.coordinator == CoordinatorChoice::Fastest
             && let Some(fastest) = self.clients.fastest(ClientId::of(id), key)
             && let Some(index) = candidates.iter().position(|&node| node == fastest)
@@ -430,9 +454,11 @@ impl Cluster {
     /// Sends a request to its next candidate; ends the operation if none is left.
     pub(super) fn ask_next_candidate(&mut self, id: RequestId) {
         match self.clients.next_candidate(id) {
+            // A person's own node gets the request directly, without a message.
             Some((node, request)) if node.person().is_some() => self.coordinate(node, id, request),
             Some((node, request)) => {
                 let client = Endpoint::Client(ClientId::of(id));
+                // The 0 is the message's step number, which only messages between nodes need.
                 self.send(id, 0, client, Endpoint::Node(node), Payload::Request(Box::new(request)));
             }
             None => self.finish(id, Outcome::Refused),
@@ -455,6 +481,7 @@ impl Cluster {
             let key = pending.request.key();
             self.clients.learn_from_response(id, &pending.request, response);
             if client == ClientId::USER || client.node().is_some() {
+                // Offer what this client has just seen to the user's other clients.
                 let mut seen = Context::new();
                 add_response_writes(&mut seen, response);
                 self.share_writes(client, key, &seen);
@@ -478,6 +505,7 @@ impl Cluster {
         self.schedule_client_deadline();
     }
 
+    /// Queues a wake-up for the earliest client deadline, unless a wake-up is already queued.
     fn schedule_client_deadline(&mut self) {
         if self.client_wake.is_none() {
             self.client_wake = self.clients.next_deadline();

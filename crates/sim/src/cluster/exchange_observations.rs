@@ -1,9 +1,10 @@
-//! Observations of anti-entropy exchanges and of one node's failure detector, at the instant at
-//! which they happen.
+//! Observations of anti-entropy exchanges and of one node's failure detector.
 //!
-//! The journal has the envelopes of messages and the events that nodes emit. The payload sizes of
-//! messages, what both sides of a comparison hold, and the arrivals of heartbeats are observed
-//! here.
+//! An *observation* is a fact that the views need but the journal lacks: the size of a message, the versions that two
+//! nodes held when they compared a key, or the arrival of a heartbeat. Observations are recorded only after
+//! [`Cluster::watch`] has been called.
+//!
+//! In an *exchange*, two nodes (its *ends*) compare their Merkle trees. A *bucket* is the set of keys under one leaf.
 
 use ringside_store::version::Siblings;
 use ringside_store::{
@@ -13,26 +14,27 @@ use ringside_store::{
 use super::{Cluster, ObservationKind};
 use crate::journal::Envelope;
 
-/// The number of keys that may be counted for exchanges beyond one per journal entry, so that
-/// watching costs little compared to the run itself.
+/// Measuring the buckets of an exchange visits every key of both nodes. To keep that cheap, a run may visit only one
+/// key per journal entry in total, plus this many keys.
 const KEYS_AHEAD: u64 = 20_000;
 
-/// An exchange of anti-entropy that a node began.
+/// An anti-entropy exchange that a node began.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangeBegun {
-    /// The exchange.
+    /// The ID of the exchange.
     pub exchange: RequestId,
-    /// The node that began it, and its peer.
+    /// The node that began the exchange, and its peer.
     pub ends: [NodeId; 2],
     /// The depth of the trees.
     pub depth: u8,
     /// The ranges whose trees are compared.
     pub ranges: Vec<Range>,
-    /// The bucket sizes of both in each range, or `None` if counting them would cost too much.
+    /// The sizes of the buckets, indexed by end, then by range, then by leaf. `None` if measuring them would have cost
+    /// too much.
     pub bucket_sizes: Option<[Vec<Vec<BucketSize>>; 2]>,
 }
 
-/// A message of an exchange that was sent.
+/// A message that was sent as part of an exchange.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExchangeSent {
     /// The message without its content.
@@ -41,33 +43,31 @@ pub struct ExchangeSent {
     pub size: PayloadSize,
 }
 
-/// A key of which two replicas hold different versions, at the instant at which one of them found
-/// that.
+/// A key whose versions differ between the two ends of an exchange, at the moment when one end found the difference.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DifferingKey {
-    /// The exchange.
+    /// The ID of the exchange.
     pub exchange: RequestId,
-    /// The node that found it, and its peer.
+    /// The node that found the difference, and its peer.
     pub ends: [NodeId; 2],
     /// The key.
     pub key: Key,
-    /// The versions that each of them held.
+    /// The versions that each node held, in the order of `ends`.
     pub held: [Siblings; 2],
 }
 
 /// The failure detector that is watched: one node's view of one peer.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct WatchedDetector {
-    /// The observer and its peer.
+    /// The node that runs the failure detector, and the peer that it monitors.
     pair: (NodeId, NodeId),
     /// The heartbeat statistics last observed.
     last: Option<HeartbeatStats>,
 }
 
 impl Cluster {
-    /// Starts to observe changes of the heartbeat statistics that a node keeps about a peer, given
-    /// as (observer, peer); `None` stops it. One pair is watched at a time, and only while the
-    /// cluster is watched.
+    /// Starts to observe the heartbeat statistics that one node keeps about one peer. `pair` is `(node, peer)`, and
+    /// replaces any earlier pair. `None` stops observing. Does nothing before [`Cluster::watch`] has been called.
     pub fn watch_detector(&mut self, pair: Option<(NodeId, NodeId)>) {
         let detector = pair.map(|pair| WatchedDetector { pair, last: self.heartbeat_stats(pair) });
         if let Some(observations) = &mut self.observations {
@@ -75,13 +75,13 @@ impl Cluster {
         }
     }
 
-    /// Returns the heartbeat statistics that a node currently keeps about a peer, or `None` if the node is
-    /// stopped or does not expect heartbeats of the peer.
+    /// Returns the heartbeat statistics that the node `observer` currently keeps about `peer`, or `None` if the node is
+    /// stopped or does not expect heartbeats from that peer.
     pub fn heartbeat_stats(&self, (observer, peer): (NodeId, NodeId)) -> Option<HeartbeatStats> {
         self.hosts.get(observer).and_then(|host| host.node()?.heartbeat_stats(peer))
     }
 
-    /// Observes the watched failure detector, if its statistics changed.
+    /// Records an observation of the watched failure detector, if its statistics have changed.
     pub(super) fn observe_detector(&mut self) {
         let Some(detector) =
             self.observations.as_ref().and_then(|observations| observations.detector)
@@ -103,7 +103,8 @@ impl Cluster {
         detector.is_some_and(|watched| watched.pair.0 == node)
     }
 
-    /// Observes a message that is sent, if it belongs to an exchange.
+    /// Records the size of a message that is being sent, if it belongs to an exchange. Only such messages have a
+    /// `payload_size`.
     pub(super) fn observe_message(&mut self, message: Envelope, content: &Message) {
         if self.observations.is_some()
             && let Some(size) = content.payload_size()
@@ -112,7 +113,7 @@ impl Cluster {
         }
     }
 
-    /// Observes what an event of a node concerns: both replicas of an exchange.
+    /// If a node's event begins an exchange or finds keys that differ, records what both ends hold at this moment.
     pub(super) fn observe_event(&mut self, node: NodeId, event: &Event) {
         if self.observations.is_none() {
             return;
@@ -140,13 +141,14 @@ impl Cluster {
         }
     }
 
-    /// Returns the versions that a node holds of a key.
+    /// Returns the versions of `key` that a node holds.
     fn held(&self, node: NodeId, key: &Key) -> Siblings {
         let host = self.hosts.get(node);
         host.and_then(|host| host.disk().get(key)).cloned().unwrap_or_default()
     }
 
-    /// Describes an exchange that has just begun.
+    /// Describes an exchange that has just begun. Measures its buckets too, if the budget of visited keys allows that
+    /// (see [`KEY_BUDGET_BASE`]), and charges them to the budget.
     fn begun_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
         let depth = self.config.settings.anti_entropy.depth;
         let node = self.hosts[ends[0]].node();
@@ -167,8 +169,9 @@ impl Cluster {
         ExchangeBegun { exchange, ends, depth, ranges, bucket_sizes }
     }
 
-    /// Adds an observation, if the cluster is watched.
+    /// Records an observation, if [`Cluster::watch`] has been called.
     fn observe(&mut self, kind: ObservationKind) {
+        // The observation comes before the journal entry with this number.
         let before = self.journal.written();
         let at = self.now;
         if let Some(observations) = &mut self.observations {

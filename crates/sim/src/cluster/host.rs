@@ -1,4 +1,4 @@
-//! Host of a node: its state, wake-up, mailbox and clock.
+//! The simulated machine on which a node runs, with its mailbox and its wall clock.
 
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use ringside_store::{Clock, Disk, Duration, Instant, Node, NodeId, Ring};
 use super::mailbox::Mailbox;
 use super::transmit::Packet;
 
-/// A node, running or stopped.
+/// A running node, or the disk that a stopped node has left behind.
 #[derive(Clone, Debug)]
 pub(super) enum State {
     Up(Box<Node>),
@@ -19,30 +19,34 @@ pub(super) enum State {
 #[derive(Clone, Debug)]
 pub(super) struct Host {
     pub(super) state: State,
-    /// The time of the earliest queued wake-up, kept to avoid queueing the same wake-up twice.
+    /// The time of the earliest queued call of the node's timeout handler. It is kept to avoid queueing the same call
+    /// twice.
     pub(super) next_wake: Option<Instant>,
     /// The messages that have reached the node and are not handled yet. Pausing the node pauses its mailbox.
     pub(super) mailbox: Mailbox<Packet>,
     /// The extra time that the node takes to handle each message.
     pub(super) slow_by: Duration,
     pub(super) clock: Clock,
-    /// Whether the settings changed while the node was paused.
+    /// Whether the settings changed while the node was paused. If so, the node gets them when it resumes.
     pub(super) missed_settings: bool,
-    /// The node's state at the latest observation. It is updated only while the cluster is watched.
+    /// What the observers last saw of the node. It is updated only after `Cluster::watch` has been called.
     pub(super) last_observed: LastObserved,
 }
 
-/// All hosts, by the ids of their nodes.
+/// All hosts. They are looked up by the IDs of their nodes.
 #[derive(Clone, Debug)]
 pub(super) struct Hosts {
     /// The nodes of the cluster, former members included.
     pub(super) members: Vec<Host>,
-    /// The nodes on which people coordinate their own requests.
+    /// The hidden nodes that belong to people, such as Ann in a typed example. Each coordinates one person's requests
+    /// and stores no keys.
     pub(super) people: Vec<Host>,
 }
 
 impl Hosts {
     pub(super) fn get(&self, id: NodeId) -> Option<&Host> {
+        // The IDs of people's nodes lie above those of all members. `person` turns such an ID into an index into
+        // `people`.
         self.members.get(id.index()).or_else(|| self.people.get(id.person()?))
     }
 
@@ -73,11 +77,12 @@ impl IndexMut<NodeId> for Hosts {
     }
 }
 
-/// The state of a node at its latest observation, to notice changes.
+/// The parts of a node's state that the observers last saw. They are kept in order to detect changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastObserved {
-    /// The revision number of the node's hints.
+    /// A number that changes whenever the node's hints change.
     pub(super) hints_revision: u64,
+    /// The node's view of the ring.
     pub(super) ring: Option<Arc<Ring>>,
 }
 
@@ -94,13 +99,13 @@ pub struct NodeView<'a> {
     pub slow_by: Duration,
     /// The number of messages that wait in its mailbox.
     pub waiting: u32,
-    /// Whether the node is busy with a message.
+    /// Whether the node is in the middle of handling a message. That takes time if nodes have a service time.
     pub serving: bool,
     /// Its wall clock.
     pub clock: Clock,
     /// Its disk.
     pub disk: &'a Disk,
-    /// The number of operations that it coordinates.
+    /// The number of operations that it is coordinating now.
     pub coordinating: usize,
     /// The node itself, or `None` if it is stopped.
     pub node: Option<&'a Node>,
@@ -120,7 +125,7 @@ impl Host {
         }
     }
 
-    /// Returns the node, or `None` if it is stopped. A paused node is running.
+    /// Returns the node, or `None` if it is stopped. A paused node is not stopped, and so is returned.
     pub(super) fn node(&self) -> Option<&Node> {
         match &self.state {
             State::Up(node) => Some(node),

@@ -1,4 +1,7 @@
-//! Interventions in the links between nodes and in the network's behaviour.
+//! Changes to the network from outside: to single links between nodes, and to the behaviour of all links.
+//!
+//! A link has one direction. A *cut* link loses all its messages. A *clogged* link holds them back until it is
+//! unclogged. An *impaired* link has an extra delay or its own loss rate.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -18,8 +21,7 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Refuses unknown nodes, and a `side` without nodes or with all of them; nothing has changed
-    /// then.
+    /// Refuses unknown nodes, and a `side` that is empty or contains all nodes; nothing has changed then.
     pub fn partition(&mut self, side: &[NodeId]) -> Result<(), ClusterError> {
         let links = self.links_across(side)?;
         self.cut_known_links(&links);
@@ -35,7 +37,8 @@ impl Cluster {
         self.partition(&[id])
     }
 
-    /// Cuts links, each in its direction only. Messages on them are lost.
+    /// Cuts links, each given as `(sender, receiver)`. The opposite direction is not affected. Messages on a cut link
+    /// are lost.
     ///
     /// # Errors
     ///
@@ -134,6 +137,8 @@ impl Cluster {
         }
         self.record_intervention(Intervention::Clog { from, to });
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
+        // Take the messages that are already on the link out of the event queue, and hold them. `true` records that the
+        // clog is what holds them.
         for due in self.queue.take_where(|due| due.link() == Some(ends)) {
             if let QueuedEvent::Message(mut packet) = due {
                 packet.hold(self.now, true);
@@ -163,13 +168,15 @@ impl Cluster {
         self.record_intervention(Intervention::Latency(latency));
     }
 
-    /// Changes the latencies of the messages of writes and reads sent from now on.
+    /// Sets separate latencies for the four legs of operations: a write, its acknowledgement, a read, and its answer.
+    /// They apply to messages sent from now on.
     pub fn set_legs(&mut self, legs: Legs) {
         self.network.channels.legs = legs.clone();
         self.record_intervention(Intervention::Legs(Box::new(legs)));
     }
 
-    /// Changes the regions, for messages sent from now on.
+    /// Divides the nodes into regions, such as data centres, between which messages take longer. `None` removes the
+    /// regions. The change applies to messages sent from now on.
     pub fn set_regions(&mut self, regions: Option<Regions>) {
         self.network.channels.regions = regions;
         self.record_intervention(Intervention::Regions(regions));
@@ -187,18 +194,19 @@ impl Cluster {
         self.record_intervention(Intervention::Duplication(duplication));
     }
 
-    /// Sets the reordering rate for messages sent between nodes from now on. A reordered message is delayed twice.
+    /// Sets the reordering rate for messages sent between nodes from now on. A reordered message gets a second random
+    /// delay on top of its first, so that later messages can overtake it.
     pub fn set_reordering(&mut self, reordering: f64) {
         self.network.channels.reordering = reordering;
         self.record_intervention(Intervention::Reordering(reordering));
     }
 
-    /// The links that are cut, by sender and receiver.
+    /// The links that are cut, as `(sender, receiver)`.
     pub const fn cuts(&self) -> &SortedSet<(NodeId, NodeId)> {
         self.network.cuts()
     }
 
-    /// The links that are clogged, by sender and receiver.
+    /// The links that are clogged, as `(sender, receiver)`.
     pub const fn clogs(&self) -> &SortedSet<(NodeId, NodeId)> {
         self.network.clogs()
     }
@@ -221,18 +229,20 @@ impl Cluster {
         Ok(pairs.flat_map(|(near, far)| [(near, far), (far, near)]).collect())
     }
 
-    /// Cuts links between known nodes. Returns the links that were not already cut.
+    /// Cuts links whose nodes the caller has already validated. Returns the links that were not already cut.
     pub(super) fn cut_known_links(&mut self, links: &[Link]) -> Vec<Link> {
         let mut newly_cut = links.to_vec();
+        // `Network::cut` cuts the link, and returns whether it was intact before.
         newly_cut.retain(|&(from, to)| self.network.cut(from, to));
         self.record_intervention(Intervention::Cut(newly_cut.clone()));
         self.drop_messages_on_cut_links();
         newly_cut
     }
 
-    /// Heals links between known nodes.
+    /// Heals links whose nodes the caller has already validated.
     pub(super) fn heal_known_links(&mut self, links: &[Link]) {
         let mut healed = links.to_vec();
+        // `Network::heal_link` heals the link, and returns whether it was cut before.
         healed.retain(|&(from, to)| self.network.heal_link(from, to));
         self.record_intervention(Intervention::Mend(healed));
     }
@@ -271,6 +281,7 @@ impl Cluster {
         }
     }
 
+    /// Checks that a link connects two different, known nodes.
     pub(super) fn check_link(&self, (from, to): Link) -> Result<(), ClusterError> {
         self.check_node(from)?;
         self.check_node(to)?;

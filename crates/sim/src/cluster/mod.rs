@@ -1,4 +1,7 @@
-//! Simulated cluster: nodes, clients and channels under one virtual clock.
+//! The simulated cluster: nodes, clients and the network under one virtual clock.
+//!
+//! A *person*, such as Ann in a typed example, is a client that can have a hidden node of its own. That node
+//! coordinates the person's requests and stores no keys. An *intervention* is a change from outside, such as a crash.
 
 mod chaos;
 mod clients;
@@ -65,15 +68,18 @@ enum QueuedEvent {
     Message(Packet),
     /// A node's timeout is due.
     Wake(NodeId),
-    /// The workload's next operation arrives, unless the workload has changed in the meantime.
+    /// The workload's next operation arrives. It is skipped if `epoch` is no longer the current `workload_epoch`.
     Arrival { epoch: u64 },
     /// A client's operation exceeds its timeout.
     ClientDeadline,
-    /// A node has finished the service of a message, unless it stopped or paused meanwhile.
+    /// A node has spent the service time of a message, and now handles it. `turn` identifies that period of service, so
+    /// that the event is ignored if the node was stopped or paused in the meantime.
     Served { node: NodeId, turn: u64 },
-    /// The next step of a swizzle is due.
+    /// The next step of the swizzle with this ID is due. A swizzle isolates nodes one after another, and reconnects
+    /// them in another order.
     Swizzle(u64),
-    /// A random fault begins, unless the intensity of chaos was set in the meantime.
+    /// A random fault begins. It is skipped if the rate of random faults was set again since, which starts a new
+    /// `epoch`.
     FaultStart { epoch: u64 },
     /// The random fault with this number ends.
     FaultEnd(u64),
@@ -104,20 +110,24 @@ pub struct Cluster {
     initial_ring: Arc<Ring>,
     /// The configuration of every node.
     config: NodeConfig,
+    /// The time that a node needs for each message, and the capacity of its mailbox.
     service: Service,
     network: Network,
-    /// The messages that are held, by an intervention or on a clogged link.
+    /// The messages that are held back, either by an intervention or because their link is clogged (blocked without
+    /// loss).
     held_messages: SortedMap<MessageId, Packet>,
-    /// The requests whose messages have scripted handling.
+    /// The scripted fates of the messages of individual requests, such as "lost to C".
     handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
     swizzles: Swizzles,
+    /// The source of random faults.
     chaos: Chaos,
     clients: Clients,
+    /// The rule by which clients choose a coordinator.
     coordinator: CoordinatorChoice,
     client_timeout: Duration,
-    /// The time of the queued check of client deadlines, if one is queued.
+    /// The time of the queued `ClientDeadline` event, if there is one.
     client_wake: Option<Instant>,
     workload: Option<Arrivals>,
     /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
@@ -129,7 +139,7 @@ pub struct Cluster {
     events_handled: u64,
     seed: Seed,
     journal: Journal,
-    /// The observations not taken yet, or `None` while the cluster is not watched.
+    /// The changes of state that the observers have not collected yet, or `None` until [`Cluster::watch`] is called.
     observations: Option<Observations>,
 }
 
@@ -145,6 +155,7 @@ impl Cluster {
         let placement = config.placement;
         let initial_ring = config.partitioning.ring(ids.clone()).with_placement(placement.clone());
         let node_config = NodeConfig {
+            // Consistency levels, if there are any, determine R and W.
             quorum: config.levels.sizes(config.quorum, placement.as_deref()),
             levels: config.levels,
             placement,
@@ -156,6 +167,7 @@ impl Cluster {
             seed: seed.child(purpose::NODES).draws().bits(),
         };
         let start = |id| {
+            // The 0 is the disk's generation, which increases when a node loses its disk.
             let disk = Disk::new(id, 0, ids.clone());
             let mut node = Node::new(node_config.clone(), disk, Instant::ZERO);
             let clock = config.clocks.get(&id).map(|skew| skew.since(Instant::ZERO));
@@ -205,8 +217,8 @@ impl Cluster {
         self.now
     }
 
-    /// Handles every event due up to and at `until`, but stops once about `max_entries` journal
-    /// entries are written.
+    /// Handles every event that is due at `until` or earlier, but stops early once it has written about `max_entries`
+    /// journal entries.
     ///
     /// Returns `true` if the virtual time has reached `until`. Otherwise the virtual time is that of the last handled
     /// event, and the caller should call again.
@@ -258,7 +270,7 @@ impl Cluster {
         &mut self.journal
     }
 
-    /// Returns the nodes, by number.
+    /// Returns the nodes of the cluster in the order of their IDs, without the people's own nodes.
     pub fn nodes(&self) -> impl Iterator<Item = NodeView<'_>> {
         (0..).map(NodeId).zip(&self.hosts.members).map(|(id, host)| host.view(id))
     }
@@ -268,13 +280,13 @@ impl Cluster {
         Some(self.hosts.get(id)?.view(id))
     }
 
-    /// Returns the nodes of the cluster, and then those of people.
+    /// Returns the nodes of the cluster, followed by the people's own nodes.
     pub fn nodes_and_people(&self) -> impl Iterator<Item = NodeView<'_>> {
         self.hosts.ids().into_iter().map(|id| self.hosts[id].view(id))
     }
 
-    /// Returns the key with this name. A declared key has its declared type and position; any other key is at the
-    /// hash of its name.
+    /// Returns the key with this name. If the configuration declares the key, it has the declared data type and ring
+    /// position. Any other key is positioned by the hash of its name.
     pub fn key(&self, name: &str) -> Key {
         let declared = self.declared_keys.iter().find(|key| key.name() == name);
         declared.cloned().unwrap_or_else(|| Key::new(name))
@@ -285,7 +297,7 @@ impl Cluster {
         &self.config.partitioning
     }
 
-    /// The behaviour of the channels.
+    /// The network's settings, such as its latency and loss rate.
     pub const fn channels(&self) -> &Channels {
         &self.network.channels
     }
@@ -306,7 +318,7 @@ impl Cluster {
         self.queue.next()
     }
 
-    /// Returns the messages in flight and held, in no particular order.
+    /// Returns the messages in flight, including those that are held back, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight> {
         self.packets().map(Packet::in_flight)
     }
@@ -331,11 +343,11 @@ impl Cluster {
         queued.chain(self.held_messages.values()).map(|packet| -> &Packet { packet })
     }
 
-    /// Returns the earliest timeout of an operation and whose it is (the coordinator's or the client's), or `None` if
-    /// the operation has ended.
+    /// Returns the earliest deadline of an operation, with the coordinator or the client whose deadline it is. Returns
+    /// `None` if the operation has ended.
     pub fn deadline(&self, request: RequestId) -> Option<(Endpoint, Instant)> {
         let client = (Endpoint::Client(ClientId::of(request)), self.clients.deadline(request)?);
-        // The timeouts of a paused node do not fire until it resumes.
+        // The timeouts of a paused node do not fire until it resumes, so leave paused nodes out.
         let nodes = self.nodes_and_people().filter(|view| !view.paused).filter_map(|view| {
             let at = view.node?.deadline(request)?;
             Some((Endpoint::Node(view.id), at))
@@ -374,7 +386,7 @@ impl Cluster {
         }
     }
 
-    /// Calls a node if it is running, and carries out its outputs.
+    /// If the node is running, passes it and the current time to `call`, and then carries out the node's outputs.
     fn drive(&mut self, id: NodeId, call: impl FnOnce(&mut Node, Instant)) {
         let State::Up(node) = &mut self.hosts[id].state else { return };
         call(node, self.now);
@@ -408,8 +420,7 @@ impl Cluster {
     fn schedule_wake(&mut self, id: NodeId) {
         let host = &mut self.hosts[id];
         let State::Up(node) = &host.state else { return };
-        // Timers of a paused node may have expired meanwhile; they are handled now, not in the
-        // past.
+        // A timer may have expired while the node was paused. Time must not go back, so schedule such a timer for now.
         let Some(at) = node.poll_timeout().map(|at| at.max(self.now)) else { return };
         if host.next_wake.is_none_or(|queued| at < queued) {
             host.next_wake = Some(at);

@@ -1,7 +1,8 @@
 //! Observations of the true state: every change to a key on any node, as it happens.
 //!
-//! The journal has the events that nodes emit. An oracle must not rely on them, so it observes the stored data itself.
-//! Observing changes nothing, because no node reads the observations.
+//! The journal has only the events that nodes emit about themselves. The observers that check the store must not trust
+//! those events, so observations report the stored data itself. Observing does not affect the run, because no node
+//! reads the observations.
 
 use std::sync::Arc;
 
@@ -17,7 +18,7 @@ use crate::ClientId;
 /// An observation, with its position in the journal.
 #[derive(Clone, Debug)]
 pub struct Observation {
-    /// The number of the next journal entry.
+    /// The number of the next journal entry: the observation was made just before that entry.
     pub before: u64,
     /// Its virtual time.
     pub at: Instant,
@@ -46,7 +47,8 @@ pub enum ObservationKind {
         /// The versions of all its hints of the key; empty if it has none.
         siblings: Siblings,
     },
-    /// A coordinator assigned a dot to a write. This observation comes before any replica stores the write.
+    /// A coordinator assigned a dot, the unique ID of a version, to a write. This observation comes before any replica
+    /// stores the write.
     Named {
         /// The write's request.
         request: RequestId,
@@ -56,7 +58,7 @@ pub enum ObservationKind {
         dot: Dot,
     },
     /// The write that was just invoked replaces exactly these versions, instead of all versions that its client has
-    /// seen. It is a read-modify-write or a blind write.
+    /// seen. This happens for a read-modify-write, and for a blind write, which replaces no version.
     Basis {
         /// The write.
         request: RequestId,
@@ -93,12 +95,13 @@ pub enum ObservationKind {
         bytes: u64,
         /// The time at which the oldest one was stored.
         oldest: Option<Instant>,
-        /// The number of hints that the node's disk has ever kept.
+        /// The number of hints that the node has stored so far, including those that it no longer holds.
         kept: u64,
-        /// The number of hints that became the node's own keys, because their target left the cluster.
+        /// The number of hints that the node has stored as its own data, because the replica that they were meant for
+        /// left the cluster.
         adopted: u64,
     },
-    /// The replicas of keys changed: the ring, as [`Cluster::ring`] sees it, or N.
+    /// The ring (as [`Cluster::ring`] returns it) or N changed, so keys may have other replicas now.
     Ring {
         /// The ring.
         ring: Arc<Ring>,
@@ -116,13 +119,14 @@ pub enum ObservationKind {
     Detector(Option<HeartbeatStats>),
 }
 
-/// The observations that were not taken yet.
+/// The observations that the caller has not collected yet, and the state that is needed to make further observations.
 #[derive(Clone, Debug)]
 pub(super) struct Observations {
     pending: Vec<Observation>,
     /// The failure detector that is watched.
     pub(super) detector: Option<WatchedDetector>,
-    /// The number of keys read so far to measure the buckets of exchanges, which is limited.
+    /// The number of keys visited so far to measure the leaves of Merkle trees. A measurement is skipped if it would
+    /// take this number above a budget.
     pub(super) keys_counted: u64,
     /// The ring last observed.
     ring: Arc<Ring>,
@@ -131,8 +135,8 @@ pub(super) struct Observations {
 }
 
 impl Cluster {
-    /// Starts to observe the cluster, beginning with the ring and N. Data that nodes already hold is not reported, so
-    /// call this before the run starts to observe everything.
+    /// Starts to record observations. The first observation reports the ring and N. Data that nodes already hold is not
+    /// reported, so call this before the run starts in order to observe everything.
     pub fn watch(&mut self) {
         let ring = Arc::clone(self.ring());
         let n = self.config.quorum.n();
@@ -158,14 +162,16 @@ impl Cluster {
             .unwrap_or_default()
     }
 
-    /// Observes a node that has just been called.
+    /// Records what has changed in a node. Call this after the node has handled an input, and before its outputs are
+    /// taken.
     pub(super) fn observe_node(&mut self, id: NodeId) {
         let Some(observations) = &mut self.observations else { return };
         let before = self.journal.written();
         let at = self.now;
         let host = &mut self.hosts[id];
         let State::Up(node) = &mut host.state else { return };
-        // A node that has just started is not recording yet. Nothing is missed, because it has not changed a key.
+        // A node that has just started does not record its changes yet, so switch that on. It has not changed any key
+        // so far, so nothing is missed.
         node.record_changes();
         for output in node.outputs() {
             if let Output::Event(Event::Coordinating { request, key, dot: Some(dot), .. }) = output
@@ -205,14 +211,14 @@ impl Cluster {
         }
     }
 
-    /// Observes something that a client does.
+    /// Records an observation about a client.
     pub(super) fn observe_client(&mut self, kind: ObservationKind) {
         if let Some(observations) = &mut self.observations {
             observations.push(self.journal.written(), self.now, kind);
         }
     }
 
-    /// Observes the consequences of an intervention.
+    /// Records the consequences of an intervention, which is a change from outside such as a crash.
     pub(super) fn observe_intervention(&mut self, intervention: &Intervention) {
         self.observe_detector();
         let before = self.journal.written();
@@ -220,15 +226,17 @@ impl Cluster {
         let Some(observations) = &mut self.observations else { return };
         match intervention {
             Intervention::Wipe(node) => {
+                // The new, empty disk counts the revisions of its hints from zero again.
                 self.hosts[*node].last_observed.hints_revision = 0;
                 observations.push(before, at, ObservationKind::Wiped(*node));
             }
-            // The joining node may become the node whose ring `Cluster::ring` returns, even if its own ring is
-            // unchanged.
+            // `Cluster::ring` returns the ring of one particular node, and the joining node may become that node.
+            // Forget its last observed ring, so that `observe_node` checks the ring again even if it is unchanged.
             Intervention::Join(node) => {
                 self.hosts[*node].last_observed.ring = None;
                 return;
             }
+            // These can change N, or the node whose ring `Cluster::ring` returns, so go on to check the ring.
             Intervention::Crash(_) | Intervention::Restart(_) | Intervention::Quorum(_) => {}
             _ => return,
         }

@@ -1,4 +1,7 @@
 //! Transmission of messages: sending, losing, delivering.
+//!
+//! A message can be *held*: it stops on its way until it is released. A *clogged* link holds all its messages. A
+//! message that the network loses at random travels half of its way first, so that the app can show the loss.
 
 use ringside_store::{Duration, Instant, Message, Node, NodeId, Request, RequestId, Response};
 
@@ -20,7 +23,7 @@ pub(super) struct Packet {
     pub(super) clogged: bool,
     /// The reason why the message will be lost halfway, or `None` if it will arrive.
     lost: Option<Loss>,
-    /// See [`Identity::step`].
+    /// A number that tells this message apart from others with the same request, kind, sender and receiver.
     step: u32,
     is_duplicate: bool,
     pub(super) payload: Payload,
@@ -37,7 +40,7 @@ impl Packet {
         }
     }
 
-    /// Holds the message where it is.
+    /// Holds the message where it is. `clogged` says whether a clogged link is the cause.
     pub(super) const fn hold(&mut self, now: Instant, clogged: bool) {
         self.held_since = Some(now);
         self.clogged = clogged;
@@ -52,9 +55,11 @@ impl Packet {
         self.clogged = false;
     }
 
-    /// Delays the message's arrival by `by`. The send time moves back so that the message stays at the same point
-    /// between its endpoints in pictures. The send time cannot precede the start of the run, so the point may shift a
-    /// little.
+    /// Delays the message's arrival by `by`.
+    ///
+    /// The app draws a message at the fraction of the time from `sent` to `arrives` that has passed. To keep the
+    /// message from jumping back, this also moves `sent` earlier so that the fraction stays the same. `sent` cannot
+    /// precede the start of the run, so a small jump may remain.
     pub(super) fn delay(&mut self, now: Instant, by: Duration) {
         let reference_time = self.held_since.unwrap_or(now);
         let elapsed = reference_time.since(self.sent);
@@ -89,6 +94,7 @@ impl Packet {
         }
     }
 
+    /// Returns the fields that seed the message's random delay and loss.
     pub(super) const fn identity(&self) -> Identity {
         let Envelope { kind, request, from, to, .. } = self.envelope;
         Identity { request, kind, from, to, step: self.step, is_duplicate: self.is_duplicate }
@@ -120,7 +126,8 @@ impl Cluster {
     /// Sends a coordinator's response to the client that asked.
     pub(super) fn reply(&mut self, from: NodeId, request: RequestId, response: Response) {
         if from.person().is_some() {
-            // A person who coordinates on their own node learns the outcome without a message.
+            // The coordinator is the hidden node of a person, such as Ann in a typed example. That node stands for the
+            // client itself, so the client learns the outcome without a message.
             let is_lost = self.handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish(
                 request,
@@ -131,7 +138,7 @@ impl Cluster {
         self.send(request, 0, Endpoint::Node(from), client, Payload::Reply(response));
     }
 
-    /// Puts a message on its channel, which may duplicate it.
+    /// Sends a message, and sends it a second time if the network duplicates it. `step` is as in [`Packet::step`].
     pub(super) fn send(
         &mut self,
         request: RequestId,
@@ -153,11 +160,14 @@ impl Cluster {
         let id = MessageId(self.messages_sent);
         self.messages_sent += 1;
         let envelope = Envelope { id, kind, request, from, to };
+        // Draw the message's delay, and whether it is lost or duplicated.
         let fate = self.network.fate(&identity);
         let duplicate_payload = fate.duplicated.then(|| payload.clone());
         let mut lost = fate.lost.then_some(Loss::Chance);
         let mut delay = fate.delay;
         let mut is_late = false;
+        // A typed example can script the fate of a request's messages, which overrides the random fate. The messages
+        // that write an initial value (a preload) are not lost at random.
         if let Some(handling) = self.handlings.get(&request) {
             if handling.loses(&identity) {
                 lost = Some(Loss::Dropped);
@@ -169,7 +179,7 @@ impl Cluster {
         }
         let sent = self.now;
         let arrives = sent + delay;
-        // A message that the channel duplicates is observed once.
+        // Report the message to the observers, but not its duplicate.
         if let (Payload::Node(content), false) = (&payload, is_duplicate) {
             self.observe_message(envelope, content);
         }
@@ -217,7 +227,7 @@ impl Cluster {
         self.journal.write(self.now, EntryKind::Lost { message, why });
     }
 
-    /// Hands a message to its receiver, or loses it on its way.
+    /// Handles a message that is due. The message reaches its receiver, unless it was chosen to be lost halfway.
     pub(super) fn arrive(&mut self, packet: Packet) {
         debug_assert_eq!(
             packet.due_at(),
@@ -260,7 +270,7 @@ impl Cluster {
         self.drive(node, |node, now| node.handle_request_with(now, id, request, options));
     }
 
-    /// Delivers a message, which its receiver handles.
+    /// Lets the receiver of a message handle it now.
     pub(super) fn deliver(&mut self, packet: Packet) {
         let Packet { envelope, payload, .. } = packet;
         debug_assert!(

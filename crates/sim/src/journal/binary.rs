@@ -1,8 +1,10 @@
-//! Binary form of journal entries, from which the digest is computed.
+//! The binary form of journal entries, from which the digest of a run is computed.
 //!
-//! Every number is written in eight bytes, little-endian, whatever its type; an enum's variant and
-//! a sequence's length are numbers as well; text is its length and its bytes. That is longer than a
-//! packed encoding and several times faster to write, and it is not kept: it goes into a hash.
+//! Every number takes eight little-endian bytes, whatever its type. The index of an enum's variant and the length of a
+//! sequence are written as numbers too. A string is its length followed by its bytes.
+//!
+//! This form is longer than a compact encoding, but several times faster to write. Its size does not matter, because it
+//! is only hashed and never stored.
 
 use std::fmt::Display;
 
@@ -16,10 +18,12 @@ use crate::Endpoint;
 /// The minimum number of bytes by which a buffer grows.
 const GROWTH: usize = 4_096;
 
-/// Bytes to be hashed. The memory is zeroed only when it grows, so writing a number takes a few instructions.
+/// Bytes to be hashed. `memory` stays initialised beyond `length`, so a write is a plain copy that takes a few
+/// instructions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Buffer {
     memory: Vec<u8>,
+    /// The number of bytes of `memory` that are in use.
     length: usize,
 }
 
@@ -58,8 +62,9 @@ impl Buffer {
 
 /// Appends a journal entry's binary form to a buffer.
 ///
-/// The bytes are the same as the entry's `Serialize` implementation would produce. The most common kinds of entry
-/// take a faster path that writes their numbers directly; a test checks that both paths agree.
+/// The bytes are the same as the entry's `Serialize` implementation would produce. The most common kinds of entry take
+/// a faster path that writes their numbers directly; a test checks that both paths agree. The literals 2, 3 and 5 below
+/// are the indices of the variants in [`EntryKind`].
 #[inline]
 pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &mut Buffer) {
     let at = at.as_us();
@@ -89,7 +94,8 @@ pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &m
     }
 }
 
-/// Appends an event's binary form to a buffer.
+/// Appends an event's binary form to a buffer. The literals 1, 2, 3 and 5 below are the indices of the variants in
+/// [`Event`].
 fn write_event(event: &Event, buffer: &mut Buffer) {
     match event {
         Event::Stored { request, key, dot, changed, siblings } => {
@@ -115,7 +121,8 @@ fn write_event(event: &Event, buffer: &mut Buffer) {
     }
 }
 
-/// Appends the `counts` field of an answer. Like serde, this skips the field when it is `true`.
+/// Appends the `counts` field of an answer, which says whether the answer counts towards the quorum. The field's serde
+/// attribute skips it when it is `true`, so this function does the same.
 #[inline]
 fn write_counts_flag(counts: bool, buffer: &mut Buffer) {
     if !counts {
@@ -123,7 +130,7 @@ fn write_counts_flag(counts: bool, buffer: &mut Buffer) {
     }
 }
 
-/// Returns the numbers that encode a dot.
+/// Returns the numbers that encode a dot, the ID of a version.
 #[inline]
 const fn dot_numbers(dot: Dot) -> [u64; 3] {
     [dot.actor.node.0 as u64, dot.actor.generation as u64, dot.counter]
@@ -138,6 +145,7 @@ const fn envelope_numbers(message: &Envelope) -> [u64; 7] {
     [id.0, kind.number() as u64, request.0, from_kind, sender, to_kind, receiver]
 }
 
+/// Returns the numbers that encode an endpoint: the index of its variant, and the ID of the client or node.
 #[inline]
 const fn endpoint_numbers(endpoint: Endpoint) -> [u64; 2] {
     match endpoint {
@@ -146,7 +154,7 @@ const fn endpoint_numbers(endpoint: Endpoint) -> [u64; 2] {
     }
 }
 
-/// Appends a value's binary form to a buffer.
+/// Appends a value's binary form to a buffer, by way of serde.
 fn write(value: &impl Serialize, buffer: &mut Buffer) {
     // Writing to memory cannot fail. Only a custom `Serialize` implementation could, and none of ours does.
     let result = value.serialize(&mut BinarySerializer(buffer));
@@ -157,8 +165,8 @@ fn write(value: &impl Serialize, buffer: &mut Buffer) {
 struct BinarySerializer<'a>(&'a mut Buffer);
 
 impl BinarySerializer<'_> {
-    /// Appends a number. It is never inlined: only rare entries use it, and inlining it for every field would
-    /// noticeably enlarge the app's first download.
+    /// Appends a number. It is never inlined, because only rare entries use it, and inlining it for every field would
+    /// noticeably enlarge the app's download.
     #[inline(never)]
     fn number(&mut self, number: u64) {
         self.0.write(&number.to_le_bytes());
@@ -185,6 +193,7 @@ impl ser::Error for NoBinaryForm {
 
 type WriteResult = Result<(), NoBinaryForm>;
 
+// Implements the `Serializer` methods for primitive types, each of which is written as one number.
 macro_rules! numbers {
     ($($method:ident: $type:ty,)*) => {
         $(#[inline]
@@ -281,7 +290,7 @@ impl Serializer for &mut BinarySerializer<'_> {
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Self, NoBinaryForm> {
-        // A sequence of unknown length could not be distinguished from what follows it.
+        // Without its length, the end of a sequence would be ambiguous, so an unknown length is an error.
         self.number(length.ok_or(NoBinaryForm)? as u64);
         Ok(self)
     }
@@ -327,6 +336,7 @@ impl Serializer for &mut BinarySerializer<'_> {
     }
 }
 
+// Implements serde's traits for sequences, tuples and structs. Each writes its elements in order, without field names.
 macro_rules! compounds {
     ($($trait:ident :: $method:ident ( $($key:ident)? ),)*) => {
         $(impl ser::$trait for &mut BinarySerializer<'_> {

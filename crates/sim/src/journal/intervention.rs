@@ -12,11 +12,11 @@ use crate::{ClockSkew, CoordinatorChoice, Legs, MessageId, Regions, Service, Wor
 pub enum Intervention {
     /// A node stopped; its disk stays.
     Crash(NodeId),
-    /// A node started on its disk.
+    /// A stopped node started again, with the data on its disk.
     Restart(NodeId),
     /// A node stopped and lost its disk.
     Wipe(NodeId),
-    /// Links were cut, each with its direction.
+    /// Links were cut. Each is `(sender, receiver)`, and covers that direction only.
     Cut(Vec<(NodeId, NodeId)>),
     /// Every cut link was healed.
     Heal,
@@ -26,17 +26,17 @@ pub enum Intervention {
     Latency(Latency),
     /// The share of messages lost between nodes changed.
     Loss(f64),
-    /// The load changed; `None` turns it off.
+    /// The workload changed; `None` turns it off.
     Load(Option<Workload>),
-    /// A message was held where it is.
+    /// A message was stopped on its way, and waits there until it is released.
     Hold(MessageId),
-    /// A held message was released, and is due at this instant.
+    /// A held message was released, and will arrive at this time.
     Release(MessageId, Instant),
-    /// A scheduled change was impossible in the cluster's state at that time.
+    /// A scheduled change was not made, because the cluster's state did not allow it. The string gives the reason.
     Refused(String),
-    /// The nodes' service time or mailbox capacity changed.
+    /// The time that nodes need for each message changed, or the capacity of their mailboxes did.
     Service(Service),
-    /// A node was paused: its memory stays, and nothing is handled.
+    /// A node was paused: it keeps its memory, but handles no messages or timers.
     Pause(NodeId),
     /// A paused node was resumed.
     Resume(NodeId),
@@ -47,7 +47,7 @@ pub enum Intervention {
         /// The additional time; zero restores the usual time.
         by: Duration,
     },
-    /// These links were healed, each in the given direction.
+    /// Some cut links were healed. Each is `(sender, receiver)`.
     Mend(Vec<(NodeId, NodeId)>),
     /// A link was clogged: messages wait on it, including those already on their way.
     Clog {
@@ -67,26 +67,26 @@ pub enum Intervention {
     },
     /// The share of messages between nodes that arrive twice changed.
     Duplication(f64),
-    /// The share of messages between nodes that take a second delay changed.
+    /// The share of messages between nodes that get a second delay, so that others can overtake them, changed.
     Reordering(f64),
-    /// A swizzle began: nodes are isolated one after another and healed in another order.
+    /// A swizzle began: nodes are isolated one after another, and then reconnected in another order.
     Swizzle {
         /// The nodes, in the order in which they are isolated.
         nodes: Vec<NodeId>,
         /// The time from each step to the next.
         every: Duration,
     },
-    /// The intensity of chaos was set, from 0 (none) to 1.
+    /// The intensity of chaos, which causes random faults, was set. It ranges from 0 (no faults) to 1.
     Chaos(f64),
     /// A node's wall clock was made wrong.
     Clock {
         /// The node.
         node: NodeId,
-        /// Its skew from now on.
+        /// The clock's offset and drift from now on.
         #[serde(rename = "deviation")]
         skew: ClockSkew,
     },
-    /// The choice of the coordinator changed.
+    /// The rule by which clients choose a coordinator changed.
     Coordinator(CoordinatorChoice),
     /// The settings of the store changed.
     Settings(Box<Settings>),
@@ -94,22 +94,22 @@ pub enum Intervention {
     Join(NodeId),
     /// A node was asked to leave the cluster.
     Leave(NodeId),
-    /// A node was asked to remove another one, which is gone for good.
+    /// A node was asked to remove another node from the cluster, because that node is gone for good.
     Remove {
         /// The removed node.
         node: NodeId,
-        /// The node that was asked.
+        /// The node that was asked to remove it.
         by: NodeId,
     },
-    /// The latency models of writes' and reads' messages changed.
+    /// The separate latencies for writes, their acknowledgements, reads and their answers changed.
     Legs(Box<Legs>),
-    /// The regions changed; `None` puts all nodes near each other.
+    /// The division of the nodes into regions, such as data centres, changed. `None` removes the regions.
     Regions(Option<Regions>),
-    /// A second copy of a message was sent after it.
+    /// A message in flight was duplicated.
     Duplicate {
-        /// The message.
+        /// The original message.
         message: MessageId,
-        /// The copy.
+        /// The duplicate.
         copy: MessageId,
     },
     /// A message was delayed.
@@ -118,7 +118,7 @@ pub enum Intervention {
         message: MessageId,
         /// The additional time.
         by: Duration,
-        /// Its new time of arrival; for a held message, had it been released at once.
+        /// Its new time of arrival. For a held message, this is when it would arrive if it were released now.
         arrives: Instant,
     },
     /// Messages take longer on one direction of a link.
@@ -130,13 +130,13 @@ pub enum Intervention {
         /// The additional time; zero restores the usual time.
         by: Duration,
     },
-    /// One direction of a link loses another share of its messages.
+    /// One direction of a link got its own loss rate.
     LossyLink {
         /// The sender.
         from: NodeId,
         /// The receiver.
         to: NodeId,
-        /// The share, from 0 to 1; `None` restores the channel's own.
+        /// The share of messages that are lost, from 0 to 1. `None` restores the link's usual loss rate.
         share: Option<f64>,
     },
     /// A command was planned for later.
@@ -146,16 +146,16 @@ pub enum Intervention {
         /// Its description.
         what: String,
     },
-    /// A planned command was cancelled, given by its description.
+    /// A planned command was cancelled. The string is the command's description.
     Cancelled(String),
-    /// The consistency levels changed, and with them R and W.
+    /// The consistency levels, such as `LOCAL_QUORUM`, changed, and with them R and W.
     Levels {
-        /// The levels from now on; `None` if any R or W replicas count.
+        /// The levels for reads and for writes from now on. An operation without a level waits for any R or W replicas.
         levels: Levels,
-        /// N, and the numbers that the levels need.
+        /// N, with the R and W that result from the levels.
         quorum: Quorum,
     },
-    /// From now on, hints wait until their delivery is asked for.
+    /// From now on, nodes do not deliver hints by themselves, but wait for [`Self::DeliverHints`].
     HoldHints,
     /// The nodes were asked to deliver their hints.
     DeliverHints,

@@ -1,4 +1,4 @@
-//! Journal of everything that happened in a run, in order, and its digest.
+//! The journal: everything that happened in a run, in order. Its digest is a hash that identifies the run.
 
 mod binary;
 mod intervention;
@@ -30,7 +30,8 @@ pub struct Entry {
 }
 
 impl Clone for Entry {
-    // A derived `clone` would be inlined wherever entries are copied, adding twelve kilobytes of code each time.
+    // This is what `derive` would generate, but the derived `clone` would be inlined at every call, adding twelve
+    // kilobytes of code each time.
     #[inline(never)]
     fn clone(&self) -> Self {
         Self { number: self.number, at: self.at, kind: self.kind.clone() }
@@ -43,7 +44,7 @@ impl Clone for Entry {
 pub enum EntryKind {
     /// A client began an operation.
     Invoked {
-        /// Its request.
+        /// The ID of the operation's request.
         request: RequestId,
         /// Its kind.
         operation: Operation,
@@ -57,7 +58,7 @@ pub enum EntryKind {
     },
     /// A client's operation ended.
     Returned {
-        /// Its request.
+        /// The ID of the operation's request.
         request: RequestId,
         /// The outcome.
         outcome: Outcome,
@@ -91,7 +92,8 @@ pub enum EntryKind {
     /// The cluster was changed from outside.
     #[serde(rename = "act")]
     Intervention(Intervention),
-    /// A message reached its receiver and waits in its mailbox. It is handled when it is delivered.
+    /// A message reached its receiver and waits in its mailbox. A `Delivered` entry follows when the receiver handles
+    /// it.
     Queued {
         /// The message.
         message: Envelope,
@@ -103,7 +105,7 @@ pub enum EntryKind {
 /// A message without its content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Envelope {
-    /// The message.
+    /// The ID of the message.
     pub id: MessageId,
     /// Its kind.
     pub kind: MessageKind,
@@ -119,9 +121,9 @@ pub struct Envelope {
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// A coordinator answered, with success or with the reason of its failure.
+    /// A coordinator answered, either with a result or with the reason why the operation failed.
     Answered(Response),
-    /// No answer came in time. A write may or may not have been done.
+    /// No answer came in time. A write may or may not have taken effect.
     Silence,
     /// No node accepted the request.
     Refused,
@@ -140,12 +142,12 @@ impl Outcome {
 pub enum Loss {
     /// The link is cut.
     Cut,
-    /// The channel lost it.
+    /// The network lost the message at random.
     Chance,
     /// The receiver is stopped.
     Down,
-    /// It was dropped by [`Cluster::drop_message`](crate::Cluster::drop_message), or by the
-    /// [`Handling`](crate::Handling) of its request.
+    /// The message was dropped on purpose: by [`Cluster::drop_message`](crate::Cluster::drop_message), or because the
+    /// [`Handling`](crate::Handling) of its request said so.
     #[serde(rename = "hand")]
     Dropped,
     /// The receiver's mailbox is full.
@@ -159,7 +161,8 @@ impl EntryKind {
         self.task().filter(|request| !ClientId::of(*request).is_background())
     }
 
-    /// Returns the operation or background task that the entry belongs to, or `None` if it belongs to none.
+    /// Like [`Self::request`], but also returns the ID of a background task, such as an anti-entropy exchange. Returns
+    /// `None` if the entry belongs to neither an operation nor a task.
     pub fn task(&self) -> Option<RequestId> {
         match self {
             Self::Invoked { request, .. } | Self::Returned { request, .. } => Some(*request),
@@ -175,8 +178,8 @@ impl EntryKind {
 
 /// The digest of a journal: 128 bits that identify a run.
 ///
-/// It is the xxh3 hash of the journal's binary form, chained block by block. It detects accidental differences, but
-/// is not cryptographic.
+/// It is the xxh3 hash of the journal's binary form. The form is hashed in blocks, and each block's hash is seeded with
+/// the hash of the previous block. The digest detects accidental differences, but is not cryptographic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Digest(u128);
 
@@ -209,6 +212,7 @@ pub struct Journal {
     entries: VecDeque<Entry>,
     /// The filter that selects the entries to store, or `None` to store all.
     filter: Option<fn(&EntryKind) -> bool>,
+    /// The number of entries ever written.
     written: u64,
     messages: MessageCounts,
     /// The binary form of the entries that are not hashed into `chain_hash` yet.
@@ -244,7 +248,7 @@ impl Journal {
         }
     }
 
-    /// Keeps only the entries that `is_kept` accepts, from now on.
+    /// From now on, stores only the new entries that `is_kept` accepts. Entries that are already stored stay.
     pub const fn keep_only(&mut self, is_kept: fn(&EntryKind) -> bool) {
         self.filter = Some(is_kept);
     }
@@ -264,29 +268,29 @@ impl Journal {
         Digest(hash_block(self.chain_hash, self.pending.bytes()))
     }
 
-    /// Returns the kept entries from `number` on, oldest first.
+    /// Returns the stored entries whose number is at least `number`, oldest first.
     pub fn since(&self, number: u64) -> impl DoubleEndedIterator<Item = &Entry> {
         self.range(number..self.written)
     }
 
-    /// Returns the kept entries with these numbers, oldest first.
+    /// Returns the stored entries whose numbers are in `numbers`, oldest first.
     pub fn range(&self, numbers: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry> {
         let start = self.index(numbers.start);
         let end = self.index(numbers.end);
         self.entries.range(start..end.max(start))
     }
 
-    /// Returns the index of the first kept entry from `number` on.
+    /// Returns the position in `entries` of the first entry whose number is at least `number`.
     fn index(&self, number: u64) -> usize {
         self.entries.partition_point(|entry| entry.number < number)
     }
 
-    /// Forgets the entries below `number`.
+    /// Drops the stored entries whose number is below `number`.
     pub fn forget_before(&mut self, number: u64) {
         self.entries.drain(..self.index(number));
     }
 
-    /// Returns a copy of the journal without the entries below `number`.
+    /// Returns a copy of the journal without the entries whose number is below `number`.
     #[must_use]
     pub fn copy_since(&self, number: u64) -> Self {
         Self {
@@ -299,7 +303,7 @@ impl Journal {
 
 /// Returns the hash of a block, seeded with the hash of the previous blocks.
 fn hash_block(previous: u128, block: &[u8]) -> u128 {
-    // The hash's seed takes 64 bits; both halves of the previous hash go in.
+    // The seed has only 64 bits, so fold both halves of the previous 128-bit hash into it.
     let seed = (previous >> 64) as u64 ^ (previous as u64).rotate_left(32);
     XxHash3_128::oneshot_with_seed(seed, block)
 }
