@@ -1,4 +1,8 @@
-//! Network model: delays, losses and duplicates of messages, and cut, clogged and impaired links.
+//! The network model: it decides whether each message is delayed, lost or duplicated.
+//!
+//! A *link* is one direction between two nodes, and [`Channels`] describes how links normally behave. A fault can
+//! change a link in three ways. A *cut* link loses all messages. A *clogged* link holds its messages until it is
+//! unclogged. An *impaired* link has an extra delay or a different loss rate.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -8,12 +12,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Endpoint, MessageKind};
 
-/// The behaviour of the channels.
+/// The normal behaviour of all links: their latency, loss, duplication and reordering.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Channels {
     /// The latency of messages between nodes.
     pub latency: Latency,
-    /// The latencies of the messages of writes and reads, if they differ.
+    /// Overrides of `latency` for writes, reads and their answers.
     pub legs: Legs,
     /// The regions, or `None` if all nodes are near each other.
     pub regions: Option<Regions>,
@@ -25,8 +29,8 @@ pub struct Channels {
     /// The share of messages between nodes that arrive twice, from 0 to 1. The duplicate has its own random delay and
     /// loss.
     pub duplication: f64,
-    /// The share of messages between nodes that are delayed twice, from 0 to 1. Later messages then overtake them
-    /// even if the latency is constant.
+    /// The share of messages between nodes whose delay is the sum of two draws from the latency model, from 0 to 1.
+    /// Later messages can then overtake them even if the latency is constant.
     pub reordering: f64,
     /// The links that override these defaults, by sender and receiver.
     pub links: SortedMap<(NodeId, NodeId), LinkModel>,
@@ -41,15 +45,15 @@ impl Channels {
     }
 }
 
-/// The latencies of the four legs of WARS (Bailis et al., VLDB 2012, section 4.1). A leg that is `None` uses
-/// [`Channels::latency`].
+/// The latencies of the four *legs* of the WARS model: the write, its acknowledgement, the read and its answer (Bailis
+/// et al., VLDB 2012, section 4.1). A leg that is `None` uses [`Channels::latency`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Legs {
     /// A write from its coordinator to a replica.
     pub w: Option<Latency>,
     /// The acknowledgement of a write.
     pub a: Option<Latency>,
-    /// A read from its coordinator to a replica, of versions or of a digest.
+    /// A read from its coordinator to a replica, whether it asks for the versions or only for their digest.
     pub r: Option<Latency>,
     /// The answer to a read.
     pub s: Option<Latency>,
@@ -85,7 +89,7 @@ impl Regions {
     }
 }
 
-/// The behaviour of one direction of a link, if it differs from other links.
+/// The settings of one link that override the defaults in [`Channels`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LinkModel {
     /// The latency of all messages on this link, regardless of their kind and of regions, or `None` for the default.
@@ -98,26 +102,29 @@ pub struct LinkModel {
 /// or on what happened before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Identity {
-    /// The request that caused it.
+    /// The request that caused the message.
     pub(crate) request: RequestId,
     pub(crate) kind: MessageKind,
     pub(crate) from: Endpoint,
     pub(crate) to: Endpoint,
-    /// Distinguishes the messages of one kind that one request causes between the same two
-    /// endpoints.
+    /// A number that distinguishes messages whose request, kind, sender and receiver are all equal, such as the
+    /// successive messages of a Merkle exchange. It is 0 for most messages.
     pub(crate) step: u32,
-    /// Whether the message is a duplicate that its channel made.
+    /// Whether the message is a duplicate that the network made.
     pub(crate) is_duplicate: bool,
 }
 
-/// Labels for the child seeds of a message. They start at 2^32, because steps use the labels below that.
+/// Labels that are passed to `Seed::child` to derive independent seeds from a message's seed. They start at 2^32, so
+/// that they cannot collide with `Identity::step`, which is also used as a label.
 const DUPLICATE: u64 = 1 << 32;
 const DUPLICATION_CHANCE: u64 = 2 << 32;
 const REORDERING_CHANCE: u64 = 3 << 32;
 
 impl Identity {
-    /// Derives this message's seed from the seed of a stream of random numbers, such as delays or service times.
+    /// Derives this message's seed from `base_seed`. Callers pass a different base seed for each purpose, such as
+    /// network delays or service times.
     pub(crate) const fn seed(&self, purpose: Seed) -> Seed {
+        // Pack the kind, the sender and the receiver into one label, with 20 bits for each endpoint.
         let leg =
             (self.kind.number() as u64) << 40 | self.from.identity() << 20 | self.to.identity();
         let mut seed = purpose.child(self.request.0).child(leg);
@@ -137,16 +144,16 @@ pub(crate) struct Fate {
     pub(crate) delay: Duration,
     /// Whether it is lost on its way.
     pub(crate) lost: bool,
-    /// Whether the channel sends a duplicate. A duplicate is never duplicated again.
+    /// Whether the network also sends a duplicate. A duplicate is never duplicated again.
     pub(crate) duplicated: bool,
 }
 
-/// The impairment of one direction of a link, on top of the behaviour of its channel.
+/// A fault that makes one link slower or changes its loss rate. It applies on top of the settings in [`Channels`].
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct LinkImpairment {
     /// The additional delay of each message.
     pub slower: Duration,
-    /// The share of messages that are lost, or `None` for the channel's usual share.
+    /// The share of messages that are lost, or `None` to keep the link's usual share.
     pub loss: Option<f64>,
 }
 
@@ -198,7 +205,8 @@ impl Network {
             delay_us = delay_us.saturating_add(latency.sample_us(&mut reordering_draws));
         }
         delay_us = delay_us.saturating_add(impairment.slower.as_us());
-        // A forwarded request travels over a connection like a client's, which never duplicates messages.
+        // Between two nodes, a `Request` is a client's request that one node forwards to another. It is never
+        // duplicated, because an increment of a counter that arrived twice would count twice.
         let duplicated = channels.duplication > 0.0
             && message.kind != MessageKind::Request
             && !message.is_duplicate
@@ -216,7 +224,7 @@ impl Network {
         contains_link(&self.clogs, from, to)
     }
 
-    /// Cuts a link in one direction. Returns `false` if it was cut already.
+    /// Cuts a link in one direction. Returns `false` if it was cut already, or if `from` equals `to`.
     pub(crate) fn cut(&mut self, from: NodeId, to: NodeId) -> bool {
         from != to && self.cuts.insert((from, to))
     }
@@ -231,7 +239,7 @@ impl Network {
         self.cuts.clear();
     }
 
-    /// Clogs a link in one direction. Returns `false` if it was clogged already.
+    /// Clogs a link in one direction. Returns `false` if it was clogged already, or if `from` equals `to`.
     pub(crate) fn clog(&mut self, from: NodeId, to: NodeId) -> bool {
         from != to && self.clogs.insert((from, to))
     }
@@ -271,7 +279,7 @@ impl Network {
     }
 }
 
-/// Whether a set contains the link between two nodes.
+/// Whether `links` contains the link from `from` to `to`. Returns `false` if either endpoint is a client.
 fn contains_link(links: &SortedSet<(NodeId, NodeId)>, from: Endpoint, to: Endpoint) -> bool {
     match (from, to) {
         (Endpoint::Node(from), Endpoint::Node(to)) => {

@@ -12,9 +12,9 @@ use crate::ClientId;
 
 /// The parameters of a workload.
 ///
-/// Arrivals are a Poisson process. Each key belongs to one client, which alone writes it (as a
-/// session owns its shopping cart), so that conflicts come from races and faults and not from
-/// clients that overwrite each other blindly. Any client reads any key. Both can be changed: with
+/// Arrivals are a Poisson process. Any client reads any key, but by default each key has one owner, and only that
+/// client writes it (as a session owns its shopping cart). A put carries a *context*: the versions that its client has
+/// seen, which the put replaces. So conflicts come only from races and faults. Two settings add more conflicts: with
 /// `shared_keys` any client writes any key, and `blind` puts have an empty context.
 ///
 /// A read-modify-write is a get followed by a put from the same client. The put's context is exactly what the get
@@ -40,8 +40,8 @@ pub struct Workload {
     pub shared_keys: bool,
     /// The time to live of the written values, if any.
     pub ttl: Option<Duration>,
-    // The following fields are skipped at their defaults, so that journals from before they existed keep their
-    // digests.
+    // The workload is serialized into the journal, and so into the run's digest. The following fields are omitted when
+    // they have their default values, so that runs which do not use them keep their published digests.
     /// The keys that are the most popular.
     #[serde(skip_serializing_if = "PopularKeys::is_first")]
     pub popular: PopularKeys,
@@ -102,13 +102,15 @@ pub(crate) enum ArrivalKind {
 /// reads a key that may not exist yet.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InsertedKeys {
-    /// The number of inserts that have begun.
+    /// The number of inserts that have begun, which is also the number that the next inserted key gets.
     begun_count: u32,
-    /// The key numbers of the unfinished inserts, by request ordinal. A later request has a higher key number.
+    /// For each unfinished insert, the ordinal of its request (its position among the workload's operations) and the
+    /// number of its key among the inserted keys. Both grow together, so the first entry has the lowest key number.
     unfinished: BTreeMap<u64, u32>,
 }
 
-/// A running workload. Each arrival is a pure function of the seed, the arrival's number and the inserted keys.
+/// The generator of a workload's operations. Each arrival is a pure function of the seed, the inserted keys and the
+/// arrival's *ordinal*: its position in the sequence of arrivals.
 #[derive(Clone, Debug)]
 pub(crate) struct Arrivals {
     workload: Workload,
@@ -118,7 +120,7 @@ pub(crate) struct Arrivals {
     seed: Seed,
 }
 
-/// Whether a share is zero. (The signature is serde's.)
+/// Whether a share is zero.
 // This is `allow` and not `expect`, because the lint does not fire on targets with 32-bit pointers.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(share: &f64) -> bool {
@@ -132,7 +134,7 @@ impl PopularKeys {
 }
 
 impl ArrivalKind {
-    /// Returns the first operation of the arrival.
+    /// Returns the operation that the client sends first. For a read-modify-write, this is the get.
     pub(crate) const fn operation(self) -> Operation {
         match self {
             Self::Get | Self::Modify => Operation::Get,
@@ -151,6 +153,7 @@ impl InsertedKeys {
 
     /// Records that a request has ended, successfully or not. Does nothing if the request is not an insert.
     pub(crate) fn end(&mut self, request: RequestId) {
+        // The user's own requests are numbered separately, so their ordinals must not be looked up here.
         if !self.unfinished.is_empty() && !ClientId::of(request).is_user() {
             self.unfinished.remove(&ClientId::ordinal(request));
         }
@@ -170,7 +173,8 @@ impl Workload {
 
     /// Returns the value that the workload's operation number `ordinal` writes: `v` followed by that number.
     pub(crate) fn value(ordinal: u64) -> Value {
-        // Written digit by digit, which takes a tenth of the instructions of the standard formatting.
+        // Write the digits by hand, from right to left, which takes a tenth of the instructions of `format!`. The
+        // buffer has room for `v` and the 20 digits of a `u64`.
         let mut text = [0; 21];
         let mut start = text.len();
         let mut remaining = ordinal;
@@ -187,8 +191,8 @@ impl Workload {
         Value::new(std::str::from_utf8(&text[start..]).unwrap_or_default())
     }
 
-    /// Returns the update that replaces a write if the key is a counter or a set. Counters change by one, and sets
-    /// reuse a few members.
+    /// Returns the operation and value to send in place of a put or delete if the key is a counter or a set. A put adds
+    /// 1 to a counter, or adds one of eight members to a set. A delete subtracts 1, or removes such a member.
     pub(crate) fn update(
         data_type: DataType,
         kind: ArrivalKind,
@@ -246,8 +250,9 @@ impl Arrivals {
     /// Returns the time from arrival number `ordinal - 1` to number `ordinal`.
     pub(crate) fn gap(&self, ordinal: u64) -> Duration {
         let mut draws = self.draws(ordinal);
+        // An exponentially distributed gap makes the arrivals a Poisson process.
         let seconds = -libm::log(draws.unit()) / self.workload.rate;
-        // At a rate near zero the gap is longer than any run; the cast saturates.
+        // Round to whole microseconds. At a rate near zero the cast saturates, which gives a gap longer than any run.
         Duration::from_us((seconds * 1e6 + 0.5) as u64)
     }
 
@@ -255,11 +260,12 @@ impl Arrivals {
     pub(crate) fn arrival(&mut self, ordinal: u64, inserted: &InsertedKeys) -> Arrival {
         self.popularity.grow_to(self.workload.keys.saturating_add(inserted.visible_count()));
         let mut draws = self.draws(ordinal);
+        // Skip the first draw, which `gap` uses.
         let _gap = draws.unit();
         let is_read = draws.happens(self.workload.read_share);
         let random_client = draws.below(u64::from(self.workload.clients.max(1))) as u16;
         let existing_key = self.popularity.sample(&mut draws);
-        // Features that were added later draw last, so that they do not change the earlier draws.
+        // Keep the order of the draws, and add new draws only at the end. Otherwise existing runs would change.
         let is_delete = draws.happens(self.workload.delete_share);
         let blind = draws.happens(self.workload.blind);
         let put_draw = draws.unit();
@@ -284,11 +290,13 @@ impl Arrivals {
         let owner = (key % u32::from(self.workload.clients.max(1))) as u16;
         let client = if is_read || self.workload.shared_keys { random_client } else { owner };
         let blind = blind && kind == ArrivalKind::Put;
+        // Client 0 belongs to the user, so the workload's clients are numbered from 1.
         Arrival { client: ClientId(client + 1), kind, key, blind }
     }
 
-    /// Returns the key with this number, from a cache. Inserted keys are numbered separately and named `n0`, `n1` and
-    /// so on, so they are new even if an earlier workload had more keys.
+    /// Returns the key with this number, from a cache. The initial keys are named `k0`, `k1` and so on, and the
+    /// inserted keys `n0`, `n1` and so on. The separate prefix ensures that an inserted key is new, even if an earlier
+    /// workload of the run had more initial keys.
     pub(crate) fn key(&mut self, number: u32) -> Key {
         let index = number as usize;
         let initial_keys = self.workload.keys;
@@ -302,6 +310,7 @@ impl Arrivals {
         self.key_cache[index].get_or_insert_with(create_key).clone()
     }
 
+    /// Returns the random draws of arrival number `ordinal`. Every call starts the same sequence from its beginning.
     fn draws(&self, ordinal: u64) -> Draws {
         self.seed.child(ordinal).draws()
     }

@@ -11,6 +11,9 @@ use serde::{Serialize, Serializer};
 use crate::index_range;
 
 /// A map that stores its entries in a vector, sorted by key.
+///
+/// Its methods behave like the methods of `BTreeMap`. A lookup is a binary search, and an insertion or removal moves
+/// all later entries, so the map suits small collections.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedMap<K, V> {
     entries: Vec<(K, V)>,
@@ -210,6 +213,7 @@ impl<K: Ord, V> SortedMap<K, V> {
 pub struct Entry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     key: K,
+    /// `Ok` with the index of the key, or `Err` with the index at which to insert the key.
     search_result: Result<usize, usize>,
 }
 

@@ -9,6 +9,9 @@ use serde::{Serialize, Serializer};
 use crate::index_range;
 
 /// A set that stores its items in a sorted vector.
+///
+/// Its methods behave like the methods of `BTreeSet`. A lookup is a binary search, and an insertion or removal moves
+/// all later items, so the set suits small collections.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedSet<T> {
     items: Vec<T>,
@@ -62,7 +65,8 @@ impl<T> SortedSet<T> {
 }
 
 impl<T: Ord> SortedSet<T> {
-    /// Creates a set with a single sort. For many items this is faster than `collect`, which inserts them one by one.
+    /// Creates a set by sorting the items once. For many items this is faster than `collect`, which inserts them one by
+    /// one.
     pub fn from_unsorted(items: impl IntoIterator<Item = T>) -> Self {
         let mut items: Vec<T> = items.into_iter().collect();
         crate::sort_by(&mut items, Ord::cmp);
@@ -104,13 +108,14 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
+        // `index_range` turns the bounds into indices, and calls this closure for its binary searches.
         let partition_point = |predicate: &dyn Fn(&Q) -> bool| {
             self.items.partition_point(|item| predicate(item.borrow()))
         };
         self.items[index_range(&bounds, self.len(), partition_point)].iter()
     }
 
-    /// Whether all items are in another set.
+    /// Whether `other` contains every item of this set.
     pub fn is_subset(&self, other: &Self) -> bool {
         self.iter().all(|item| other.contains(item))
     }

@@ -1,6 +1,11 @@
 //! Measurements as plain data, for files, tables and charts.
 //!
 //! Times are in milliseconds of virtual time; a quantile is `None` if nothing was measured.
+//!
+//! The measurements come from the *oracle*, an observer that sees every node's data and every client's operations. An
+//! acknowledged write is *pending* until all replicas of its key have it, and has then *converged*. A pair of key and
+//! replica is *divergent* while the replica lacks one of the key's current acknowledged writes. The divergent pairs are
+//! the *repair backlog*.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +22,7 @@ pub struct Measured {
     pub conflicts: Conflicts,
     /// Operations that met their quorum, and those that did not.
     pub quorums: Quorums,
-    /// Replica lag when writes are acknowledged.
+    /// How many replicas had not yet acknowledged each write when it met its quorum.
     pub replica_lag: ReplicaLag,
     /// The repair backlog: divergent pairs of key and replica.
     pub debt: Backlog,
@@ -38,9 +43,11 @@ pub struct Staleness {
     pub stale: u64,
     /// The share of stale reads, from 0 to 1, or `None` without reads.
     pub stale_rate: Option<f64>,
-    /// Staleness age over all reads. A fresh read has an age of zero.
+    /// The staleness age of all reads: the time from the acknowledgement of the first write that a read missed to the
+    /// start of the read. A fresh read has an age of zero.
     pub age_ms: Ages,
-    /// Version lag over all reads. A fresh read has a lag of zero.
+    /// The version lag of all reads: how many acknowledged writes each answer was behind. A fresh read has a lag of
+    /// zero.
     pub version_lag: Lags,
 }
 
@@ -86,8 +93,8 @@ pub struct Convergence {
     pub pending: u64,
     /// The time since the oldest pending write was acknowledged.
     pub oldest_pending: Option<f64>,
-    /// Acknowledged writes that are gone from every node, because they were merged away or their disks were lost. This
-    /// includes writes that had converged.
+    /// Acknowledged writes that are gone from every node, because the store wrongly replaced them or their disks were
+    /// wiped. This includes the writes in `lost_later`.
     pub lost: u64,
     /// Lost writes that had converged before they were lost.
     pub lost_later: u64,
@@ -102,7 +109,7 @@ pub struct Conflicts {
     pub reads: u64,
     /// Merges at replicas that increased the number of siblings.
     pub merges: u64,
-    /// The total number of siblings in these reads and merges.
+    /// The total number of siblings in the reads and merges that `reads` and `merges` count.
     pub conflict_versions_total: u64,
 }
 
@@ -117,17 +124,17 @@ pub struct Quorums {
     pub failed_writes: u64,
 }
 
-/// Replica lag at a write's acknowledgement: N minus the acknowledgements received by then.
+/// Replica lag: N minus the number of acknowledgements that a write had when it met its quorum.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ReplicaLag {
     /// The mean over all acknowledged writes.
     pub mean: Option<f64>,
-    /// The number of writes that lagged by 0, 1, 2... replicas; the last count includes all that lagged by
-    /// more.
+    /// A histogram: `writes[i]` is the number of writes with a replica lag of `i`. Lags of 7 or more all count at index
+    /// 7, and trailing zeros are omitted.
     pub writes: Vec<u64>,
 }
 
-/// The repair backlog: divergent pairs of key and intended replica.
+/// The repair backlog: the pairs of key and replica in which the replica lacks a current acknowledged write.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Backlog {
     /// The current number of divergent pairs.
@@ -138,8 +145,8 @@ pub struct Backlog {
     pub accrued: u64,
     /// The number of pairs that have been repaired since the run began.
     pub paid: u64,
-    /// The number of pairs that left the backlog without a repair: the write is lost or its value is gone, or the node
-    /// is no longer a replica of the key.
+    /// The number of pairs that left the backlog without a repair. This happens if the missing write is lost, if its
+    /// value is deleted or expires, or if the node is no longer a replica of the key.
     pub written_off: u64,
     /// The rate at which pairs entered the backlog over the last minute.
     pub accrual_per_s: f64,
@@ -167,11 +174,11 @@ pub struct HintQueue {
 /// Differences that repairs found and fixed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Repairs {
-    /// Replicas that reads repaired.
+    /// The number of times that a read repair gave a replica missing versions.
     pub read_repairs: u64,
-    /// Differing keys that Merkle exchanges found.
+    /// The number of differing keys that anti-entropy found by comparing Merkle trees.
     pub merkle_found: u64,
-    /// The number of times that a Merkle exchange gave a replica missing versions of a key.
+    /// The number of times that anti-entropy gave a replica missing versions of a key.
     pub merkle_fixed: u64,
 }
 
@@ -197,7 +204,7 @@ pub struct ClientSessions {
     pub read_your_writes: u64,
 }
 
-/// One window of the time series.
+/// The measurements of one interval of the run. A chart shows a series of these windows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Window {
     /// The start of the window.
@@ -232,7 +239,7 @@ pub struct Window {
     pub hints: u64,
     /// The total size of the hints at the end of the window, in bytes.
     pub hint_bytes: u64,
-    /// Reads and writes that met no quorum.
+    /// Reads and writes that did not meet their quorum.
     pub failed: u64,
     /// Writes that met their quorum.
     pub writes: u64,
@@ -242,7 +249,11 @@ pub struct Window {
     pub write_ms: [Option<f64>; 3],
 }
 
-/// One point of the measured staleness curve: the reads that began within a range of times after a commit.
+/// One point of the measured staleness curve, which shows the share of fresh reads against the time since the key's
+/// newest write committed.
+///
+/// A write *commits* when its coordinator has its quorum. Each point covers the reads that began within one range of
+/// such times.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CurvePoint {
     /// The start of the range, measured from the newest write's commit.

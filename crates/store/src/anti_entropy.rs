@@ -1,9 +1,13 @@
 //! Anti-entropy: replicas compare their Merkle trees and exchange the versions that differ (Dynamo,
 //! section 4.7).
 //!
-//! An exchange is a conversation. The initiator sends the roots of all trees that both nodes hold.
-//! Each side answers with the children of the nodes that differ from its own, then with the keys of
-//! the buckets that differ, and at last with versions:
+//! A node keeps one tree for each range of the ring that it replicates. Each leaf covers a part of that range, called a
+//! *bucket*. Once per period, the node begins a *round*, in which it starts an *exchange* with peers that share a
+//! range.
+//!
+//! The initiator of an exchange sends the roots of all trees that both nodes hold. The two sides then take turns. Each
+//! sends the children of the tree nodes whose hashes differ, then the keys of the buckets that differ, and finally the
+//! versions of the keys that differ:
 //!
 //! ```text
 //!   A   roots ───────────▶  B        only the paths to what differs are walked
@@ -33,7 +37,7 @@ const TIMEOUT_FACTOR: u64 = 4;
 /// The number of different start offsets within a period, so that nodes begin their rounds at different times.
 const STAGGER: u64 = 8;
 
-/// Tree nodes with their hashes, by range.
+/// For each range, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
 type Trees = Vec<(Range, Vec<(u32, u64)>)>;
 /// Buckets, each with its keys and the digest of each key's versions.
 type Buckets = Vec<(Range, Vec<(Key, u64)>)>;
@@ -102,6 +106,8 @@ impl Node {
             return;
         }
         self.rebuild_trees();
+        // The first round begins after 1/8 to 8/8 of a period, depending on the node's id. A round that is already
+        // scheduled keeps its time, but is brought forward if the period has become shorter.
         let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER;
         let first =
             now + Duration::from_us((settings.period.as_us() / STAGGER).max(1) * stagger_slot);
@@ -128,8 +134,7 @@ impl Node {
         }
     }
 
-    /// Finds the ranges that the node shares with each peer. Returns all ranges that the node
-    /// holds.
+    /// Recomputes `shared_ranges`, and returns all ranges that this node replicates.
     fn find_shared_ranges(&mut self) -> Vec<Range> {
         let mut own_ranges = Vec::new();
         let mut shared: SortedMap<NodeId, Vec<Range>> = SortedMap::new();
@@ -157,7 +162,8 @@ impl Node {
         self.exchanges.next_round = Some(now + self.config.settings.anti_entropy.period);
         let own_id = self.replica.id;
         let peers = self.exchanges.shared_ranges.iter().flat_map(SortedMap::keys).copied();
-        // Only one node of each pair initiates: the lower id in half of the pairs, the higher id in the other half.
+        // Only one node of each pair initiates. It is the lower id if one id is odd and the other is even, and
+        // otherwise the higher id. This spreads the work evenly over the nodes.
         self.exchanges.queued_peers =
             peers.filter(|peer| (own_id < *peer) == ((own_id.0 ^ peer.0) & 1 == 1)).collect();
         self.begin_exchanges(now);
@@ -174,7 +180,7 @@ impl Node {
         }
     }
 
-    /// Begins one exchange with a peer now, even if anti-entropy is off. Does nothing if the two share no range.
+    /// Begins one exchange with a peer now, even if anti-entropy is off. Does nothing if the two nodes share no range.
     pub fn exchange_with(&mut self, now: Instant, peer: NodeId) {
         if self.exchanges.shared_ranges.is_none() {
             self.find_shared_ranges();
@@ -201,6 +207,7 @@ impl Node {
             self.replica.id
         );
         let ranges = trees.len() as u32;
+        // `begin_task` allocates a new id, which identifies the exchange in all its messages.
         let exchange = self.replica.begin_task();
         let deadline = now + silence_timeout(self.config.request_timeout);
         self.exchanges.active.insert(exchange, Exchange { peer, deadline });
@@ -208,8 +215,9 @@ impl Node {
         self.replica.send(peer, Message::TreeHashes { exchange, step: 0, trees });
     }
 
-    /// Checks the stored tree of one of these ranges against its keys, and returns the range if the tree is stale.
-    /// Rebuilding every tree would be slow, so the task counter picks a different range from exchange to exchange.
+    /// A check for debug builds: rebuilds the tree of one range in `trees` from its keys, and returns the range if the
+    /// stored tree differs. Checking every tree would be slow, so the node's count of background tasks selects a range,
+    /// which varies from exchange to exchange.
     fn find_stale_tree(&self, trees: &Trees) -> Option<Range> {
         let replica = &self.replica;
         let forest = replica.forest.as_ref()?;
@@ -247,10 +255,12 @@ impl Node {
         their_trees: &Trees,
     ) {
         let is_initiator = self.refresh_exchange(now, exchange);
+        // An empty list is the peer's reply that no hashes differed.
         if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
-        // The peer may still answer an exchange that this node has abandoned.
+        // `own_work` returns the node that began the exchange. If that is this node but the exchange is no longer
+        // active, this is a late answer to an abandoned exchange, so ignore it.
         if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
         }
@@ -270,15 +280,20 @@ impl Node {
             for &(node, theirs) in nodes {
                 let mine = tree.hash(node);
                 compared.push(HashPair { range: *range, node, mine, theirs });
-                // If the peer's trees are deeper, it sends nodes below our leaves. We have no hashes for those nodes,
-                // so we send the keys of the leaf above them.
+                // `leaf` is `None` for an inner tree node, and the tree node itself for a leaf. If the peer's trees are
+                // deeper, it also sends tree nodes below our leaves. We have no hashes for those, so we treat them as
+                // differing, and `leaf` is our leaf above them.
                 let leaf = tree.leaf_above(node);
                 match leaf.and_then(|leaf| tree.leaf_range(leaf)) {
+                    // The hashes are comparable and equal, so nothing below this tree node differs.
                     _ if mine == theirs && leaf.is_none_or(|leaf| leaf == node) => {}
+                    // An inner tree node differs, so descend to its children.
                     None if leaf.is_none() => differing_children.extend(tree.children(node)),
+                    // A leaf differs, so list the keys of its bucket, once.
                     Some(bucket) if !buckets.iter().any(|(listed, _)| *listed == bucket) => {
                         buckets.push((bucket, self.keys_in(bucket)));
                     }
+                    // The bucket is already listed, or covers no positions of the ring.
                     _ => {}
                 }
             }
@@ -288,6 +303,7 @@ impl Node {
         }
         self.replica.emit(Event::HashesCompared { exchange, peer: from, hashes: compared });
         let step = step + 1;
+        // If nothing differs, the responder sends an empty list of hashes, and the initiator ends the exchange.
         if children.is_empty() && !buckets.is_empty() {
             self.replica.send(from, Message::TreeKeys { exchange, step, buckets });
         } else if !children.is_empty() || !is_initiator {
@@ -322,6 +338,7 @@ impl Node {
         buckets: &Buckets,
     ) {
         let is_initiator = self.refresh_exchange(now, exchange);
+        // Ignore a late answer to an exchange that this node began and has abandoned.
         if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
         }
@@ -386,7 +403,7 @@ impl Node {
         self.end_exchange(now, exchange, true);
     }
 
-    /// Returns the versions of as many keys as the throttle permits.
+    /// Returns the versions of as many keys as the rate limit permits. The other keys wait for a later exchange.
     fn throttled_versions(
         &mut self,
         now: Instant,

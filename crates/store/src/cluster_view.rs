@@ -1,5 +1,8 @@
-//! A node's view of the cluster, derived from its membership: rings, suspects, and how far changes
-//! have spread.
+//! A node's view of the cluster, derived from its list of members: its rings, the peers that it suspects to be down,
+//! and the peers that have heard of the latest changes of membership.
+//!
+//! A *transition* is a join or a leave that is in progress. Reads keep using the current ring until the transition is
+//! complete, while writes also go to the replicas of the future ring.
 
 use ringside_sorted::{SortedMap, SortedSet};
 use std::sync::Arc;
@@ -15,24 +18,29 @@ use crate::{Config, Duration, Instant, NodeId, Position, PreferenceList, Request
 pub(crate) struct ClusterView {
     pub(crate) own: NodeId,
     pub(crate) ring: Arc<Ring>,
-    /// The nodes that join or leave, in the order of their turns, each with the ring after its
-    /// transition.
+    /// The nodes that are joining or leaving, with the joining nodes first. Each comes with the ring that would result
+    /// from its transition alone.
     pub(crate) transitions: Vec<(NodeId, Arc<Ring>)>,
-    /// Previous rings, which nodes that have not heard of the latest changes may still read by.
+    /// Previous rings. Peers that have not heard of the latest changes may still use them for reads.
     pub(crate) past_rings: Vec<Arc<Ring>>,
+    /// The failure detector's record of each peer's heartbeats.
     pub(crate) peers: SortedMap<NodeId, Heartbeats>,
+    /// The peers that this node suspects to be down.
     pub(crate) suspects: SortedSet<NodeId>,
+    /// The nodes that have left the cluster, or that an administrator has removed.
     pub(crate) gone: SortedSet<NodeId>,
+    /// The nodes in `gone` that an administrator has removed.
     pub(crate) removed: SortedSet<NodeId>,
-    /// The number of status changes that the node has heard of.
+    /// The number of changes of membership or of N that this node has heard of.
     pub(crate) status_changes: u32,
-    /// Peers that are known to have heard of all these changes.
+    /// The peers that are known to have heard of all the changes that `status_changes` counts.
     pub(crate) agreed: SortedSet<NodeId>,
-    /// The last gossip that was sent, and the number of status changes that it included.
+    /// The id of the last gossip message that this node sent, and the value of `status_changes` at that time.
     pub(crate) last_gossip: Option<(RequestId, u32)>,
-    /// The time from which ranges may move: all peers that are up have heard of all status changes,
-    /// and operations that they began before that are over.
+    /// The time from which key ranges may move between nodes, or `None` while a change is still spreading. By this
+    /// time, all peers that are up have heard of all changes, and the operations that they began earlier have ended.
     pub(crate) settles_at: Option<Instant>,
+    /// The number of gossip rounds that this node has begun.
     pub(crate) round: u64,
     pub(crate) next_round: Option<Instant>,
 }
@@ -65,14 +73,14 @@ impl ClusterView {
         &self.ring
     }
 
-    /// The nodes that join or leave, in the order of their turns, each with the ring after its
-    /// transition.
+    /// The nodes that are joining or leaving, each with the ring that would result from its transition alone.
     pub(crate) fn transitions(&self) -> &[(NodeId, Arc<Ring>)] {
         &self.transitions
     }
 
-    /// Returns the nodes beside the primaries that a write must reach: those that will hold the
-    /// position after some transition, and those that other nodes may still consider its replicas.
+    /// Returns the nodes that a write must reach in addition to `primaries`, the key's replicas on the current ring.
+    /// These are the key's replicas after each transition, and its replicas on the past rings. `position` is the key's
+    /// position on the ring.
     pub(crate) fn extra_write_targets(
         &self,
         position: Position,
@@ -95,12 +103,12 @@ impl ClusterView {
         peer == self.own || !(self.suspects.contains(&peer) || self.gone.contains(&peer))
     }
 
-    /// Whether ranges may move: all peers that are up have heard of the transition.
+    /// Whether key ranges may move between nodes, because `settles_at` has passed.
     pub(crate) fn is_settled(&self, now: Instant) -> bool {
         self.settles_at.is_some_and(|at| at <= now)
     }
 
-    /// Returns the time since the last news of a peer.
+    /// Returns the time since the last new heartbeat of a peer, or zero if its heartbeats are not tracked.
     pub(crate) fn silence(&self, peer: NodeId, now: Instant) -> Duration {
         self.peers.get(&peer).map_or(Duration::ZERO, |beats| now.since(beats.last_heard()))
     }
@@ -115,15 +123,16 @@ impl ClusterView {
         self.next_round
     }
 
-    /// Updates the rings from the membership. Returns whether the ring changed, and whether the
-    /// transitions did.
+    /// Updates the rings from the membership. Returns `(ring_changed, transitions_changed)`.
     pub(crate) fn update(&mut self, config: &Config, membership: &Membership) -> (bool, bool) {
         self.gone = membership.nodes(Status::is_gone).into_iter().collect();
         self.removed = membership.nodes(|status| status == Status::Removed).into_iter().collect();
+        // The current ring consists of the nodes that serve reads: the normal nodes and the leaving nodes.
         let nodes = membership.nodes(Status::is_read);
         let ring = config.ring(&nodes);
         let transition = |mover: NodeId| {
             let mut after = nodes.clone();
+            // A node that is on the ring is leaving, and any other node is joining.
             match after.binary_search(&mover) {
                 Ok(index) => _ = after.remove(index),
                 Err(index) => after.insert(index, mover),
@@ -144,7 +153,7 @@ impl ClusterView {
         (ring_changed, transitions_changed)
     }
 
-    /// Begins to wait until all nodes have heard of a change.
+    /// Records a new change, of which no peer is known to have heard yet. The view is no longer settled.
     pub(crate) fn unsettle(&mut self) {
         self.status_changes += 1;
         self.agreed.clear();
@@ -157,8 +166,8 @@ impl ClusterView {
         self.peers.keys().all(has_heard)
     }
 
-    /// Returns the peers that a round of gossip chooses from: all of them, but in every other
-    /// round, while a change is spreading, only those that are not known to have heard it.
+    /// Returns the peers from which a round of gossip chooses its receiver. Usually these are all peers. While a change
+    /// is spreading, every second round chooses only from the peers that are up and may not have heard of it.
     pub(crate) fn gossip_targets(&self) -> Vec<NodeId> {
         let is_new = |peer: &NodeId| !(self.agreed.contains(peer) || self.suspects.contains(peer));
         let spreads = self.settles_at.is_none() && self.round % 2 == 1;

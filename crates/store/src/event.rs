@@ -1,4 +1,7 @@
 //! Trace events emitted by a node.
+//!
+//! A *dot* is the unique name of a write: an *actor* (the node that numbered the write) and a counter. An *exchange* is
+//! one comparison of Merkle trees between two replicas. A *stream* transfers a range of keys to its new owner.
 
 use serde::{Serialize, Serializer};
 
@@ -10,8 +13,7 @@ use crate::{Duration, Instant, Key, Level, NodeId, Operation, Range, RequestId};
 
 /// An event that a node reports to observers. Observing changes nothing, because a node never reads its own events.
 ///
-/// All events of one `handle_*` call come in causal order, between the messages and replies that
-/// they explain.
+/// A node outputs its events in the order in which they happen, interleaved with its messages and replies.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Event {
@@ -25,11 +27,11 @@ pub enum Event {
         key: Key,
         /// The replicas asked, in ring order.
         asked: PreferenceList,
-        /// The number of them that must answer.
+        /// The number of these replicas that must answer.
         needed: u16,
         /// The dot of the write, or `None` for a get.
         dot: Option<Dot>,
-        /// The consistency level, or `None` if the answers of any replicas count.
+        /// The consistency level, such as `LOCAL_QUORUM`, or `None` if the request simply needs R or W answers.
         #[serde(skip_serializing_if = "Option::is_none")]
         level: Option<Level>,
     },
@@ -39,11 +41,11 @@ pub enum Event {
         request: RequestId,
         /// The key.
         key: Key,
-        /// The write.
+        /// The dot of the write.
         dot: Dot,
         /// Whether the stored versions changed. They do not if the replica already had this write or a newer one.
         changed: bool,
-        /// The number of siblings of the key here now.
+        /// The number of versions of the key that this node holds now.
         siblings: u16,
     },
     /// The node, as a coordinator, counted a replica's acknowledgement of a write.
@@ -52,8 +54,7 @@ pub enum Event {
         request: RequestId,
         /// The replica.
         from: NodeId,
-        /// The number of distinct replicas that have acknowledged, this one included. Those that do not
-        /// count are left out.
+        /// The number of distinct replicas whose acknowledgements have counted so far, including this one if it counts.
         have: u16,
         /// The number of acknowledgements that the write needs.
         needed: u16,
@@ -71,8 +72,7 @@ pub enum Event {
         /// The replica's versions.
         #[serde(serialize_with = "dots")]
         siblings: Siblings,
-        /// The number of distinct replicas that have answered, this one included. Those that do not
-        /// count are left out.
+        /// The number of distinct replicas whose answers have counted so far, including this one if it counts.
         have: u16,
         /// The number of answers that the read needs.
         needed: u16,
@@ -119,9 +119,9 @@ pub enum Event {
         /// The number of operations in progress.
         in_progress: u32,
     },
-    /// A write's clock had too many actors, so the actors with the oldest writes were dropped.
+    /// A write's vector clock had too many actors, so the actors with the oldest writes were dropped.
     Truncated {
-        /// The write.
+        /// The request of the write.
         request: RequestId,
         /// The key.
         key: Key,
@@ -134,8 +134,7 @@ pub enum Event {
         request: RequestId,
         /// The replica.
         from: NodeId,
-        /// The number of distinct replicas that have answered, this one included. Those that do not
-        /// count are left out.
+        /// The number of distinct replicas whose answers have counted so far, including this one if it counts.
         have: u16,
         /// The number of answers that the read needs.
         needed: u16,
@@ -144,8 +143,8 @@ pub enum Event {
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
-    /// Digests differ from the versions that have arrived, or no versions have arrived: these
-    /// replicas are asked for their versions.
+    /// The coordinator asks replicas that sent only a digest for their full versions. Either their digests differ from
+    /// the versions that have arrived, or no versions have arrived.
     DigestMismatch {
         /// The request.
         request: RequestId,
@@ -161,18 +160,19 @@ pub enum Event {
         /// The time that the read had waited, in microseconds.
         after: Duration,
     },
-    /// The replica that was asked in addition answered in time to decide the read.
+    /// The extra replica of an earlier `Speculating` event has answered, and its answer was needed for the quorum.
     SpeculationWon {
         /// The request.
         request: RequestId,
         /// The replica.
         replica: NodeId,
     },
-    /// In register mode, a put has read a quorum and ranks its write above the versions that it found.
+    /// A put has read a quorum, and orders its write after all versions that it found. This happens only in register
+    /// mode, which makes keys linearizable.
     Ranked {
         /// The request.
         request: RequestId,
-        /// The rank of the write.
+        /// The rank of the write: a number that is higher than the rank of every version that the put found.
         rank: u64,
     },
     /// Enough replicas answered a read, but the reply waits until enough replicas hold the result.
@@ -215,7 +215,7 @@ pub enum Event {
         key: Key,
         /// Whether its versions changed.
         changed: bool,
-        /// The number of siblings of the key here now.
+        /// The number of versions of the key that this node holds now.
         siblings: u16,
     },
     /// The node, as a coordinator, asks a fallback to keep a hint for an unavailable replica.
@@ -241,7 +241,7 @@ pub enum Event {
         target: NodeId,
         /// The number of hints that the node keeps now, for all replicas.
         held: u32,
-        /// Their size in bytes.
+        /// The total size of these hints, in bytes.
         bytes: u64,
     },
     /// The node refused to keep a hint for a replica.
@@ -255,7 +255,7 @@ pub enum Event {
         /// The reason.
         why: HintRefusal,
     },
-    /// Hints for a replica grew older than the window and were dropped.
+    /// Hints for a replica were dropped, because they were older than the hint window: the lifetime of a hint.
     HintsExpired {
         /// The replica.
         target: NodeId,
@@ -272,7 +272,8 @@ pub enum Event {
         key: Key,
         /// The node that it is sent to.
         target: NodeId,
-        /// Whether the key is a hint. Otherwise it is handed over because the target now owns it.
+        /// Whether the versions were kept as a hint. Otherwise they are handed over because the target now owns the
+        /// key.
         hint: bool,
     },
     /// The node accepted a key that another node handed over.
@@ -295,7 +296,7 @@ pub enum Event {
         key: Key,
         /// The node that it was sent to.
         target: NodeId,
-        /// Whether the key was a hint.
+        /// Whether the versions were kept as a hint.
         hint: bool,
         /// The number of hints that the node keeps now, for all replicas.
         held: u32,
@@ -318,7 +319,8 @@ pub enum Event {
         /// The compared hashes.
         hashes: Vec<HashPair>,
     },
-    /// The node compared a peer's keys with its own, in a bucket whose hashes differed.
+    /// The node compared a peer's keys with its own, in a bucket whose hashes differed. A bucket is the part of the
+    /// ring that one leaf of a Merkle tree covers.
     KeysCompared {
         /// The exchange.
         exchange: RequestId,
@@ -341,11 +343,11 @@ pub enum Event {
         key: Key,
         /// Whether its versions changed.
         changed: bool,
-        /// The number of siblings of the key here now.
+        /// The number of versions of the key that this node holds now.
         siblings: u16,
     },
-    /// The throttle permitted only some of the keys that differ; the others wait for the next
-    /// exchange.
+    /// The rate limit of anti-entropy allowed the node to send only some of the keys that differ. The other keys wait
+    /// for the next exchange.
     ExchangeThrottled {
         /// The exchange.
         exchange: RequestId,
@@ -365,23 +367,24 @@ pub enum Event {
     Suspected {
         /// The peer.
         peer: NodeId,
-        /// The time since the last news of the peer, in microseconds.
+        /// The time since the last new heartbeat of the peer, in microseconds.
         silent: Duration,
         /// The suspicion level: the chance of being wrong is one in 10^phi.
         phi: f64,
     },
-    /// The node heard of a peer again, and no longer suspects it.
+    /// The node received a new heartbeat of a peer, and no longer suspects it.
     Recovered {
         /// The peer.
         peer: NodeId,
-        /// Whether the peer had heard of the suspicion and refuted it, by a new incarnation.
+        /// Whether the heartbeat belongs to a new incarnation of the peer (see `Refuting`).
         refuted: bool,
     },
-    /// The node heard that it is suspected, and begins a new incarnation.
+    /// The node heard that it is suspected, and refutes this by beginning a new incarnation. An incarnation is a
+    /// counter that only the node itself raises, and that makes its heartbeats newer than all earlier ones.
     Refuting {
         /// The peer that suspects it.
         peer: NodeId,
-        /// The new incarnation.
+        /// The number of the new incarnation.
         incarnation: u32,
     },
     /// The node learned of a member's new status.
@@ -452,7 +455,7 @@ pub enum HintCause {
 pub enum HintRefusal {
     /// The node already keeps the maximum number of hints for the replica.
     Full,
-    /// The replica has been away for longer than the window.
+    /// The replica has been silent for longer than the hint window: the lifetime of a hint.
     Window,
 }
 
@@ -463,7 +466,7 @@ pub struct HashPair {
     pub range: Range,
     /// The node in the tree: 1 is the root, and 2i and 2i + 1 are the children of i.
     pub node: u32,
-    /// The hash of the replica that emits the event.
+    /// The hash in the tree of the replica that emits the event.
     pub mine: u64,
     /// The peer's hash.
     pub theirs: u64,
@@ -518,7 +521,8 @@ impl Event {
     }
 }
 
-/// Tells serde to skip a `counts` field that is `true`, so that runs without consistency levels keep their digests.
+/// Tells serde to skip a `counts` field that is `true`, as it always is in a run without consistency levels. Serialized
+/// events determine a run's digest, so this keeps the field from changing the digests of such runs.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a field by reference")]
 const fn is_true(value: &bool) -> bool {
     *value

@@ -1,8 +1,11 @@
-//! Gossip: views of the cluster spread, and silence becomes suspicion (Dynamo, section 4.8).
+//! Gossip: nodes spread their views of the membership, and suspect peers that stay silent (Dynamo, section 4.8).
 //!
 //! Once per round, a node sends its whole view of the membership to one random peer, and the peer answers with any
-//! newer entries. A newer heartbeat of a third node counts as a sign of life, whichever peer reports it. Suspicion is
-//! local to each node. It is sent only to the suspect, which refutes it by beginning a new incarnation.
+//! newer entries. A newer heartbeat of a third node counts as a sign of life, whichever peer reports it.
+//!
+//! Each node decides by itself which peers it suspects to be down, and tells only the suspected peer. That peer refutes
+//! the suspicion by beginning a new *incarnation*: it raises a counter in its own entry, which makes its heartbeats
+//! newer than all earlier ones.
 
 use twox_hash::XxHash3_64;
 
@@ -20,6 +23,7 @@ impl Node {
     /// its heartbeats from those before the crash.
     pub(crate) fn init_membership(&mut self) {
         let id = self.replica.id;
+        // The disk shows an earlier life if the node has begun a background task or recorded the ranges that it owns.
         let has_run_before = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
         if has_run_before && let Some(own) = self.replica.disk.membership.entry(id) {
             own.begin_incarnation();
@@ -33,7 +37,8 @@ impl Node {
             self.cluster_view.suspects.clear();
             self.cluster_view.peers.clear();
         } else if self.cluster_view.next_round.is_none() {
-            // Nodes begin their rounds at different times, or all would always gossip at once.
+            // Wait for a random fraction of a period, so that the nodes do not all gossip at once. `u64::MAX` selects
+            // random bits that no round uses, and the shift scales them to `0..period`.
             let draw = self.draw(u64::MAX);
             let period = self.config.settings.gossip.period;
             let wait = (u128::from(period.as_us()) * u128::from(draw)) >> 64;
@@ -65,7 +70,8 @@ impl Node {
         self.cluster_view.next_round = Some(now + gossip.period);
         match self.replica.disk.membership.entry(self.replica.id) {
             Some(own) => own.heartbeat += 1,
-            // A person's node has no heartbeat, but it learns those of the members from the answers.
+            // A hidden node that only coordinates one person's requests is not a member, so it has no heartbeat. It
+            // still gossips, to learn the members' heartbeats from the answers.
             None if self.replica.id.person().is_some() => {}
             // Any other node that was never a member has nothing to gossip.
             None => return,
@@ -75,7 +81,9 @@ impl Node {
         self.check_agreement(now);
         let peers = self.cluster_view.gossip_targets();
         let draw = u128::from(self.draw(self.cluster_view.round));
+        // Scale the 64 random bits to an index in `0..peers.len()`.
         let Some(&to) = peers.get(((draw * peers.len() as u128) >> 64) as usize) else { return };
+        // `begin_task` allocates a new id, which the peer repeats in its answer.
         let cause = self.replica.begin_task();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
@@ -110,7 +118,8 @@ impl Node {
         }
         if suspected && let Some(own) = self.replica.disk.membership.entry(self.replica.id) {
             let peer_entry = members.iter().find(|member| member.node == own.node);
-            // The peer drops its suspicion of an older incarnation once it hears of this one.
+            // Begin a new incarnation only if the peer suspects the current one. If the peer knows only an older
+            // incarnation, our answer already ends its suspicion.
             if peer_entry.is_none_or(|entry| entry.incarnation >= own.incarnation) {
                 own.begin_incarnation();
                 let incarnation = own.incarnation;
@@ -147,7 +156,9 @@ impl Node {
         self.check_agreement(now);
     }
 
-    /// Checks whether all peers that are up have heard of all changes, and records it if they have.
+    /// Checks whether all peers that are up have heard of all changes. If so, no peer starts to read from an old ring
+    /// any more, so the old rings are dropped. Key ranges may move one request timeout later, when the operations in
+    /// progress have ended.
     fn check_agreement(&mut self, now: Instant) {
         if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);
@@ -166,8 +177,9 @@ impl Node {
             let mut entry = *entry;
             if entry.node == self.replica.id {
                 if let Some(own) = self.replica.disk.membership.entry(entry.node) {
-                    // A newer entry about this node dates from before its disk was wiped. The current incarnation
-                    // must be later than that entry.
+                    // An entry about this node can be ahead of its own entry only if it dates from before the disk was
+                    // wiped. Raise our incarnation until our entry is the newer one. Then copy our counters into
+                    // `entry`, so that the merge below can change only our status.
                     own.incarnation = own.incarnation.max(entry.incarnation);
                     if own.incarnation == entry.incarnation && entry.heartbeat > own.heartbeat {
                         own.begin_incarnation();
@@ -208,9 +220,9 @@ impl Node {
         }
     }
 
-    /// Begins to leave the cluster, by an administrator's command: first other nodes fetch the
-    /// node's keys. The last node can't leave. A node that is still joining leaves at once, because
-    /// it has no keys to hand over.
+    /// Begins to leave the cluster, on an administrator's command. The node has left once other nodes have fetched its
+    /// keys. The last node cannot leave. A node that is still joining leaves at once, because it has no keys to hand
+    /// over.
     pub fn leave(&mut self, now: Instant) {
         let id = self.replica.id;
         let normal = self.replica.disk.membership.nodes(|status| status == Status::Normal);
@@ -223,8 +235,8 @@ impl Node {
         }
     }
 
-    /// Declares another node gone, by an administrator's command, and spreads that. Data that only
-    /// that node held is lost.
+    /// Declares another node gone, on an administrator's command. Gossip then spreads the removal. Data that only the
+    /// removed node held is lost.
     pub fn remove(&mut self, now: Instant, node: NodeId) {
         self.set_status(now, node, Status::Removed);
     }
@@ -240,7 +252,8 @@ impl Node {
         self.change_rings(now, self.config.quorum.n());
     }
 
-    /// Advances the node's own status within the same epoch.
+    /// Completes this node's join or leave by moving it to a later status. The entry's epoch, which counts an
+    /// administrator's changes of the status, stays the same.
     pub(crate) fn advance_status(&mut self, now: Instant, status: Status) {
         let member = self.replica.id;
         let Some(own) = self.replica.disk.membership.entry(member) else {
@@ -260,8 +273,8 @@ impl Node {
         self.change_rings(now, self.config.quorum.n());
     }
 
-    /// Updates the rings, streams and Merkle trees after a change of membership or of N. `n` is the replication
-    /// factor that the node's current ranges were computed with.
+    /// Updates the rings, the transfers of key ranges and the Merkle trees after a change of membership or of N.
+    /// `old_n` is the value of N before the change.
     pub(crate) fn change_rings(&mut self, now: Instant, n: u16) {
         self.record_initial_ranges(n);
         self.cluster_view.unsettle();
@@ -279,7 +292,8 @@ impl Node {
         }
     }
 
-    /// Draws 64 random bits from the node's seed.
+    /// Returns 64 pseudorandom bits: a hash of the seed, the node's id, the number of disks that it has had, and
+    /// `ordinal`.
     fn draw(&self, ordinal: u64) -> u64 {
         let mut identity = [0; 16];
         identity[..2].copy_from_slice(&self.replica.id.0.to_le_bytes());

@@ -1,4 +1,7 @@
-//! Handoff: hints go to the replicas that they were kept for, and keys to their new owners.
+//! Handoff: a node sends data that it should not keep to the node that should have it.
+//!
+//! There are two kinds. A *hint* is delivered to the replica that it was kept for. A *misplaced key* is a key that the
+//! node stores but does not replicate, for example after the ring has changed. It is sent to one of its owners.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -16,7 +19,7 @@ struct PendingHandoff {
     target: NodeId,
     key: Key,
     siblings: Siblings,
-    /// Whether the key is a hint. Otherwise it is handed over because the target now owns it.
+    /// Whether the versions were kept as a hint. Otherwise the key is misplaced, and the target is one of its owners.
     hint: bool,
     /// The time at which the message counts as lost, and the key may be sent again.
     deadline: Instant,
@@ -28,7 +31,9 @@ pub(crate) struct Handoffs {
     pending: SortedMap<RequestId, PendingHandoff>,
     /// The targets and keys of the pending handoffs, to avoid sending a key twice.
     in_flight: SortedSet<(NodeId, Key)>,
+    /// The rate limit for hints.
     hint_throttle: Throttle,
+    /// The rate limit for misplaced keys.
     key_throttle: Throttle,
     next_check: Option<Instant>,
 }
@@ -54,8 +59,8 @@ impl Handoffs {
         self.next_check
     }
 
-    /// Asserts, in debug builds, that each key in flight has exactly one pending handoff. A key that stayed in flight
-    /// without one would never be sent again.
+    /// Asserts, in debug builds, that `pending` and `in_flight` have the same size. A key that stayed in `in_flight`
+    /// without an entry in `pending` would never time out, and so would never be sent again.
     #[inline]
     fn debug_assert_consistent(&self) {
         debug_assert_eq!(
@@ -104,6 +109,7 @@ impl Node {
             return;
         }
         self.handoffs.next_check = Some(now + self.config.settings.hints.period);
+        // Forget the handoffs that have timed out, so that their keys are sent again.
         let Handoffs { pending, in_flight, .. } = &mut self.handoffs;
         pending.retain(|_, handoff| {
             let is_waiting = now < handoff.deadline;
@@ -116,8 +122,8 @@ impl Node {
         if self.config.settings.hints.on && !self.config.holds_hints {
             self.deliver_hints(now);
         }
-        // Keys stay until all nodes have heard of the last change, because those nodes may still read here. A node
-        // that is not a member hears of no changes, so it does not wait.
+        // Keep misplaced keys until all peers have heard of the last change of membership, because a peer with an old
+        // ring may still read them here. A node that is not a member hears of no changes, so it does not wait.
         let is_member = self.replica.disk.membership.get(self.replica.id).is_some();
         let settled = !is_member || self.cluster_view.is_settled(now);
         let Settings { gossip, streaming, .. } = &*self.config.settings;
@@ -126,8 +132,8 @@ impl Node {
         }
     }
 
-    /// Delivers hints to the replicas that are believed to be up, as many as the throttle permits. The node does this
-    /// periodically by itself, unless its configuration holds hints.
+    /// Delivers hints to the replicas that are believed to be up, as many as the rate limit permits. The node calls
+    /// this periodically by itself, unless `Config::holds_hints` is set.
     pub fn deliver_hints(&mut self, now: Instant) {
         let targets: Vec<NodeId> =
             self.replica.disk.hints.targets().map(|(target, _)| target).collect();
@@ -143,8 +149,9 @@ impl Node {
             let hint_count = self.replica.disk.hints.len();
             self.replica.emit(Event::HintsExpired { target, dropped, held: hint_count });
         }
-        // A coordinator that keeps hints can become a replica of the key while the write is in progress. It then has
-        // a hint for itself, which it simply stores as its own key.
+        // Two kinds of hints cannot be delivered, and are stored as this node's own keys instead. The target may have
+        // left the cluster. Or the target is this node, if it became a replica of the key while it coordinated the
+        // write.
         if target == self.replica.id || self.is_gone(target) {
             return self.adopt_hints(now, target);
         }
@@ -165,12 +172,13 @@ impl Node {
         }
     }
 
+    /// Whether a node has left the cluster or was removed from it.
     fn is_gone(&self, node: NodeId) -> bool {
         self.replica.disk.membership.get(node).is_some_and(|member| member.status.is_gone())
     }
 
-    /// Turns the hints for a node that is gone into the node's own keys, to hand them to their new
-    /// owners.
+    /// Moves the hints for `target` into this node's own storage. If this node does not own those keys, a later check
+    /// hands them over as misplaced keys.
     fn adopt_hints(&mut self, now: Instant, target: NodeId) {
         let keys: Vec<Key> =
             self.replica.disk.hints.for_target(target).map(|(key, _)| key.clone()).collect();
@@ -192,7 +200,8 @@ impl Node {
         let n = self.config.quorum.n();
         let own_id = self.replica.id;
         if self.streams.own_positions.is_none() {
-            // The rings have never changed, but the read repair of a sloppy quorum may have left keys on a fallback.
+            // This node's ranges are computed when the ring changes, and it never has. Compute them now, because a read
+            // repair with a sloppy quorum can leave misplaced keys on a fallback even then.
             let arcs = self.cluster_view.ring().arcs_of(own_id, n);
             self.streams.own_positions = Some(RangeSet::of(arcs));
         }
@@ -203,6 +212,7 @@ impl Node {
         let mut misplaced: Vec<(NodeId, Key, Siblings)> = Vec::new();
         // Collect no more keys than the throttle can grant at once. The other keys wait for the next check.
         let max_keys = self.config.settings.streaming.keys_per_second as usize;
+        // The gaps are the parts of the ring that this node does not own.
         'gaps: for gap in own_positions.gaps() {
             for (key, siblings) in self.replica.disk.storage.within(gap) {
                 if misplaced.len() >= max_keys {
@@ -232,6 +242,7 @@ impl Node {
         siblings: Siblings,
         hint: bool,
     ) {
+        // `begin_task` allocates a new id, which the target repeats in its acknowledgement.
         let cause = self.replica.begin_task();
         let silence_timeout = self.config.request_timeout.as_us().saturating_mul(2);
         let deadline = now + Duration::from_us(silence_timeout);
@@ -258,7 +269,8 @@ impl Node {
         self.replica.send(from, Message::HandOffAck { cause });
     }
 
-    /// Drops a key whose handoff was acknowledged.
+    /// Drops the hint or misplaced key whose handoff was acknowledged. It is kept if newer versions have arrived since
+    /// it was sent. A misplaced key is also kept if this node owns it again.
     pub(crate) fn complete_handoff(&mut self, from: NodeId, cause: RequestId) {
         let Some(pending) = self.handoffs.pending.remove(&cause) else { return };
         let PendingHandoff { target, key, siblings, hint, .. } = pending;
@@ -277,6 +289,7 @@ impl Node {
             if is_own || held.is_none_or(|held| !siblings.covers(held, order)) {
                 return;
             }
+            // `change` also updates the Merkle trees.
             self.replica.change(&key, |disk| disk.storage.forget(&key));
         }
         let hint_count = self.replica.disk.hints.len();

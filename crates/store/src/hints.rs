@@ -6,7 +6,8 @@ use crate::settings::Order;
 use crate::version::Siblings;
 use crate::{Duration, Instant, Key, NodeId};
 
-/// The maximum number of hints whose sizes a debug build adds up again after each change.
+/// After each change, a debug build checks `HintStore::bytes` by adding up the sizes of all hints. That is slow, so it
+/// does so only if there are at most this many hints.
 const MAX_RECOUNTED_HINTS: usize = 16;
 
 /// A write that is kept for an unavailable replica.
@@ -18,8 +19,8 @@ pub(crate) struct Hint {
     pub(crate) since: Instant,
 }
 
-/// The hints that a node keeps, by the replica that they are for. They survive a crash and are lost
-/// in a wipe.
+/// The hints that a node keeps, by their *target*: the replica that they are for. There is at most one hint for each
+/// target and key. Hints survive a crash, but are lost when the node's disk is wiped.
 #[derive(Clone, Debug, Default)]
 pub struct HintStore {
     by_target: BTreeMap<NodeId, BTreeMap<Key, Hint>>,
@@ -30,7 +31,7 @@ pub struct HintStore {
     revision: u64,
     /// The number of hints that were ever kept.
     total_kept: u64,
-    /// The number of hints that became the node's own keys.
+    /// The number of hints that were *adopted*: moved into the node's own storage, because they could not be delivered.
     total_adopted: u64,
     /// The keys whose hints have changed since an observer last took this list, or `None` if changes are not
     /// recorded.
@@ -96,6 +97,8 @@ impl HintStore {
         Some(hint)
     }
 
+    /// Records that a hint for `key` has changed. In debug builds, also checks that the counts and sizes are
+    /// consistent.
     fn note_change(&mut self, key: &Key) {
         self.revision += 1;
         debug_assert_eq!(
@@ -126,7 +129,7 @@ impl HintStore {
         self.by_target.values().flatten().map(|(key, hint)| size_bytes(key, &hint.siblings)).sum()
     }
 
-    /// Removes and returns a hint that becomes the node's own key.
+    /// Removes and returns a hint that the caller moves into the node's own storage, and counts it as adopted.
     pub(crate) fn adopt(&mut self, target: NodeId, key: &Key) -> Option<Hint> {
         let hint = self.take(target, key)?;
         self.total_adopted += 1;
@@ -143,7 +146,7 @@ impl HintStore {
         expired.len() as u32
     }
 
-    /// Merges all hints for a key into `found`.
+    /// Merges the versions of all hints for a key into `merged`.
     pub(crate) fn merge_into(&self, key: &Key, found: &mut Siblings, order: Order) {
         for hint in self.by_target.values().filter_map(|hints| hints.get(key)) {
             found.merge(&hint.siblings, order);
@@ -155,15 +158,15 @@ impl HintStore {
         self.by_target.get(&target).into_iter().flatten()
     }
 
-    /// Iterates over the hints of a key: the replica that each is for, its versions, and when it
-    /// was first kept.
+    /// Iterates over the hints for a key. Each item has the hint's target, its versions, and the time at which it was
+    /// first kept.
     pub fn of_key(&self, key: &Key) -> impl Iterator<Item = (NodeId, &Siblings, Instant)> {
         self.by_target.iter().filter_map(move |(target, hints)| {
             hints.get(key).map(|hint| (*target, &hint.siblings, hint.since))
         })
     }
 
-    /// Iterates over the replicas that have hints, with the number of their hints.
+    /// Iterates over the replicas for which this node keeps hints, each with the number of these hints.
     pub fn targets(&self) -> impl Iterator<Item = (NodeId, u32)> + '_ {
         self.by_target.iter().map(|(target, hints)| (*target, hints.len() as u32))
     }
@@ -193,12 +196,14 @@ impl HintStore {
         self.total_kept
     }
 
-    /// The number of hints that became the node's own keys, because their target left the cluster.
+    /// The number of hints that were moved into the node's own storage instead of being delivered, usually because
+    /// their target left the cluster.
     pub const fn adopted(&self) -> u64 {
         self.total_adopted
     }
 
-    /// The number of changes so far. If it is the same as before, so are the hints.
+    /// The number of changes so far. An observer can compare it with an earlier value to tell whether any hint has
+    /// changed.
     pub const fn revision(&self) -> u64 {
         self.revision
     }

@@ -7,14 +7,17 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use crate::Names;
 
-/// A node of the cluster by number, or the node that coordinates one person's requests.
+/// The number of a node.
+///
+/// Most nodes are members of the cluster. In addition, each person in a typed example (such as Ann or Ben) can have a
+/// hidden node, which stores no keys and only coordinates that person's requests.
 ///
 /// It is displayed with its [name](Names), or as letters, counted like the columns of a spreadsheet: A to Z, then AA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u16);
 
 impl NodeId {
-    /// The most people who can have a node of their own.
+    /// The maximum number of people who can have a node of their own.
     pub const MAX_PEOPLE: usize = 8;
 
     /// The former name of [`Self::MAX_PEOPLE`].
@@ -24,23 +27,27 @@ impl NodeId {
     /// The number of the first person's node. It lies far above the numbers of members.
     const FIRST_PERSON: u16 = 0x3FF0;
 
-    /// The number as an index into a table with one row per member. A person's node has no row.
+    /// Returns the number as an index into a table with one row for each member. Do not use this for a person's node,
+    /// whose number is far beyond the end of such a table.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 
-    /// Returns the node of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. Such a node is never
-    /// a member and has no tokens: it only coordinates her requests (Dynamo, section 6.4).
+    /// Returns the hidden node of the person with this number, which must be below [`NodeId::MAX_PEOPLE`]. Such a node
+    /// is never a member and has no place on the ring. It only coordinates that person's requests (Dynamo, section
+    /// 6.4).
     pub const fn of_person(person: usize) -> Self {
         Self(Self::FIRST_PERSON + person as u16)
     }
 
     /// Returns the number of the person whose node this is, or `None` for a node of the cluster.
     pub const fn person(self) -> Option<usize> {
+        // For a member, the subtraction wraps around to a large number, which fails the test below.
         let person = self.0.wrapping_sub(Self::FIRST_PERSON) as usize;
         if person < Self::MAX_PEOPLE { Some(person) } else { None }
     }
 
+    /// Returns the node's default name: 0 is `A`, 25 is `Z`, and 26 is `AA`.
     pub(crate) fn letters(self) -> String {
         let mut letters = String::new();
         let mut left = u32::from(self.0) + 1;
@@ -51,6 +58,7 @@ impl NodeId {
         letters
     }
 
+    /// Parses a default name such as `A` or `AA`. This is the inverse of `letters`.
     pub(crate) fn from_letters(text: &str) -> Option<Self> {
         let number = text.bytes().try_fold(0_u32, |number, letter| {
             letter
@@ -63,6 +71,7 @@ impl NodeId {
 
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // `of_texts` lends the closure the names that this thread currently uses to display nodes.
         f.pad(&Names::of_texts(|names| names.of(*self)))
     }
 }
@@ -71,7 +80,7 @@ impl fmt::Display for NodeId {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseNodeIdError {
     text: String,
-    /// The names of the first nodes.
+    /// The names of the first three nodes, as examples of valid names.
     first: [String; 3],
 }
 
@@ -100,6 +109,8 @@ impl FromStr for NodeId {
     type Err = ParseNodeIdError;
 
     fn from_str(text: &str) -> Result<Self, ParseNodeIdError> {
+        // `of_file` lends the closure the names defined by the file that is being read or written. Outside a file, only
+        // the default names apply.
         Names::of_file(|names| {
             names.find(text).ok_or_else(|| ParseNodeIdError {
                 text: text.chars().take(40).collect(),
@@ -129,29 +140,34 @@ impl<'de> Deserialize<'de> for NodeId {
     }
 }
 
-/// The cause of a message: a client's request, or a background task that a node began by itself.
-/// The number is unique in a run.
+/// The cause of a message: a client's request, or a background task that a node began by itself, such as a gossip
+/// round. The number is unique in a run.
 ///
-/// The owner of the nodes chooses the numbers of requests; a node only compares them. The upper 16
-/// bits of a background task are [`RequestId::BACKGROUND`] and the node, so no request may have
-/// those.
+/// The code that drives the nodes chooses the ids of clients' requests. Their top two bits must not be `01`, because
+/// that pattern marks a background task. The id of a task has these fields, from the highest bit to the lowest:
+///
+/// - 2 bits: `01`, which is [`RequestId::BACKGROUND`]
+/// - 14 bits: the number of the node
+/// - 16 bits: the node's generation, which counts how often its disk was wiped
+/// - 32 bits: the number of the task
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct RequestId(pub u64);
 
 impl RequestId {
-    /// The mark in the upper 16 bits of background tasks, beside the node.
+    /// The bit that marks a background task, within the upper 16 bits of its id.
     pub const BACKGROUND: u16 = 0x4000;
 
-    /// Returns the id of a node's `ordinal`th background task.
+    /// Returns the id of a node's background task number `ordinal`.
     pub(crate) const fn background(node: NodeId, generation: u16, ordinal: u64) -> Self {
         let owner = (Self::BACKGROUND | node.0) as u64;
         Self(owner << 48 | (generation as u64) << 32 | (ordinal & 0xFFFF_FFFF))
     }
 
-    /// Returns the node that began this task by itself, or `None` for a client's request.
+    /// Returns the node that began this background task, or `None` if the id belongs to a client's request.
     pub const fn own_work(self) -> Option<NodeId> {
         let owner = (self.0 >> 48) as u16;
+        // Compare the top two bits.
         match owner & 0xC000 {
             Self::BACKGROUND => Some(NodeId(owner & !Self::BACKGROUND)),
             _ => None,

@@ -9,7 +9,8 @@ use serde::Serialize;
 
 use crate::NodeId;
 
-/// A member's status in the ring. Within one epoch a later status wins over an earlier one.
+/// A member's status in the ring. If two entries have the same [`epoch`](Member::epoch), the status that is declared
+/// later in this enum wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
@@ -49,12 +50,14 @@ pub struct Member {
     pub node: NodeId,
     /// Its status.
     pub status: Status,
-    /// The number of times that an administrator has changed the status. The higher epoch wins.
+    /// The number of times that an administrator has changed the status. When two entries are merged, the status of the
+    /// entry with the higher epoch wins.
     pub epoch: u32,
-    /// Its incarnation, which only the member itself raises: when it starts, and when it hears that
-    /// it is suspected (Das, Gupta and Motivala, "SWIM", 2002, section 4.2).
+    /// A counter that makes the member's heartbeats newer than all its earlier heartbeats. Only the member itself
+    /// raises it: when it restarts, and when it hears that a peer suspects it to be down (Das, Gupta and Motivala,
+    /// "SWIM", 2002, section 4.2).
     pub incarnation: u32,
-    /// The number of gossip rounds that it has begun in this incarnation.
+    /// The number of gossip rounds that the member has begun in this incarnation.
     pub heartbeat: u32,
 }
 
@@ -63,7 +66,7 @@ impl Member {
         Self { node, status, epoch: 0, incarnation: 0, heartbeat: 0 }
     }
 
-    /// Begins a new incarnation.
+    /// Raises the incarnation, and resets the heartbeat to zero.
     pub(crate) const fn begin_incarnation(&mut self) {
         (self.incarnation, self.heartbeat) = (self.incarnation.saturating_add(1), 0);
     }
@@ -80,14 +83,14 @@ impl Member {
     }
 }
 
-/// The changes that merging an entry into a view made.
+/// What changed in a view when a received entry was merged into it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct MemberChange {
-    /// The status is newer.
+    /// Whether the received entry had a newer status, or was for an unknown member.
     pub(crate) status_changed: bool,
-    /// The heartbeat is newer.
+    /// Whether the received entry had a newer incarnation or heartbeat, or was for an unknown member.
     pub(crate) new_heartbeat: bool,
-    /// The incarnation is newer.
+    /// Whether the received entry had a newer incarnation of a known member.
     pub(crate) new_incarnation: bool,
 }
 
@@ -99,8 +102,9 @@ pub(crate) struct Membership {
 }
 
 impl Membership {
-    /// Creates the view of a node on a new disk. The node's incarnation numbers start above those that it used on
-    /// earlier disks.
+    /// Creates the view of the node `own_id` on an empty disk. `generation` is the number of disks that the node had
+    /// before. A wiped node has forgotten its last incarnation, so it starts at `generation * 65,536`, above the
+    /// numbers that it used on earlier disks.
     pub(crate) fn new(
         members: impl IntoIterator<Item = NodeId>,
         own: NodeId,
@@ -143,7 +147,7 @@ impl Membership {
         self.members.get(&node)
     }
 
-    /// Returns mutable access to a member's entry. A node changes only its own entry.
+    /// Returns a mutable reference to a member's entry. A node should use this only for its own entry.
     pub(crate) fn entry(&mut self, node: NodeId) -> Option<&mut Member> {
         self.members.get_mut(&node)
     }
@@ -159,7 +163,7 @@ impl Membership {
         self.members.values()
     }
 
-    /// Lists the entries that are missing from `received`, or newer than in `received`.
+    /// Lists the entries of this view that `received` lacks, or of which `received` has an older state.
     pub(crate) fn newer_than(&self, received: &[Member]) -> Vec<Member> {
         let is_newer = |ours: &&Member| {
             let theirs = find(received, ours.node);
@@ -170,7 +174,7 @@ impl Membership {
         self.members.values().filter(is_newer).copied().collect()
     }
 
-    /// Whether `received` has the same status for every member of this view.
+    /// Whether `received` lists every member of this view with the same epoch and status.
     pub(crate) fn agrees_with(&self, received: &[Member]) -> bool {
         self.members.values().all(|ours| {
             let theirs = find(received, ours.node);
@@ -178,8 +182,8 @@ impl Membership {
         })
     }
 
-    /// Lists the nodes that join or leave, in the order of their turns: joining nodes first,
-    /// because a leaving node may need them.
+    /// Lists the nodes that are joining or leaving, in the order in which they proceed. Joining nodes come first,
+    /// because a leaving node may have to hand its keys to them.
     pub(crate) fn joining_or_leaving(&self) -> Vec<NodeId> {
         let mut movers = self.nodes(Status::is_moving);
         sort_few_by_key(&mut movers, |node| self.get(*node).map(|member| member.status));

@@ -1,10 +1,14 @@
 //! Messages between nodes.
+//!
+//! Besides clients' requests, *background tasks* that a node begins by itself cause messages: a gossip round, a
+//! handoff, an *exchange* (two replicas compare their Merkle trees), or a *stream* (a range of keys moves to its new
+//! owner).
 
 use crate::membership::Member;
 use crate::version::{Dot, Siblings};
 use crate::{Key, MessageKind, NodeId, Range, Request, RequestId, RequestOptions, Response};
 
-/// A message from one node to another, with the id of its cause.
+/// A message from one node to another. Each message has the id of the request or background task that caused it.
 #[derive(Clone, Debug)]
 pub enum Message {
     /// A coordinator asks a replica to store a write.
@@ -13,9 +17,10 @@ pub enum Message {
         request: RequestId,
         /// The key.
         key: Key,
-        /// The write.
+        /// The unique name of the write: the node that numbered it, and a counter.
         dot: Dot,
-        /// The versions to merge: only the write, or with plain vectors all of the coordinator's siblings.
+        /// The versions for the replica to merge. This is usually only the new version. If the store uses version
+        /// vectors without dots, all siblings share one vector, so the coordinator sends all its siblings of the key.
         siblings: Siblings,
     },
     /// A node acknowledges a write: it has stored the write, already has a newer version, or keeps the write as a
@@ -44,7 +49,7 @@ pub enum Message {
     DigestAnswer {
         /// The request.
         request: RequestId,
-        /// See [`Siblings::digest`].
+        /// A hash of the replica's versions: see [`Siblings::digest`].
         digest: u64,
     },
     /// A coordinator sends a replica the versions that its answer lacked.
@@ -73,7 +78,7 @@ pub enum Message {
         target: NodeId,
         /// The versions to merge.
         siblings: Siblings,
-        /// Whether the coordinator counts an acknowledgement.
+        /// Whether the fallback must acknowledge the hint, because the hint counts towards W.
         ack: bool,
     },
     /// A node hands over the versions of a key: either a hint, or a key that the receiver now owns.
@@ -106,23 +111,25 @@ pub enum Message {
         /// The entries that are newer than those in the gossip, or missing from it.
         members: Vec<Member>,
     },
-    /// A replica sends hashes of its Merkle trees. For hashes that differ, the peer answers with their children, or
-    /// with keys at the leaves. If nothing differs, the peer answers with no hashes.
+    /// A replica sends hashes from its Merkle trees. For each hash that differs, the peer answers with the hashes of
+    /// its children, or with `TreeKeys` if it belongs to a leaf. If nothing differs, the responder answers with an
+    /// empty list, and the initiator ends the exchange.
     TreeHashes {
         /// The exchange.
         exchange: RequestId,
         /// The number of earlier messages in the exchange.
         step: u32,
-        /// Nodes of the trees with their hashes, by range.
+        /// For each range of the ring, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
         trees: Vec<(Range, Vec<(u32, u64)>)>,
     },
-    /// A replica sends its keys in the buckets that differ, each with the digest of its versions.
+    /// A replica lists its keys in the buckets whose hashes differ. A bucket is the part of the ring that one leaf of a
+    /// Merkle tree covers.
     TreeKeys {
         /// The exchange.
         exchange: RequestId,
         /// The number of earlier messages in the exchange.
         step: u32,
-        /// The buckets, each a part of the ring, with their keys.
+        /// Each bucket, with pairs of a key and the digest of its versions.
         buckets: Vec<(Range, Vec<(Key, u64)>)>,
     },
     /// A replica sends its versions of the keys that differ, and asks for the peer's versions.
@@ -131,7 +138,7 @@ pub enum Message {
         exchange: RequestId,
         /// The number of earlier messages in the exchange.
         step: u32,
-        /// The versions that the peer lacks.
+        /// The sender's versions of the keys that differ.
         items: Vec<(Key, Siblings)>,
         /// The keys whose versions the sender asks for.
         wanted: Vec<Key>,
@@ -140,34 +147,34 @@ pub enum Message {
     StreamRequest {
         /// The stream.
         stream: RequestId,
-        /// The number of earlier requests in the stream.
+        /// The number of earlier `StreamRequest` messages in the stream.
         step: u32,
         /// The range.
         range: Range,
-        /// The last key that has arrived, or `None` at the beginning.
+        /// The last key that the sender has received, or `None` at the beginning. The answer continues after this key.
         after: Option<Key>,
         /// Whether all keys have arrived, and nothing more is asked for.
         done: bool,
     },
-    /// A node sends keys of a range.
+    /// A node answers a `StreamRequest` with the next keys of the range.
     StreamPart {
         /// The stream.
         stream: RequestId,
-        /// The step of the request.
+        /// The `step` of the `StreamRequest` that this message answers.
         step: u32,
         /// Keys with their versions, in ring order.
         items: Vec<(Key, Siblings)>,
-        /// Whether the range ends here.
+        /// Whether this part contains the last keys of the range.
         last: bool,
     },
-    /// A coordinator that is not a replica passes an update on to a replica. Like a client's request, this message must not
-    /// be repeated: an increment that arrives twice counts twice.
+    /// A coordinator that is not a replica passes an update of a counter or a set on to a replica. The network must not
+    /// duplicate this message, because an increment that arrives twice counts twice.
     Forward {
-        /// The request.
+        /// The id of the client's request.
         request: RequestId,
-        /// The client's request.
+        /// The update that the client requested.
         update: Box<Request>,
-        /// Its options.
+        /// The options of the client's request.
         options: RequestOptions,
     },
     /// The replica sends the response to a forwarded update.
@@ -239,6 +246,7 @@ impl Message {
             | Self::TreeVersions { step, .. }
             | Self::StreamRequest { step, .. }
             | Self::StreamPart { step, .. } => *step,
+            // One write can send a fallback several hints, each for a different replica.
             Self::Hint { target, .. } => target.0 as u32,
             _ => 0,
         }

@@ -24,34 +24,37 @@ use crate::{
 
 /// One node of the store: a replica for its keys, and a coordinator for any request.
 ///
-/// A node is driven by its owner, through methods of three kinds:
+/// The code that owns a node drives it through methods of three kinds:
 ///
-/// - **Inputs** tell it what happened: [`handle_request`](Self::handle_request) a client's request,
-///   [`handle_message`](Self::handle_message) a message from another node,
-///   [`handle_timeout`](Self::handle_timeout) the passing of time. An administrator's commands are
-///   inputs too: [`join`](Self::join), [`leave`](Self::leave), [`remove`](Self::remove),
-///   [`reconfigure`](Self::reconfigure) and [`set_clock`](Self::set_clock).
-/// - **Outputs** are polled from it: [`poll_output`](Self::poll_output) returns what to send, reply
-///   or report, [`poll_timeout`](Self::poll_timeout) when to call `handle_timeout` next.
-/// - **Inspection** changes nothing that the node does: [`disk`](Self::disk), [`ring`](Self::ring),
-///   [`members`](Self::members), [`phi`](Self::phi), [`fetches`](Self::fetches) and others.
+/// - **Inputs** tell the node what happened. [`handle_request`](Self::handle_request) takes a client's request,
+///   [`handle_message`](Self::handle_message) takes a message from another node, and
+///   [`handle_timeout`](Self::handle_timeout) reports that time has passed. An administrator's commands are inputs too:
+///   [`join`](Self::join), [`leave`](Self::leave), [`remove`](Self::remove), [`reconfigure`](Self::reconfigure) and
+///   [`set_clock`](Self::set_clock).
+/// - **Outputs** are polled from the node. [`poll_output`](Self::poll_output) returns the next message, reply or event,
+///   and [`poll_timeout`](Self::poll_timeout) returns when to call `handle_timeout` next.
+/// - **Inspection** methods read the node's state without affecting its behaviour: [`disk`](Self::disk),
+///   [`ring`](Self::ring), [`members`](Self::members), [`phi`](Self::phi), [`fetches`](Self::fetches) and others.
 ///
 /// After [`Node::new`], and after each input that has a `now` parameter:
 ///
 /// 1. Call `poll_output` until it returns `None`, and carry out the outputs in that order.
 /// 2. Call `poll_timeout`, and replace the previous timer with the result.
 ///
-/// Inputs may interleave in any order: messages may be late, lost, repeated or reordered, and a
-/// timeout may come late. Several inputs may be passed before the outputs are polled; outputs wait
-/// in the order of their causes. [`into_disk`](Self::into_disk) drops those that have not been
-/// polled.
+/// Inputs may interleave in any order: messages may be late, lost, repeated or reordered, and a timeout may come late.
+/// Several inputs may be passed before the outputs are polled. The outputs then wait in a queue, in the order in which
+/// they were produced. [`into_disk`](Self::into_disk) drops any outputs that have not been polled.
 ///
-/// Each mechanism has a file of its own, with its state and its `impl Node`: see docs/code-map.md.
+/// Each mechanism, such as gossip or handoff, has its own file with its state and an `impl Node` block. See
+/// docs/code-map.md.
 #[derive(Clone, Debug)]
 pub struct Node {
     pub(crate) config: Config,
+    /// The node's disk, its wall clock and its queue of outputs.
     pub(crate) replica: Replica,
+    /// The operations that this node is coordinating.
     pub(crate) coordinations: HashTable<RequestId, Box<Coordination>>,
+    /// The times at which these operations time out.
     pub(crate) deadlines: Deadlines,
     /// The times at which slow reads ask one more replica.
     pub(crate) speculations: Deadlines,
@@ -59,7 +62,9 @@ pub struct Node {
     pub(crate) latencies: LatencyWindow,
     pub(crate) cluster_view: ClusterView,
     pub(crate) handoffs: Handoffs,
+    /// The state of anti-entropy: the comparisons of Merkle trees with peers.
     pub(crate) exchanges: Exchanges,
+    /// The transfers of key ranges to and from this node, after a change of membership.
     pub(crate) streams: Streams,
 }
 
@@ -94,8 +99,8 @@ impl Node {
         self.replica.disk
     }
 
-    /// Returns this node after a crash and a restart. If `is_wiped`, it restarts on an empty disk of the next
-    /// generation.
+    /// Returns this node as it would be after a crash and a restart. If `is_wiped`, it restarts on an empty disk. That
+    /// disk gets the next generation number, so that the node's new writes cannot be confused with its earlier writes.
     #[must_use]
     pub fn restarted(&self, now: Instant, is_wiped: bool) -> Self {
         let disk = if is_wiped {
@@ -121,8 +126,8 @@ impl Node {
 impl Node {
     /// Accepts a client's request and begins to coordinate it.
     ///
-    /// The response comes as one [`Output::Reply`], at once or later, unless the node is stopped
-    /// first or has forwarded the request: see [`Request::Update`].
+    /// The response comes as one [`Output::Reply`], at once or later. There may be no response if the node is stopped
+    /// first, or if it forwards the request to a replica and gets no answer (see [`Request::Update`]).
     ///
     /// # Panics
     ///
@@ -131,7 +136,7 @@ impl Node {
         self.handle_request_with(now, id, request, RequestOptions::default());
     }
 
-    /// As [`Node::handle_request`], with options for this request alone.
+    /// Like [`Node::handle_request`], but with options that apply only to this request.
     ///
     /// # Panics
     ///
@@ -149,6 +154,7 @@ impl Node {
             self.replica.emit(Event::Overloaded { request: id, in_progress });
             return self.refuse(id, &request, options, UnavailableReason::Overloaded);
         }
+        // The kind of request must suit the key's data type. For example, an ordinary key cannot be incremented.
         if !request.fits_key() {
             return self.refuse(id, &request, options, UnavailableReason::WrongType);
         }
@@ -243,7 +249,8 @@ impl Node {
         self.run_handoffs(now);
         self.run_exchanges(now);
         self.advance_streams(now);
-        // This comes last, because the steps above may have stored versions that have already expired.
+        // Expire values and drop old tombstones last, because the steps above may have stored versions that are already
+        // due.
         self.collect_expired(now);
     }
 
@@ -262,7 +269,7 @@ impl Node {
         self.start_mechanisms(now);
     }
 
-    /// Sets the node's wall clock, from which write times and expiry are read.
+    /// Sets the node's wall clock, which may be skewed. The node uses it to timestamp writes and to expire values.
     pub const fn set_clock(&mut self, clock: Clock) {
         self.replica.clock = clock;
     }
@@ -281,7 +288,7 @@ impl Node {
     /// until the next input.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
-        // This is called after each message, so it is written without an iterator.
+        // This runs after every message, so it computes the minimum by hand, which is faster than an iterator.
         let mut next = self.deadlines.next();
         let mut add = |at: Option<Instant>| {
             if let Some(at) = at {
@@ -297,8 +304,8 @@ impl Node {
         next
     }
 
-    /// Starts to record the changes of keys, for an observer that calls [`Node::drain_changes`] and
-    /// [`Node::take_hint_changes`]. Nothing that the node does depends on it.
+    /// Starts to record every change to the node's keys and hints, for an observer that calls [`Node::drain_changes`]
+    /// and [`Node::take_hint_changes`]. Recording does not affect the node's behaviour.
     pub fn record_changes(&mut self) {
         self.replica.recorded_changes.get_or_insert_default();
         self.replica.disk.hints.recorded_changes.get_or_insert_default();
@@ -351,7 +358,8 @@ impl Node {
         self.coordinations.contains_key(&request)
     }
 
-    /// Whether the node compares the times at which versions were written.
+    /// Whether the timestamps of versions affect the node's behaviour. They do with last write wins, and when vector
+    /// clocks are truncated by age.
     pub fn compares_times(&self) -> bool {
         self.replica.order == Order::LastWriteWins
             || self.config.settings.versions.truncation.is_some()
@@ -369,7 +377,8 @@ impl Node {
         self.cluster_view.ring()
     }
 
-    /// The ring once the node's own join or leave is complete, according to its view of the cluster.
+    /// The ring as it will be once this node has finished joining or leaving, according to its view of the cluster. If
+    /// the node is doing neither, this is the current ring.
     pub fn ring_after_transition(&self) -> &Arc<Ring> {
         let own_transition =
             self.cluster_view.transitions().iter().find(|(node, _)| *node == self.id());
@@ -403,7 +412,7 @@ impl Node {
         self.replica.forest.as_ref().and_then(|forest| forest.tree(range))
     }
 
-    /// Returns the ranges that the node compares with a peer in an exchange.
+    /// Returns the ranges that both this node and a peer replicate, which anti-entropy compares.
     pub fn shared_ranges(&self, peer: NodeId) -> &[Range] {
         self.exchanges.shared_with(peer)
     }

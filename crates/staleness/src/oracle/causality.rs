@@ -1,8 +1,9 @@
 //! Tracks which writes each writer of a key had seen, according to what its client received.
 //!
-//! The store keeps clocks for the same purpose, but they are what is being tested: plain version vectors claim more than a
-//! writer had seen, and truncated clocks claim less. So the oracle keeps its own graph, with an edge from each write to
-//! the writes that its client had received before:
+//! The oracle, which observes a run and checks the store's results, needs this to detect lost writes. It cannot use the
+//! store's vector clocks, because they are under test. A version vector without dots can claim writes that the writer
+//! had not seen, and a truncated clock omits writes that the writer had seen. So the oracle keeps its own graph, with
+//! an edge from each write to the writes that its client had received before:
 //!
 //! ```text
 //!   w1 <── w2 <── w4      The client of w2 had read w1, and the client of w4 had read w2.
@@ -10,8 +11,10 @@
 //!    └──── w3             The client of w3 had read only w1, so w3 had seen neither w2 nor w4.
 //! ```
 //!
-//! Edges point to older vertices only. The oracle asks only about *open* writes, which may still be lost, so everything
-//! before the oldest open write is forgotten.
+//! Edges point to older vertices only. A write is *open* while the oracle may still have to check whether it was lost.
+//! The oracle asks only about open writes, so all vertices before the oldest open write are forgotten.
+//!
+//! `S::Copy` is a set of versions of the key, such as the answer to a read.
 
 use std::collections::VecDeque;
 
@@ -32,11 +35,11 @@ pub(super) struct Causality<S: StoreModel> {
     vertices: VecDeque<Vertex>,
     /// The ID of the first vertex in `vertices`.
     first_id: u64,
-    /// The value of `first_id` when forgotten vertices were last removed from the two maps.
+    /// The value of `first_id` when forgotten vertices were last removed from `ids_by_name` and `received`.
     cleaned_at_id: u64,
-    /// The vertex ID of each write, by its announced name.
+    /// The vertex ID of each write, by the name that its coordinator gave it (`S::Announced`).
     ids_by_name: SortedMap<S::Announced, u64>,
-    /// The vertices that each client has received.
+    /// For each client, the vertex IDs of the writes that it has received, in ascending order.
     received: SortedMap<S::Client, VertexIds>,
 }
 
@@ -45,6 +48,7 @@ pub(super) struct Causality<S: StoreModel> {
 struct Vertex {
     /// The request of the write, or `None` for a summary.
     request: Option<u64>,
+    /// The vertices that the writer had received when it began this write, or the vertices that a summary stands for.
     parents: VertexIds,
     is_open: bool,
 }
@@ -54,11 +58,12 @@ struct Vertex {
 pub(super) struct Past {
     /// The ID of the oldest vertex that the search covered.
     first_id: u64,
+    /// For each vertex from `first_id` on, whether it is in the causal past.
     is_seen: Vec<bool>,
 }
 
 impl Past {
-    /// Whether the write with this vertex ID is in the past, or `None` if the search did not cover the write.
+    /// Whether the write with this vertex ID is in the causal past, or `None` if the search did not cover the write.
     pub(super) fn has(&self, id: u64) -> Option<bool> {
         self.is_seen.get(id.checked_sub(self.first_id)? as usize).copied()
     }
@@ -75,12 +80,12 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Adds an open write, which has seen all that its client has received.
+    /// Adds an open write. Its parents are all the writes that its client has received so far.
     pub(super) fn begin(&mut self, request: u64, client: S::Client) {
         let mut parents = VertexIds::new();
         if let Some(received) = self.received.get_mut(&client) {
-            // Replace a long list by one summary vertex. Otherwise a client whose writes fail would copy an ever longer
-            // list into each write.
+            // If the list has outgrown the inline storage of its `SmallVec`, replace it by one summary vertex.
+            // Otherwise a client whose writes keep failing would copy an ever longer list into each write.
             if received.len() > received.inline_size() {
                 let summary_id = self.first_id + self.vertices.len() as u64;
                 let parents = std::mem::replace(received, VertexIds::from_slice(&[summary_id]));
@@ -100,7 +105,7 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Records the name by which versions refer to the write of a request.
+    /// Records the name that the coordinator gave to a request's write. `vertex_id` finds the write by this name.
     pub(super) fn set_name(&mut self, request: u64, name: S::Announced) {
         if let Some(index) = self.index_of(request) {
             self.ids_by_name.insert(name, self.first_id + index as u64);
@@ -150,6 +155,7 @@ impl<S: StoreModel> Causality<S> {
         for index in self.vertex_ids(versions).filter_map(index) {
             is_seen[index] = true;
         }
+        // Parents are always older than their children, so one pass from newest to oldest marks all ancestors.
         for child in (0..is_seen.len()).rev() {
             if is_seen[child] {
                 let parents = self.vertices[skipped + child].parents.iter().copied();
@@ -161,14 +167,17 @@ impl<S: StoreModel> Causality<S> {
         Past { first_id, is_seen }
     }
 
+    /// Lists the vertex IDs of the writes in `versions`, except forgotten writes.
     fn vertex_ids(&self, versions: &S::Copy) -> impl Iterator<Item = u64> {
         S::writes(versions).filter_map(|write| self.vertex_id(write))
     }
 
+    /// Returns the index in `vertices` of a request's write, or `None` if the write is forgotten.
     fn index_of(&self, request: u64) -> Option<usize> {
         self.vertices.iter().rposition(|vertex| vertex.request == Some(request))
     }
 
+    /// Adds vertices to a client's list in `received`, and drops the forgotten vertices from that list.
     fn add_received(&mut self, client: S::Client, ids: &VertexIds) {
         if ids.is_empty() {
             return;
@@ -183,7 +192,7 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Forgets the vertices before the oldest open write.
+    /// Forgets the vertices before the oldest open write, and the oldest vertices beyond `VERTICES_MAX`.
     fn forget(&mut self) {
         while let Some(oldest) = self.vertices.front()
             && (!oldest.is_open || self.vertices.len() > VERTICES_MAX)
@@ -191,7 +200,8 @@ impl<S: StoreModel> Causality<S> {
             self.vertices.pop_front();
             self.first_id += 1;
         }
-        // Clean the maps only occasionally, so that the amortized cost for each vertex is constant.
+        // Cleaning scans both maps, so wait until the number of newly forgotten vertices exceeds half the number of
+        // their entries. The amortized cost for each vertex is then constant.
         let first_id = self.first_id;
         if 2 * (first_id - self.cleaned_at_id)
             > (self.ids_by_name.len() + self.received.len()) as u64

@@ -1,4 +1,16 @@
-//! The state of one key: what each node holds, and what happened to its acknowledged writes.
+//! What the oracle (the observer that checks a run) knows of one key: what each node holds, and what happened to the
+//! key's acknowledged writes.
+//!
+//! - A node's versions of the key (`S::Copy`) *have* a write if they contain it or a version that replaces it.
+//! - The *intended replicas* are the N nodes that should store the key. A *slot* is an index into `KeyState::nodes`.
+//! - An acknowledged write is *pending* until all intended replicas have it. It has then *converged*. Pending writes
+//!   are kept in *chains*, in which each write replaces the previous write.
+//! - The *frontier* is the set of acknowledged writes that no other acknowledged write replaces. An intended replica
+//!   *diverges* while it lacks a write of the frontier. The *backlog* counts the divergent replicas of all keys.
+//! - A value *vanishes* when it is deleted or expires. From then on, an empty replica counts as having its write.
+//! - The `Ledger` keeps the totals over all keys, and collects the findings that the oracle reports.
+//!
+//! A parameter `at` is the current virtual time, in microseconds.
 
 use smallvec::SmallVec;
 
@@ -20,6 +32,7 @@ const CHAINS_MAX: usize = 64;
 pub(super) struct KeyState<S: StoreModel> {
     /// The key's index in the oracle's list of keys.
     index: u32,
+    /// The acknowledged writes, numbered from 1 in the order of their acknowledgement.
     pub(super) history: WriteHistory<S>,
     /// The intended replicas in ring order, followed by all other nodes that hold versions of the key.
     nodes: SmallVec<[Holder<S>; 4]>,
@@ -30,10 +43,11 @@ pub(super) struct KeyState<S: StoreModel> {
     /// The acknowledged updates of a counter or a set; `None` for any other key.
     pub(super) updates: Option<Box<Updates>>,
     pub(super) frontier: Frontier<S>,
+    /// Detects writes that were replaced by a writer who had not seen them.
     pub(super) overwrites: Overwrites<S>,
     /// The pending writes, in causal chains. One empty chain is kept for reuse.
     chains: SmallVec<[WriteChain<S>; 1]>,
-    /// Whether a write was lost with its disks, and no write has been acknowledged since.
+    /// Whether a write was lost because the disks that held it were wiped, and no write has been acknowledged since.
     pub(super) is_lost: bool,
     /// The number of operations on the key.
     pub(super) operation_count: u32,
@@ -104,17 +118,20 @@ impl<S: StoreModel> KeyState<S> {
         };
         let old_versions = std::mem::replace(&mut self.nodes[slot].versions, versions.clone());
         let old_branches = S::branches(&old_versions);
+        // A merge has increased the number of siblings, which counts as a conflict.
         if branches >= 2 && branches > old_branches {
             ledger.findings.push(Finding::Merged { branches });
         }
         let is_collected = branches == 0 && old_branches > 0 && !S::has_value(&old_versions);
         if is_collected {
-            // A collected tombstone shows that the delete took effect, whether or not its client got an answer.
+            // The node has garbage-collected its tombstones. This shows that the delete took effect, even if its client
+            // never got an answer, so the deleted writes vanish now.
             self.chains.iter_mut().for_each(|chain| chain.vanish(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
         }
         let changed_slot = (slot < self.n).then_some(slot);
         let is_overwritten = self.pop_overwritten(at, ledger);
+        // Fast path: nothing was pending or divergent, and the replica still has the whole frontier.
         if changed_slot.is_some()
             && branches > 0
             && self.is_settled()
@@ -172,7 +189,8 @@ impl<S: StoreModel> KeyState<S> {
         had_versions || had_hints
     }
 
-    /// Records an acknowledged write. `versions` contains only that write's version.
+    /// Records an acknowledged write. `committed_at` is the time at which its coordinator had its quorum, and
+    /// `versions` contains only the write's own version.
     pub(super) fn acknowledge(
         &mut self,
         request: S::Request,
@@ -182,12 +200,14 @@ impl<S: StoreModel> KeyState<S> {
         ledger: &mut Ledger,
     ) {
         let number = self.history.append(write, committed);
+        // This is the earliest time at which the write, or a write that replaces it, vanishes.
         let vanishes_at = self.frontier.add(request.into(), write.write, versions, write.vanishes);
         self.is_lost = false;
         let AcknowledgedWrite { at, vanishes, .. } = write;
         let request = request.into();
         let guarded = GuardedWrite { write: write.write, number, request, vanishes };
         self.overwrites.acknowledge(guarded, versions);
+        // Fast path: the write has already converged, so it never becomes pending.
         if vanishes_at == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
             self.overwrites.leave_pending(write.write);
             ledger.converged_at_once();
@@ -218,8 +238,8 @@ impl<S: StoreModel> KeyState<S> {
         is_idle && self.nodes[..self.n].iter().all(|holder| holder.diverged_since.is_none())
     }
 
-    /// Whether all intended replicas have a write that was just acknowledged, and every other write of the frontier.
-    /// The key must be settled.
+    /// Whether all intended replicas contain a write that was just acknowledged, and have every other write of the
+    /// frontier. Call this only if `is_settled` is true.
     fn is_everywhere(&self, write: S::Write, at: u64) -> bool {
         let has = |holder: &Holder<S>| {
             contains::<S>(&holder.versions, write)
@@ -228,8 +248,12 @@ impl<S: StoreModel> KeyState<S> {
         self.n > 0 && self.nodes[..self.n].iter().all(has)
     }
 
-    /// Returns the index of the chain to append a write to. Of the chains that the write follows, this is the chain
-    /// with the newest tail. If the write follows no chain, a new chain is started.
+    /// Returns the index of the chain to which a new write is appended. `versions` contains only that write's version.
+    /// A chain qualifies if it is empty, or if the new write replaces its last write. Among these chains, the chain
+    /// with the newest last write is chosen.
+    ///
+    /// If no chain qualifies, a new chain is started. At `CHAINS_MAX`, the oracle first stops tracking the oldest
+    /// chain.
     fn chain_for(&mut self, versions: &S::Copy, ledger: &mut Ledger) -> usize {
         let chains = self.chains.iter().enumerate();
         let following = chains.filter(|(_, chain)| chain.precedes(versions));
@@ -262,6 +286,7 @@ impl<S: StoreModel> KeyState<S> {
             self.nodes.push(old_index.map_or_else(new_holder, |index| old_nodes.remove(index)));
         }
         for mut holder in old_nodes {
+            // A node that is no longer an intended replica leaves the backlog without a repair.
             if holder.diverged_since.take().is_some() {
                 ledger.write_off();
             }
@@ -274,7 +299,8 @@ impl<S: StoreModel> KeyState<S> {
         self.settle_all(at, ledger);
     }
 
-    /// Advances to a wake-up time, at which a value vanishes.
+    /// Re-examines the empty replicas at a time that `next_wake` returned. A value vanishes at that time, so they may
+    /// now count as having its write.
     pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
         for slot in 0..self.n {
             if is_empty::<S>(&self.nodes[slot].versions) {
@@ -294,7 +320,7 @@ impl<S: StoreModel> KeyState<S> {
         chains.fold(self.frontier.next_vanishing(at), u64::min)
     }
 
-    /// Stops tracking a pending write.
+    /// Stops tracking the pending write with this number, because the oracle has too many pending writes.
     pub(super) fn give_up(&mut self, number: u64, ledger: &mut Ledger) {
         if let Some(write) = self.chains.iter_mut().find_map(|chain| chain.remove(number)) {
             self.overwrites.leave_pending(write.write);
@@ -303,15 +329,16 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Compares an intended replica's versions with the pending writes. `merged` is whether they replaced other
-    /// versions.
+    /// Updates how many writes of each chain the intended replica in `slot` has. `is_merge` is true if the replica's
+    /// versions have just changed from one nonempty set to another. A write that it no longer has was then dropped by
+    /// the merge, and not lost with a disk.
     fn compare_chains(&mut self, slot: usize, at: u64, merged: bool) {
         let versions = &self.nodes[slot].versions;
         self.chains.iter_mut().for_each(|chain| chain.compare(slot, versions, at, merged));
     }
 
-    /// Compares an intended replica's versions with the frontier, and updates the backlog. `is_new` is whether the
-    /// replica has just received the versions.
+    /// Updates whether the intended replica in `slot` diverges, and updates the backlog. `is_new` is whether the
+    /// replica has just received its versions.
     fn compare_frontier(&mut self, slot: usize, at: u64, ledger: &mut Ledger, is_new: bool) {
         let holder = &mut self.nodes[slot];
         let diverges = self.frontier.is_lacked_by(&holder.versions, at);
@@ -319,6 +346,8 @@ impl<S: StoreModel> KeyState<S> {
             return;
         }
         holder.diverged_since = diverges.then_some(at);
+        // The replica enters the backlog (`accrue`), leaves it because it was repaired (`pay`), or leaves it without a
+        // repair (`write_off`).
         match (diverges, is_new && !is_empty::<S>(&holder.versions)) {
             (true, _) => ledger.accrue(),
             (false, true) => ledger.pay(),
@@ -339,8 +368,9 @@ impl<S: StoreModel> KeyState<S> {
         (0..self.n).for_each(|slot| self.compare_frontier(slot, at, ledger, false));
     }
 
-    /// Removes the writes that have converged or are lost, and the backlog that can no longer be repaired. `changed_slot` is
-    /// the slot of the intended replica whose versions have changed, if any.
+    /// A cheaper form of `reexamine_all` for a change at one node. Removes converged and lost writes, and updates the
+    /// backlog. `changed_slot` is the slot of the intended replica whose versions have changed, or `None` if the change
+    /// was elsewhere. The other replicas are compared with the frontier only if writes were removed from it.
     fn settle(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
         let has_lost_writes = self.pop_ended(at, ledger);
         let mut replicas = self.nodes[..self.n].iter().enumerate();
@@ -360,13 +390,16 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Removes the writes that have converged or are lost. Returns whether the frontier has changed.
+    /// Removes the pending writes that have converged or are lost. Returns whether `remove_lost` removed any, which
+    /// changes the frontier.
     fn pop_ended(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
-            // Replicas with equal versions have the same writes, even if a pruned clock hides some of them.
+            // Replicas with equal versions have the same writes, even if a truncated clock hides some of them. So
+            // credit every replica with the writes that any of them is known to have.
             self.chains.iter_mut().for_each(WriteChain::equalize);
         }
         self.pop_converged(at, ledger);
+        // `has_unheld` is whether the chain has a write that no intended replica has. Only such a write can be lost.
         self.chains.iter().any(WriteChain::has_unheld) && self.pop_lost(ledger)
     }
 
@@ -379,7 +412,8 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Removes the pending writes that all intended replicas have. A write counts as lost instead of converged if the
-    /// store replaced it against the rule of its `WriteOrder`.
+    /// replicas hold a version that should not have replaced it. [`WriteOrder`](super::WriteOrder) defines which
+    /// versions may replace a write.
     fn pop_converged(&mut self, at: u64, ledger: &mut Ledger) {
         let Self { nodes, n, chains, overwrites, history, .. } = self;
         let version_sets = nodes[..*n]
@@ -407,8 +441,8 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Removes the writes that a store with siblings has wrongly replaced, by a write whose writer had not seen them.
-    /// Returns whether there were any.
+    /// Removes the writes that the store should have kept as siblings, but replaced by a write whose writer had not
+    /// seen them. Reports them as lost, and returns whether there were any.
     fn pop_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);
         let version_sets = self.nodes.iter().map(|holder| &holder.versions).chain(hints);
@@ -416,6 +450,7 @@ impl<S: StoreModel> KeyState<S> {
         while let Some(lost) = self.overwrites.pop_overwritten(at, &version_sets) {
             match self.chains.iter_mut().find_map(|chain| chain.remove(lost.number)) {
                 Some(pending) => ledger.lost(&pending),
+                // The write is no longer pending, so it is reported as lost after it had converged.
                 None => ledger.gone(lost.request),
             }
             self.frontier.remove(lost.write);
@@ -424,8 +459,8 @@ impl<S: StoreModel> KeyState<S> {
         found_any
     }
 
-    /// Removes the pending writes that are lost: no node has the write, and a replica merged it away or no hint has it.
-    /// Returns whether there were any.
+    /// Removes the pending writes that are lost, and returns whether there were any. A write that no node has is lost
+    /// in two cases: an intended replica dropped it in a merge, or no hint has it either.
     fn pop_lost(&mut self, ledger: &mut Ledger) -> bool {
         let others = &self.nodes[self.n..];
         let is_lost = |write: &PendingWrite<S::Write>| {
@@ -446,8 +481,8 @@ impl<S: StoreModel> KeyState<S> {
         found_any
     }
 
-    /// Removes the writes of the frontier that no node holds and no hint can restore, because they can never be
-    /// repaired. Returns whether there were any.
+    /// Removes the writes of the frontier that no node has and no hint can restore, because no repair can ever bring
+    /// them back. Reports them as lost, unless their values have vanished anyway. Returns whether any were removed.
     fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let Self { nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
@@ -460,6 +495,7 @@ impl<S: StoreModel> KeyState<S> {
         })
     }
 
+    /// Removes all empty chains except one, which is kept for reuse.
     fn drop_empty_chains(&mut self) {
         if self.chains.len() > 1 {
             let mut empty_count = 0;

@@ -6,45 +6,52 @@
 //! # Definitions
 //!
 //! A write is *acknowledged* when its client learns of its success. A key's acknowledged writes are numbered from 1 in
-//! that order. A read *begins* when its client invokes it. A *version set* is what a node holds of a key, or the answer
-//! to a read.
+//! that order. A read *begins* when its client invokes it. A *version set* (`S::Copy`) is what a node holds of a key,
+//! or the answer to a read. A version set *has* a write if it contains the write or a version that replaces it
+//! ([`StoreModel::has`]). The *intended replicas* of a key are the N nodes that should store it.
 //!
-//! - An answer becomes *known* when clients have first received all of its versions, by the acknowledgement of a write
-//!   or by the answer to a read. An answer without a value becomes known when the latest delete is acknowledged, and is
-//!   not yet known while some delete or expiry may still take effect.
-//! - A read is *stale* when it misses a write. It *misses* a write that was acknowledged before the read began, has a
-//!   higher number than any write that the answer has ([`StoreModel::has`]), and was invoked after the answer became
-//!   known. A write that was invoked earlier overlapped the answer's own write, and may have come first. The read's
-//!   *version lag* counts the writes from the first missed write on, and its *age* is measured from the acknowledgement
-//!   of that write.
-//! - A read of a counter or a set is stale when it lacks any update that was acknowledged before it began. It breaks a
-//!   session guarantee when it lacks an update that its client had made or read.
-//! - A read breaks a session guarantee when its answer lacks a version from an earlier operation of its client, and
-//!   that operation was invoked after the answer became known. A value that was known before the client wrote lacks
-//!   that write, whatever the store's clocks say. If the client's own writes overlapped, any of them may be the last,
-//!   but the client's reads must agree on which.
-//! - A write *vanishes* when its value is deleted or expires. An empty answer has all writes up to the
-//!   highest number that had vanished when the read began.
-//! - A write *converges* when all its intended replicas have it at the same time. An empty version set has a write if
-//!   the write has vanished, or if a write that follows it has vanished. For this rule, the following write must have
-//!   been acknowledged later, or have been in the frontier when the earlier write was acknowledged.
-//! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write follows. A pair of
-//!   key and intended replica *diverges* while the replica lacks a write of the frontier; an empty version set does not
-//!   lack a write that has vanished. The divergent pairs are the *repair backlog*.
+//! ## Stale reads
+//!
+//! - An answer becomes *known* at the first time when each of its versions has reached some client, in the
+//!   acknowledgement of a write or in the answer to a read. An answer without a value becomes known when the latest
+//!   delete is acknowledged. It is not known while some delete or expiry may still take effect.
+//! - A read is *stale* if it misses a write. It *misses* a write if three conditions hold. First, the write was
+//!   acknowledged before the read began. Second, its number is higher than the number of every write that the answer
+//!   has. Third, it was invoked after the answer became known; otherwise it overlapped the write that the read
+//!   returned, and may have taken effect before that write.
+//! - A stale read's *version lag* counts the writes from the first missed write on. Its *age* is the time from the
+//!   acknowledgement of the first missed write to the beginning of the read.
+//! - A read breaks a session guarantee if its client had written or read a version that the answer lacks, in an
+//!   operation that was invoked after the answer became known. A value that was known before the client began a write
+//!   always counts as lacking that write, whatever the store's clocks say. If the client's own writes overlapped, any
+//!   of them may be the last, but the client's reads must agree on which.
+//! - A read of a counter or a set is stale if it lacks any update that was acknowledged before it began. It breaks a
+//!   session guarantee if it lacks an update that its client had made or read.
+//! - A write *vanishes* when its value is deleted or expires. If write number 5 had vanished when a read began, an
+//!   empty answer counts as having writes 1 to 5.
+//!
+//! ## Convergence and lost writes
+//!
+//! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write replaces.
+//! - An acknowledged write is *pending* until all intended replicas have it at the same time. It has then *converged*.
+//!   An empty replica counts as having a write that has vanished. It also counts as having a write A if a write B
+//!   replaces A and has vanished. For this rule, B must have been acknowledged after A, or have been in the frontier
+//!   when A was acknowledged.
+//! - A pair of key and intended replica *diverges* while the replica lacks a write of the frontier. The divergent pairs
+//!   are the *repair backlog*. A pair is *written off* when it leaves the backlog although the replica received
+//!   nothing, for example because no node and no hint has the missing write any more.
 //! - A writer *had seen* a write if its client had received that write before, by a read or as its own acknowledgement,
 //!   or had received a version whose writer had seen it. The store's clocks are not consulted.
-//! - A pending write is *lost* when no node has it, and either an intended replica had it and merged it away, or no
-//!   hint has it: a write that a fallback holds is late, not lost. A write that had converged is lost when the last
-//!   disk that holds it, or a version that follows it, is lost. A write is also lost when the store replaces it against
-//!   the rule of its [`WriteOrder`].
-//! - A pair is *written off* when it leaves the backlog although the replica received nothing. This happens, for
-//!   example, when no node holds the missing write any more and no hint can restore it.
+//! - A pending write that no node has is *lost* in two cases: an intended replica dropped it in a merge, or no hint has
+//!   it either. A write that had converged is lost when the last disk that has it is wiped. A write is also lost when
+//!   the store replaces it against the rule of its [`WriteOrder`].
 //!
 //! # Cost
 //!
-//! The cost of a call does not grow with the length of the run. [`OracleLimits`] bound the memory; once they are
-//! reached, a key's cost stays constant. The oracle tracks at most 64 concurrent chains of pending writes for a key,
-//! and at most 64 writes in its frontier; beyond these limits, the oldest is given up.
+//! The cost of a call does not grow with the length of the run, and [`OracleLimits`] bound the memory. For each key,
+//! the oracle also tracks at most 64 writes in the frontier, and at most 64 *chains*: sequences of pending writes in
+//! which each write replaces the previous write. Beyond any of these limits, the oracle *gives up* the oldest writes,
+//! which means that it stops tracking them.
 
 mod causality;
 mod chunked_queue;
@@ -85,7 +92,8 @@ use self::write_history::{AcknowledgedWrite, Comparison, NEVER};
 use crate::report::Sessions;
 use crate::{Finding, Gauges, OperationKind, Read, Write};
 
-/// The number of remembered writes in a chunk, which the clones of an oracle share.
+/// The number of entries in each chunk of `Oracle::remembered_keys`. Clones of an oracle share these chunks, which
+/// makes cloning cheap.
 const CHUNK_LEN: usize = 256;
 
 /// An observer of every node's data and every client's operations.
@@ -97,13 +105,16 @@ pub struct Oracle<S: StoreModel> {
     limits: OracleLimits,
     key_index: KeyIndex<S>,
     keys: Vec<KeyState<S>>,
+    /// The operations that clients have invoked and that have not ended yet.
     operations: OpenOperations<S>,
     sessions: SessionTable<S>,
-    /// The key of each remembered acknowledged write, oldest first.
+    /// The key index of each acknowledged write that the oracle still remembers, oldest write first. It tells which key
+    /// must forget a write when there are more than `limits.writes`.
     remembered_keys: ChunkedQueue<u32, CHUNK_LEN>,
     hints: Hints<S::Node>,
     /// The scheduled wake-ups, as pairs of time and key index. A key wakes when one of its values vanishes.
     wakes: BTreeSet<(u64, u32)>,
+    /// The totals over all keys, and the findings that have not been drained yet.
     ledger: Ledger,
 }
 
@@ -134,8 +145,8 @@ impl<S: StoreModel> Oracle<S> {
         self.wakes.first().map(|wake| wake.0)
     }
 
-    /// Advances time. Every other call with a time does so too; use this method to see a change at the exact time at
-    /// which it happens.
+    /// Advances time to `at`. Every other method with an `at` parameter also does this. Call this method at the time
+    /// from [`wakes_at`](Self::wakes_at) to get the findings of that moment without waiting for the next event.
     pub fn advance_to(&mut self, at: u64) {
         self.advance(at);
         self.finish_call();
@@ -199,6 +210,7 @@ impl<S: StoreModel> Oracle<S> {
         self.advance(at);
         let key = self.intern_key(key);
         if vanishes {
+            // Until this operation ends, an answer without a value may be correct.
             self.keys[key as usize].history.nothing.begin();
         }
         let operation_count = &mut self.keys[key as usize].operation_count;
@@ -253,15 +265,15 @@ impl<S: StoreModel> Oracle<S> {
         self.keys[key as usize].overwrites.causality.inform(client, is_learned);
     }
 
-    /// Records the name that a coordinator has given to the write of a request, whose client may already have given up.
-    /// This must be called before any node holds the write.
+    /// Records the name that a coordinator has given to the write of a request. The request may already have ended for
+    /// its client. This must be called before any node holds the write.
     pub fn named(&mut self, request: S::Request, key: &S::Key, write: S::Announced) {
         let key = self.intern_key(key);
         self.keys[key as usize].overwrites.causality.set_name(request.into(), write);
     }
 
-    /// Records that a coordinator has accepted an operation. For a write, `write` is its announced name. If this is
-    /// called several times for an operation, the last call counts.
+    /// Records that a coordinator has accepted an operation. For a write, `write` is the name that the coordinator gave
+    /// it. If this is called several times for an operation, the last call counts.
     pub fn coordinated(&mut self, at: u64, request: S::Request, write: Option<S::Announced>) {
         self.advance(at);
         if let Some(operation) = self.operations.get_mut(request) {
@@ -278,13 +290,15 @@ impl<S: StoreModel> Oracle<S> {
     pub fn committed(&mut self, at: u64, request: S::Request, acknowledgements: u16, n: u16) {
         self.advance(at);
         if let Some(operation) = self.operations.get_mut(request) {
+            // Store the time and the replica lag: the number of replicas that have not acknowledged yet.
             operation.committed = Some((at, n.saturating_sub(acknowledgements)));
         }
         self.finish_call();
     }
 
     /// Records that a client has learned that its write succeeded. `versions` contains only that write's version.
-    /// `vanishes` is the time of the call for a delete, and the expiry time for a value that expires.
+    /// `vanishes` is the time at which the value vanishes: `at` for a delete, the expiry time for a value that expires,
+    /// and otherwise `None`.
     pub fn wrote(
         &mut self,
         at: u64,
@@ -305,6 +319,8 @@ impl<S: StoreModel> Oracle<S> {
             }
             state.overwrites.causality.set_name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
+            // Record from when an answer without a value may be correct: at any time for a value that expires, and from
+            // now on for a delete. A write that turned out not to vanish has no such effect.
             match vanishes {
                 Some(_) if S::has_value(versions) => state.history.nothing.stay(),
                 Some(_) => state.history.nothing.delete(at),
@@ -336,8 +352,8 @@ impl<S: StoreModel> Oracle<S> {
         self.finish_call();
     }
 
-    /// Records that an operation has failed, was refused, or was abandoned. `undone` is whether the operation will
-    /// certainly never take effect.
+    /// Records that an operation has failed, was refused, or was abandoned. `has_no_effect` is true if the operation
+    /// will certainly never take effect.
     pub fn ended(&mut self, at: u64, request: S::Request, undone: bool) {
         self.advance(at);
         if let Some(operation) = self.operations.remove(request) {
@@ -346,6 +362,7 @@ impl<S: StoreModel> Oracle<S> {
                 state.overwrites.causality.fail(request.into());
             }
             let nothing = &mut state.history.nothing;
+            // A failed delete or expiring write may still take effect at any time, unless `has_no_effect` rules it out.
             match (operation.vanishes, undone) {
                 (false, _) => {}
                 (true, true) => nothing.undo(),
@@ -378,7 +395,7 @@ impl<S: StoreModel> Oracle<S> {
         self.ledger.findings.push(Finding::Fixed);
     }
 
-    /// Returns the gauges as of the last call.
+    /// Returns the gauges as of the last call: the current repair backlog, pending writes and hints.
     pub fn gauges(&self) -> Gauges {
         Gauges {
             debt: self.ledger.backlog,
@@ -406,7 +423,7 @@ impl<S: StoreModel> Oracle<S> {
         &self.ledger.by_second
     }
 
-    /// Returns how many writes were given up before they converged.
+    /// Returns how many writes the oracle stopped tracking before they converged, because a limit was reached.
     pub const fn given_up(&self) -> u64 {
         self.ledger.given_up
     }
@@ -416,9 +433,11 @@ impl<S: StoreModel> Oracle<S> {
         self.sessions.report()
     }
 
-    /// Measures a read, and updates its client's session.
+    /// Measures how stale a read is, and updates its client's session.
     fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
         let OpenOperation { key, client, start, sequence, newest, .. } = operation;
+        // `went_back` is a violation of monotonic reads, and `missed_own` is a violation of read-your-writes. Only
+        // counters and sets have `updates`.
         let Lacking { missed, went_back, missed_own } = match &mut self.keys[*key as usize].updates
         {
             Some(updates) => updates.read(
@@ -442,7 +461,8 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
-    /// Compares the answer for an ordinary key with the acknowledged writes and with its client's session.
+    /// Compares the answer for a key that is not a counter or a set with the acknowledged writes and with the client's
+    /// session. Also records the answer in that session.
     fn compare(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Lacking {
         let OpenOperation {
             key, client, session, start, sequence, newest, session_at_start, ..
@@ -454,6 +474,7 @@ impl<S: StoreModel> Oracle<S> {
         let session = self.sessions.find(*session, *key, *client);
         let session = self.sessions.get_mut(session);
         let mut writes = S::writes(answer);
+        // This is `Some` only if the answer contains exactly one version.
         let only_write = writes.next().filter(|_| writes.next().is_none());
         let contradicts_own_reads = only_write.is_some_and(|write| {
             session.own_writes.record_read(write, *sequence, S::has_value(answer))
@@ -486,7 +507,8 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
-    /// Remembers that a write to a key was acknowledged, and forgets the oldest write beyond the limit.
+    /// Records that a key remembers one more acknowledged write. If all keys together then remember more than
+    /// `limits.writes`, the key with the oldest write forgets that write.
     fn remember(&mut self, key: u32) {
         self.remembered_keys.push_back(key);
         if self.remembered_keys.len() > self.limits.writes
@@ -496,7 +518,8 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
-    /// Ends a call: completes its findings, and gives up the oldest pending writes beyond the limit.
+    /// Ends a call of a public method: adds the findings about changes of the backlog, and gives up the oldest pending
+    /// writes beyond `limits.pending`.
     fn finish_call(&mut self) {
         self.ledger.close();
         while self.ledger.pending.len() > self.limits.pending

@@ -1,4 +1,12 @@
 //! Detects lost writes that the store's clocks hide: writes that were replaced by a writer who had not seen them.
+//!
+//! A *version set* (`S::Copy`) is what one node holds of a key. `contains` tests whether the set has the write's own
+//! version. `S::has` is also true if, by the store's clocks, the set has a version that replaces the write. The clocks
+//! can be wrong, so this module checks them against [`Causality`], a graph of what each client really received.
+//!
+//! [`WriteOrder`] is the rule by which the store may replace a write. With `WriteOrder::Causal`, concurrent writes must
+//! stay as siblings. Such a write is *guarded* (checked after every change) from its acknowledgement until a writer who
+//! had seen it replaces it. Under the other orders, a write is checked only once, when it has reached all replicas.
 
 use smallvec::SmallVec;
 
@@ -7,14 +15,14 @@ use super::store_model::{contains, is_empty};
 use super::write_history::WriteHistory;
 use super::{StoreModel, WriteOrder};
 
-/// The maximum number of guarded writes for a key. Beyond this limit, the oldest is given up.
+/// The maximum number of guarded writes for a key. Beyond this limit, the oldest write is no longer checked.
 const GUARDED_MAX: usize = 64;
 
 /// Checks one key for writes that were replaced by a writer who had not seen them.
 #[derive(Clone, Debug)]
 pub(super) struct Overwrites<S: StoreModel> {
     pub(super) causality: Causality<S>,
-    /// The acknowledged writes that a store with siblings must keep, because no writer has replaced them yet.
+    /// The guarded writes, oldest first.
     guarded: SmallVec<[GuardedWrite<S::Write>; 1]>,
 }
 
@@ -25,7 +33,7 @@ pub(super) struct GuardedWrite<W> {
     /// The write's number among the acknowledged writes of its key.
     pub(super) number: u64,
     pub(super) request: u64,
-    /// The time at which the write's value is deleted or expires.
+    /// The time at which the write's value is deleted or expires, or `u64::MAX` for never.
     pub(super) vanishes: u64,
 }
 
@@ -33,7 +41,8 @@ pub(super) struct GuardedWrite<W> {
 enum Fate {
     /// A node has the write, or may have it.
     Kept,
-    /// The write is gone, but not because of a writer who had not seen it.
+    /// The write is gone for another reason: a writer who had seen it replaced it, its value was deleted or expired, or
+    /// the disks that held it were wiped. It needs no further checks here.
     Released,
     /// The write was replaced, and no remaining version's writer had seen it.
     Overwritten,
@@ -44,15 +53,17 @@ impl<S: StoreModel> Overwrites<S> {
         Self { causality: Causality::new(), guarded: SmallVec::new() }
     }
 
-    /// Records an acknowledged write. `versions` contains only that write's version.
+    /// Records an acknowledged write, and stops guarding the writes that it rightly replaces. `versions` contains only
+    /// the new write's version.
     pub(super) fn acknowledge(&mut self, new: GuardedWrite<S::Write>, versions: &S::Copy) {
         let Self { causality, guarded } = self;
         guarded.retain(|old| {
-            // Ask the store's order first. It is cheaper, and avoids a graph search for a write that the store keeps
-            // anyway.
+            // Call `S::has` first, because it is cheap. If it is false, the store keeps both writes, and the graph
+            // search in `has_seen` is not needed.
             let is_replaced =
                 S::has(versions, old.write) && has_seen(causality, versions, old.write);
             if is_replaced {
+                // `close` lets the graph forget the write.
                 causality.close(old.write);
             }
             !is_replaced
@@ -65,7 +76,8 @@ impl<S: StoreModel> Overwrites<S> {
         }
     }
 
-    /// Records that a write has converged or was given up. A write in a store with siblings stays guarded.
+    /// Records that a write is no longer pending: it has reached all replicas, or is no longer tracked. The graph may
+    /// then forget the write, unless its order is `Causal`, in which case the write stays guarded.
     pub(super) fn leave_pending(&mut self, write: S::Write) {
         if S::order(write) != WriteOrder::Causal {
             self.causality.close(write);
@@ -103,6 +115,7 @@ impl<S: StoreModel> Overwrites<S> {
         None
     }
 
+    /// Decides what has happened to a guarded write by the time `at`.
     fn fate<'a>(
         &self,
         guarded: &GuardedWrite<S::Write>,
@@ -118,6 +131,8 @@ impl<S: StoreModel> Overwrites<S> {
         }
         let is_causal =
             |versions| S::writes(versions).all(|other| S::order(other) == WriteOrder::Causal);
+        // Only a version set with vector clocks can claim to replace the write. The store's order may have changed
+        // during the run, so some sets may use timestamps instead.
         let is_claimed =
             version_sets.clone().any(|versions| S::has(versions, write) && is_causal(versions));
         if !is_claimed || guarded.vanishes <= at {
@@ -135,13 +150,17 @@ impl<S: StoreModel> Overwrites<S> {
         match (seen_count, unseen_count) {
             (0, _) => Fate::Overwritten,
             (_, 0) => Fate::Released,
+            // Some nodes hold a version whose writer had seen the write and others do not, so wait for them to merge.
             _ => Fate::Kept,
         }
     }
 
-    /// Whether the store replaced a pending write against the rule of its `WriteOrder`. By the store's order, all
-    /// intended replicas must already have the write. `pasts` caches the causal pasts of `version_sets` between calls, and
-    /// starts empty.
+    /// Whether the store replaced a write against the rule of its `WriteOrder`. `version_sets` are the nonempty version
+    /// sets of the key's replicas, and `S::has` must be true for each of them. `began` is the time at which the write
+    /// was invoked.
+    ///
+    /// `pasts` caches, for each version set, the writes that its writers had seen. Pass an empty vector at first, and
+    /// reuse it for further calls with the same `version_sets`.
     pub(super) fn is_wrongly_replaced<'a>(
         &self,
         write: S::Write,
@@ -154,16 +173,19 @@ impl<S: StoreModel> Overwrites<S> {
         S::Copy: 'a,
     {
         match S::order(write) {
-            // A causal write is checked by `pop_overwritten` instead, because it may come back as a sibling while any
-            // node has it.
+            // A `Causal` write is checked by `pop_overwritten` instead, because it may come back as a sibling while any
+            // node has it. A `Merged` write updates a counter or a set, and is never replaced.
             WriteOrder::Causal | WriteOrder::Merged => false,
             _ if version_sets.clone().all(|versions| contains::<S>(versions, write)) => false,
             WriteOrder::Linearized => {
+                // The replacement is wrong if clients knew all versions of some replica before this write began.
                 let is_earlier = |other| history.known_at(other).is_some_and(|at| Some(at) < began);
                 version_sets.any(|versions| S::writes(versions).all(is_earlier))
             }
             WriteOrder::LastWriteWins => {
+                // The replacement is wrong if some replica holds only versions whose writers had not seen this write.
                 let Some(number) = self.causality.vertex_id(write) else { return false };
+                // Compute the pasts again if the cached pasts do not reach back to this write.
                 if pasts.first().is_none_or(|past| past.has(number).is_none()) {
                     *pasts = version_sets
                         .map(|versions| self.causality.past(versions, number))
@@ -175,7 +197,8 @@ impl<S: StoreModel> Overwrites<S> {
     }
 }
 
-/// Whether `versions` contains the write, or a version whose writer had seen it. A forgotten write counts as seen.
+/// Whether `versions` contains the write, or a version whose writer had seen it. A write that the graph has forgotten
+/// counts as seen.
 fn has_seen<S: StoreModel>(causality: &Causality<S>, versions: &S::Copy, write: S::Write) -> bool {
     let number = causality.vertex_id(write);
     number.is_none_or(|number| causality.past(versions, number).has(number) == Some(true))

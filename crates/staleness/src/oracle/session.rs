@@ -1,4 +1,11 @@
 //! Sessions: what each client has seen of each key, and the reads that violated a session guarantee.
+//!
+//! Two guarantees are checked. A read that violates monotonic reads *went back* (`went_back`), and a read that violates
+//! read-your-writes *missed its client's own write* (`missed_own`).
+//!
+//! A key's acknowledged writes are *numbered* from 1 in its [`WriteHistory`], which forgets old writes to save memory.
+//! A write *vanishes* when its value is deleted or expires. *Sequence numbers* order all invocations and
+//! acknowledgements, even those that happen at the same virtual time.
 
 use ringside_sorted::sort_few_by_key;
 use std::collections::BTreeMap;
@@ -38,8 +45,8 @@ impl SeenValue {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SeenVersion<W> {
     pub(super) write: W,
-    /// The number of writes that had been acknowledged at the read. It is used as the write's number if the write has
-    /// none.
+    /// The number of writes to the key that had been acknowledged when the read returned. It is used in place of the
+    /// write's number if the write is unacknowledged or forgotten.
     pub(super) acknowledged_count: u64,
     /// The start time of the latest read that returned the version.
     pub(super) began: u64,
@@ -54,10 +61,11 @@ impl<W> SeenVersion<W> {
     }
 }
 
-/// The versions of a key that a client has seen and written.
+/// What a client has read of a key, and when it last wrote the key.
 #[derive(Debug)]
 pub(super) struct SessionState<S: StoreModel> {
-    /// The versions that the client has read, except versions that a later answer has superseded.
+    /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer includes
+    /// it.
     pub(super) seen: SmallVec<[SeenVersion<S::Write>; 1]>,
     /// The latest invocation time among the client's acknowledged writes.
     pub(super) last_write_began: Option<u64>,
@@ -91,12 +99,11 @@ struct OrderedWrite<W> {
     invoked_sequence: u64,
     /// The sequence number of the write's acknowledgement.
     acknowledged_sequence: u64,
-    /// The sequence number at which the latest read that returned this write began. No write that was acknowledged
-    /// before then can be newer.
+    /// The sequence number at which the latest read that returned this write began, or 0 if no read has returned it.
     last_read_sequence: u64,
     /// The number of reads that returned this write without a violation.
     accepted_reads: u32,
-    /// The number of reads that returned this write and contradicted the reads of another write.
+    /// The number of reads that returned this write and were counted as violations.
     refuted_reads: u32,
 }
 
@@ -117,14 +124,17 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
     }
 
     /// Records that a read returned only this write, and returns whether the read is a violation because earlier reads
-    /// contradict it. `read_sequence` is the sequence number of the read's invocation. A read without a value is never a
-    /// violation, because its client cannot tell which delete it has found.
+    /// contradict it. `read_sequence` is the sequence number of the read's invocation. A read without a value is never
+    /// a violation, because its client cannot tell which delete it has found.
     ///
-    /// Either of two overlapping writes may be the last, so the violations are the reads of the write that was read
-    /// less often.
+    /// Suppose that writes A and B overlapped, so that either may be the last. If reads after both acknowledgements
+    /// return A, A, A and B, then only the read of B is a violation. In general, the violations are limited to the
+    /// number of reads of the write that was read less often.
     pub(super) fn record_read(&mut self, write: W, read_sequence: u64, has_value: bool) -> bool {
         let Some(index) = self.0.iter().position(|own| own.write == write) else { return false };
         let returned = self.0[index];
+        // `other` appears newer than `returned` if it was acknowledged before this read began, and a read that began
+        // after the acknowledgement of `returned` has returned `other`.
         let is_newer = |other: &OrderedWrite<W>| {
             let may_be_last =
                 other.write != write && other.acknowledged_sequence > returned.invoked_sequence;
@@ -143,33 +153,36 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
     }
 }
 
-/// One client's session at one key.
+/// One client's session for one key.
 #[derive(Clone, Debug)]
 pub(super) struct Session<S: StoreModel> {
     key: u32,
     client: S::Client,
     pub(super) state: SessionState<S>,
     pub(super) own_writes: OwnWrites<S::Write>,
-    /// The reference bit for clock eviction: whether the session was used since it began or was last considered.
+    /// Whether the session was used again since it was created, or since `choose_slot_to_evict` last passed it. This is
+    /// the reference bit of the CLOCK cache eviction algorithm.
     used: bool,
 }
 
-/// The answer to a read, with the context that is needed to check it against a session.
+/// The answer to a read, with the data that is needed to check it against a session.
 pub(super) struct ReadAnswer<'a, S: StoreModel> {
     versions: &'a S::Copy,
     history: &'a WriteHistory<S>,
-    /// For an empty answer, the highest write number that had vanished when the read began. Otherwise `None`.
+    /// For an empty answer, the highest number of a write that had vanished when the read began, or 0 if none had. The
+    /// answer counts as including all writes up to that number. `None` if the answer is not empty.
     vanished: Option<u64>,
-    /// The highest number that a forgotten write may have.
+    /// The highest number that a forgotten write may have, or `u64::MAX` if no write is forgotten.
     forgotten: u64,
     /// The time at which the read began.
     start: u64,
-    /// The time by which clients knew all versions in the answer. An operation that began earlier may have come first,
-    /// so the answer does not count as lacking it.
+    /// The first time at which each version in the answer had reached some client. An operation that began before this
+    /// time may have taken effect before these versions, so lacking its version is not a violation.
     known_at: u64,
 }
 
 impl<'a, S: StoreModel> ReadAnswer<'a, S> {
+    /// Prepares an answer for the checks. `newest` is the newest write that was acknowledged before the read began.
     pub(super) fn new(
         versions: &'a S::Copy,
         history: &'a WriteHistory<S>,
@@ -178,7 +191,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         known_at: u64,
     ) -> Self {
         let vanished = || newest.map_or(0, |newest| history.vanished(newest, start));
-        // Forgotten writes count in the answer's favour.
+        // The number of a forgotten write is unknown. `includes` caps its estimate at this bound, so that forgetting a
+        // write does not make a correct answer look like a violation.
         let forgotten = match (history.forgotten_count(), newest) {
             (0, _) => u64::MAX,
             (base, newest) => newest.map_or(0, |newest| base.min(newest.number - 1)),
@@ -187,6 +201,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         Self { versions, history, vanished, forgotten, start, known_at }
     }
 
+    /// Whether the answer contains a version that the client read earlier, or replaces that version.
     fn includes(&self, seen: &SeenVersion<S::Write>) -> bool {
         match self.vanished {
             // If no write has vanished, an empty answer includes no write.
@@ -194,11 +209,12 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             Some(vanished) => {
                 let number = self.history.number(seen.write);
                 let number = number.unwrap_or(seen.acknowledged_count.min(self.forgotten));
+                // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
                 number <= vanished && !self.history.announced_after(seen.write, self.known_at)
             }
             None if S::writes(self.versions).any(|write| write == seen.write) => true,
-            // The store's order may rely on timestamps. An answer that was known before the write began is older,
-            // whatever its timestamp.
+            // `S::has` asks the store whether the answer replaces the version, and the store may rely on skewed
+            // timestamps. So also require that the version's write began no later than `known_at`.
             None => {
                 S::has(self.versions, seen.write)
                     && self.history.invoked(seen.write) <= Some(self.known_at)
@@ -206,12 +222,15 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         }
     }
 
-    /// Whether the answer lacks a version that its client had read before, which violates monotonic reads. A client
-    /// that gets no value twice cannot tell one delete from another.
+    /// Whether the answer lacks a version that its client had read before, which violates monotonic reads. If neither
+    /// this answer nor the earlier read had a value, there is no violation, because a client cannot tell one delete
+    /// from another.
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.versions);
         let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value());
-        // The write of a read-modify-write begins at the instant of its read's answer.
+        // A version is newer than the answer if the answer was known before the version was read, or before its write
+        // was invoked. The second test uses `>=`, because a read-modify-write invokes its write at the very instant at
+        // which its read returns.
         let is_later = |seen: &SeenVersion<S::Write>| {
             self.known_at < seen.began
                 || has_value
@@ -221,8 +240,9 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         seen.any(|seen| !self.includes(seen) && is_later(seen)) || self.returns_superseded(state)
     }
 
-    /// Whether the answer has only values that the client has already moved on from. A later read either returned other
-    /// values, or found the value expired; a node whose clock is behind can still return an expired value.
+    /// Whether the client has already seen every value in the answer go away. That is, the client read the value, and a
+    /// later read returned other values or found the value expired. (A node whose clock is behind can still return an
+    /// expired value.)
     fn returns_superseded(&self, state: &SessionState<S>) -> bool {
         let is_superseded = |write| {
             let mut seen = state.seen.iter().filter(|seen| seen.write == write);
@@ -237,13 +257,15 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// Whether the answer violates read-your-writes, because it was already known before its client's latest write
     /// began.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
+        // `begun` returns `began`, except that time 0 becomes 1 for an answer without a value, because a key's initial
+        // empty state precedes all writes.
         state.last_write_began.is_some_and(|began| self.known_at < begun::<S>(self.versions, began))
     }
 }
 
 impl<S: StoreModel> SessionState<S> {
-    /// Records the answer to a read. `state_at_start` is the session's state when the read began. An answer that went back does
-    /// not mark earlier versions as superseded.
+    /// Records the answer to a read. `state_at_start` is the session's state when the read began. If `went_back` is
+    /// true, the answer is older than what the client had read, so no version is marked as superseded.
     pub(super) fn record_answer(
         &mut self,
         answer: &ReadAnswer<'_, S>,
@@ -271,8 +293,9 @@ impl<S: StoreModel> SessionState<S> {
             };
             S::writes(answer.versions).map(|write| new_version(write, value(write))).collect()
         };
-        // An empty answer confirms a delete, but is not a newer version, so the versions that it covers are only marked
-        // as gone. If the history has forgotten writes, they may have been newer, so the covered values are dropped.
+        // Update the versions that the answer includes. A nonempty answer replaces them, so they are removed. An empty
+        // answer only shows that their values are gone, so they stay and are marked as `Gone`. But if the history has
+        // forgotten writes, that order is uncertain, so the versions with values are removed instead.
         let has_full_history = answer.history.forgotten_count() == 0;
         if answer.vanished.is_some() && !has_full_history {
             self.seen.retain(|seen| !answer.includes(seen) || !seen.had_value());
@@ -283,6 +306,7 @@ impl<S: StoreModel> SessionState<S> {
         } else {
             self.seen.retain(|seen| !answer.includes(seen));
         }
+        // The answer supersedes the remaining versions that the client had read before this read began.
         let is_newer = !went_back && has_full_history;
         for seen in
             self.seen.iter_mut().filter(|version| is_newer && (version.had_value() || had_value))
@@ -296,10 +320,11 @@ impl<S: StoreModel> SessionState<S> {
     }
 }
 
+/// The sessions of all clients for all keys. Once there are `limit` sessions, a new session evicts an old one.
 #[derive(Clone, Debug)]
 pub(super) struct SessionTable<S: StoreModel> {
     sessions: Vec<Session<S>>,
-    /// The slot in `sessions` for each key and client.
+    /// The index in `sessions` (the *slot*) for each key and client.
     slots: Vec<BTreeMap<S::Client, u32>>,
     limit: usize,
     /// The slot that is considered next for eviction.
@@ -321,7 +346,7 @@ impl<S: StoreModel> SessionTable<S> {
         }
     }
 
-    /// Returns the slot of a client's session at a key, and creates the session if necessary.
+    /// Returns the slot of a client's session for a key, and creates the session if necessary.
     pub(super) fn slot(&mut self, key: u32, client: S::Client) -> u32 {
         if self.slots.len() <= key as usize {
             self.slots.resize_with(key as usize + 1, BTreeMap::new);
@@ -346,8 +371,8 @@ impl<S: StoreModel> SessionTable<S> {
         slot as u32
     }
 
-    /// Returns the slot of a client's session at a key. `slot` is its last known slot, from which it may have been
-    /// evicted.
+    /// Like `find_or_create`, but first tries `slot`, where the session was last found. The session may have been
+    /// evicted from there in the meantime.
     pub(super) fn find(&mut self, slot: u32, key: u32, client: S::Client) -> u32 {
         let is_match = |session: &Session<S>| session.key == key && session.client == client;
         if self.sessions.get(slot as usize).is_some_and(is_match) {
@@ -380,12 +405,14 @@ impl<S: StoreModel> SessionTable<S> {
             })
             .collect();
         sort_few_by_key(&mut clients, |client| {
+            // Sort by descending number of violations, then by client.
             (u64::MAX - client.monotonic_reads - client.read_your_writes, client.client)
         });
         Sessions { monotonic_reads: sum(0), read_your_writes: sum(1), clients }
     }
 
-    /// Chooses the session to evict with the clock algorithm, and returns its slot.
+    /// Chooses the session to evict with the CLOCK algorithm, and returns its slot. The search goes round the slots,
+    /// clears each `used` bit, and stops at the first session whose bit was already clear.
     fn next_unused(&mut self) -> usize {
         loop {
             let slot = self.next_candidate;

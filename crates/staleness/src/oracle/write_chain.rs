@@ -1,4 +1,11 @@
 //! A chain of pending writes to one key, each causally after the previous one.
+//!
+//! The *intended replicas* are the N nodes that should store the key. An acknowledged write is *pending* until all of
+//! them have it, and has then *converged*. A replica *has* a write if its versions (`S::Copy`) contain the write or a
+//! version that replaces it.
+//!
+//! A write *vanishes* when its value is deleted or expires. From then on, a replica without any versions counts as
+//! having that write and all earlier writes of the chain.
 
 use std::collections::VecDeque;
 
@@ -16,11 +23,11 @@ pub(super) struct PendingWrite<W> {
     pub(super) write: W,
     /// The write's slot in the list of the pending writes of all keys.
     pub(super) list_slot: u32,
-    /// Whether an intended replica had the write and merged it away.
+    /// Whether an intended replica had the write, and then dropped it in a merge with other versions.
     pub(super) dropped: bool,
 }
 
-/// A chain of pending writes, in the order both of acknowledgement and of causality.
+/// A list of pending writes in the order of their acknowledgement, in which each write replaces the previous write.
 ///
 /// Because causality is transitive, the writes that a replica has are a prefix of the chain. So a replica's state is a
 /// single count, and its new versions usually need to be compared with only two writes:
@@ -35,8 +42,8 @@ pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
     /// The length of the prefix that each intended replica has, in the order of the replicas.
     prefix_lengths: SmallVec<[u32; 4]>,
-    /// Pairs of a write number and a time, both ascending. From that time on, an empty replica counts as having the
-    /// writes up to that number, because the write, or a write that follows it, has vanished.
+    /// The writes that will vanish, as pairs of write number and time, ascending in both. The pair `(7, t)` means that
+    /// from time `t` on, an empty replica counts as having the writes up to number 7.
     vanishing: VecDeque<(u64, u64)>,
     /// The write number up to which an empty replica currently counts as having the writes.
     vanished_up_to: u64,
@@ -71,13 +78,13 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.front().map(|pending| pending.number)
     }
 
-    /// Whether a new write can be appended: the chain is empty, or the write follows the chain's newest write. `versions`
-    /// contains only the new write's version.
+    /// Whether a new write can be appended: the chain is empty, or the write replaces the chain's newest write.
+    /// `versions` contains only the new write's version.
     pub(super) fn precedes(&self, versions: &S::Copy) -> bool {
         self.writes.back().is_none_or(|pending| S::has(versions, pending.write))
     }
 
-    /// Appends a write that the chain precedes.
+    /// Appends a write for which `can_append` is true.
     pub(super) fn push(&mut self, write: PendingWrite<S::Write>) {
         self.writes.push_back(write);
     }
@@ -90,6 +97,9 @@ impl<S: StoreModel> WriteChain<S> {
         if number <= self.vanished_up_to {
             return;
         }
+        // Insert `(number, at)` and keep `vanishing` ascending in both fields. Do nothing if an entry already covers
+        // this write by the time `at`. Otherwise remove the entries that become redundant: they cover no more writes
+        // than the new entry, and are not due earlier.
         let index = self.vanishing.partition_point(|entry| entry.0 < number);
         let mut end = index;
         if let Some(next) = self.vanishing.get(index) {
@@ -103,7 +113,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.vanishing.insert(start, (number, at));
     }
 
-    /// Returns the next time at which an empty replica will count as having more writes.
+    /// Returns the next time at which an empty replica will count as having more writes, or `NEVER`.
     pub(super) fn next_vanishing(&self) -> u64 {
         self.vanishing.front().map_or(NEVER, |entry| entry.1)
     }
@@ -115,8 +125,9 @@ impl<S: StoreModel> WriteChain<S> {
         }
     }
 
-    /// Updates the number of writes that one intended replica has. If the number has fallen and `merged` is true, the
-    /// replica has merged away the writes that it now lacks.
+    /// Recounts the writes that the intended replica at index `slot` has, given its current `versions`. `is_merge` is
+    /// whether these versions are the result of a merge. If so, the writes that the replica no longer has are marked as
+    /// `dropped`.
     pub(super) fn compare(&mut self, slot: usize, versions: &S::Copy, at: u64, merged: bool) {
         let old_len = self.prefix_lengths[slot] as usize;
         let new_len = if is_empty::<S>(versions) {
@@ -139,7 +150,7 @@ impl<S: StoreModel> WriteChain<S> {
         let len = self.writes.len();
         let has = |index: usize| S::has(versions, writes[index].write);
         if guess < len && has(guess) {
-            // The replica nearly always has all the remaining writes.
+            // The replica nearly always has all the remaining writes, so test the last write before searching.
             if guess + 1 == len || has(len - 1) {
                 return len;
             }
@@ -151,7 +162,8 @@ impl<S: StoreModel> WriteChain<S> {
         guess
     }
 
-    /// Resets the counts after the intended replicas have changed. Each replica must be compared again afterwards.
+    /// Resets the prefix lengths after the intended replicas have changed. Call `update_replica` for each replica
+    /// afterwards.
     pub(super) fn reassign(&mut self, replicas: usize) {
         self.prefix_lengths = SmallVec::from_elem(0, replicas);
     }
@@ -172,7 +184,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.prefix_lengths.iter().any(|len| *len != self.prefix_lengths[0])
     }
 
-    /// Raises every replica's count to the highest count.
+    /// Sets every replica's prefix length to the longest prefix length.
     pub(super) fn equalize(&mut self) {
         let max_len = self.prefix_lengths.iter().max().copied().unwrap_or(0);
         self.prefix_lengths.fill(max_len);
@@ -197,13 +209,14 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.remove(index)
     }
 
-    /// Removes and returns the write with a number, if the chain has it.
+    /// Removes and returns the write with this number, if the chain has it.
     pub(super) fn remove(&mut self, number: u64) -> Option<PendingWrite<S::Write>> {
-        // The write is the head of the chain, unless the key has several chains.
+        // The write is usually the oldest in the chain, so check that before searching.
         let index = match self.head() {
             Some(head) if head == number => 0,
             _ => self.writes.binary_search_by_key(&number, |pending| pending.number).ok()?,
         };
+        // Shorten the prefixes that included the removed write.
         for len in &mut self.prefix_lengths {
             *len -= u32::from(*len as usize > index);
         }
@@ -211,7 +224,7 @@ impl<S: StoreModel> WriteChain<S> {
     }
 }
 
-/// Finds the first index from `low` to `high` for which `has` is false, by binary search.
+/// Returns the first index in `low..high` for which `has` is false, or `high` if there is none, by binary search.
 fn partition_point(mut low: usize, mut high: usize, has: impl Fn(usize) -> bool) -> usize {
     while low < high {
         let middle = usize::midpoint(low, high);

@@ -1,4 +1,8 @@
-//! The acknowledged writes of one key, in the order of their acknowledgement.
+//! The acknowledged writes of one key, numbered from 1 in the order of their acknowledgement. The answer to a read is
+//! compared with them to find the writes that it missed.
+//!
+//! An answer (`S::Copy`) *has* a write if it contains the write or a version that replaces it. A write *vanishes* when
+//! its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in microseconds.
 
 use smallvec::SmallVec;
 
@@ -11,12 +15,13 @@ use super::version_times::VersionTimes;
 /// The vanishing time of a write that never vanishes.
 pub(super) const NEVER: u64 = u64::MAX;
 
-/// The number of consecutive writes in a chunk, which the clones of a history share.
+/// The number of writes in each chunk of `WriteHistory::writes`. Clones of a history share these chunks, which makes
+/// cloning cheap.
 const CHUNK_LEN: usize = 32;
 
-/// How many writes `acknowledged_near` searches in each of its two ranges.
+/// How far `find_known_at` searches back from the newest write, and back from the write number that it is given.
 const SEARCH_DISTANCE: u64 = 256;
-/// An answer that is more than this many writes behind has its comparison result cached.
+/// If an answer is more than this many writes behind, the result of comparing it is cached.
 const UNCACHED_DEPTH: u64 = 32;
 /// The maximum number of cached comparison results.
 const CACHED_COMPARISONS_MAX: usize = 4;
@@ -47,7 +52,7 @@ pub(super) struct NewestWrite<W> {
 /// The acknowledged writes that an answer missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct MissedWrites {
-    /// The number of missed writes.
+    /// The version lag: the number of writes from the first missed write to the newest write, inclusive.
     pub(super) writes: u64,
     /// The time at which the oldest missed write was acknowledged.
     pub(super) since: u64,
@@ -56,14 +61,14 @@ pub(super) struct MissedWrites {
 /// The result of comparing an answer with the acknowledged writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Comparison {
-    /// The time by which clients knew all versions in the answer. An operation that began later is ordered after the
-    /// answer.
+    /// The first time at which each version in the answer had reached some client. An operation that began later is
+    /// ordered after the answer.
     pub(super) known_at: u64,
     /// The writes that the answer missed, or `None` for a fresh answer.
     pub(super) missed: Option<MissedWrites>,
 }
 
-/// The acknowledged writes of one key, of which the newest are remembered.
+/// The acknowledged writes of one key. Only the most recent writes are remembered.
 #[derive(Clone, Debug)]
 pub(super) struct WriteHistory<S: StoreModel> {
     /// The number of the newest write, which equals the total number of acknowledged writes.
@@ -76,23 +81,25 @@ pub(super) struct WriteHistory<S: StoreModel> {
     latest_began: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
     read_early: VersionTimes<S::Write>,
-    /// The writes without an acknowledgement, each with the instant of its invocation.
+    /// The writes that a coordinator has accepted but that are not acknowledged, each with the time of its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
-    /// The writes that may have left no value.
+    /// Tracks deletes and expiring values, to tell since when an answer without a value has been correct.
     pub(super) nothing: Nothing,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
-    /// The maximum number of writes that this key may currently remember.
+    /// The maximum number of writes that this key may currently remember. All keys share one limit: each write raises
+    /// its key's capacity, and the owner of the histories calls `shrink` when the total is too high.
     capacity: usize,
     /// The number of remembered writes that will vanish.
     vanishing_count: usize,
     /// Whether any of the forgotten writes vanishes.
     vanishing_forgotten: bool,
     comparison_cache: SmallVec<[Box<ComparedAnswer<S>>; 1]>,
+    /// The entry of `comparison_cache` that is replaced next once the cache is full.
     next_cache_slot: usize,
 }
 
 /// The cached result of comparing an answer that is far behind. A partitioned replica gives the same answer repeatedly,
-/// and is further behind each time.
+/// and is further behind each time. With the cache, only the writes since the last comparison need to be checked.
 #[derive(Clone, Debug)]
 struct ComparedAnswer<S: StoreModel> {
     answer: S::Copy,
@@ -132,7 +139,8 @@ impl<S: StoreModel> WriteHistory<S> {
         self.writes.back().map(|entry| NewestWrite { number, acknowledged: *entry, committed })
     }
 
-    /// Appends a write, raises the key's capacity by one, and returns the write's number.
+    /// Appends a write, raises the key's capacity by one, and returns the write's number. `committed_at` is the time at
+    /// which the write's coordinator had its quorum.
     pub(super) fn append(&mut self, mut write: AcknowledgedWrite<S::Write>, committed: u64) -> u64 {
         self.newest_number += 1;
         self.newest_committed_at = committed;
@@ -156,6 +164,7 @@ impl<S: StoreModel> WriteHistory<S> {
         self.forget();
     }
 
+    /// Forgets the oldest writes beyond the capacity.
     fn forget(&mut self) {
         while self.writes.len() > self.capacity.max(1) {
             let forgotten = self.writes.pop_front();
@@ -166,7 +175,7 @@ impl<S: StoreModel> WriteHistory<S> {
         }
     }
 
-    /// Returns the number of the newest forgotten write, or 0.
+    /// Returns how many writes are forgotten. These are the writes with the numbers from 1 up to the result.
     pub(super) fn forgotten_count(&self) -> u64 {
         self.newest_number - self.writes.len() as u64
     }
@@ -189,7 +198,7 @@ impl<S: StoreModel> WriteHistory<S> {
         self.announced.get(S::announced(write)).or_else(acknowledged)
     }
 
-    /// Returns the instant at which the acknowledged write with a number was invoked, or `None` if it is forgotten.
+    /// Returns the time at which the acknowledged write with this number was invoked, or `None` if it is forgotten.
     pub(super) fn began(&self, number: u64) -> Option<u64> {
         self.get(number).map(|write| write.began)
     }
@@ -204,8 +213,8 @@ impl<S: StoreModel> WriteHistory<S> {
         self.announced.get(S::announced(write)).is_some_and(|began| began > known_at)
     }
 
-    /// Compares the answer to a read, which began at `start` and returned at `at`, with the writes that had
-    /// been acknowledged before it began.
+    /// Compares the answer to a read with the writes that were acknowledged before the read began. `newest` is the last
+    /// of these writes. The read began at `start` and returned at `at`.
     pub(super) fn compare(
         &mut self,
         answer: &S::Copy,
@@ -224,6 +233,9 @@ impl<S: StoreModel> WriteHistory<S> {
             self.highest_included_write(answer, newest.number - 1)
         };
         let known_at = self.known_since(answer, highest_included, at);
+        // A write is missed only if it began after `known_at`, because an earlier write may have taken effect before
+        // the answer's versions. `begun` returns a write's start time, except that 0 becomes 1 for an answer without a
+        // value, because a key's initial empty state precedes all writes.
         let missed = if highest_included == newest.number
             || known_at >= begun::<S>(answer, self.latest_began)
         {
@@ -231,7 +243,8 @@ impl<S: StoreModel> WriteHistory<S> {
         } else {
             let is_later = |number: &u64| {
                 let newest = (*number == newest.number).then_some(&newest.acknowledged);
-                // A forgotten write has no start time, but is certainly later than the key's initial empty state.
+                // A forgotten write's start time is unknown. It counts as later only if `known_at` is 0, which means
+                // that the answer is the key's initial state.
                 newest
                     .or_else(|| self.get(*number))
                     .map_or(known_at == 0, |entry| begun::<S>(answer, entry.began) > known_at)
@@ -241,8 +254,9 @@ impl<S: StoreModel> WriteHistory<S> {
         Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
 
-    /// Returns the time by which clients knew all versions in an answer that was received at `at`. `highest_included` is the highest
-    /// number of a write that the answer has, or 0.
+    /// Returns the first time at which each version in an answer had reached some client. The answer was received at
+    /// `at`, and versions that no client knew before are recorded in `read_early` with that time. `highest_included` is
+    /// the highest number of a write that the answer has, or 0.
     fn known_since(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
         let mut known_at = 0;
         for write in S::writes(answer) {
@@ -251,19 +265,21 @@ impl<S: StoreModel> WriteHistory<S> {
                 .get(write)
                 .or_else(|| self.acknowledged_near(write, highest_included));
             known_at = known_at.max(since.unwrap_or_else(|| {
-                // The write was not acknowledged yet, or so long ago that it is forgotten.
+                // The write is not acknowledged yet, or is forgotten. Treat this read as the first to learn of it.
                 if S::has_value(answer) {
                     self.read_early.add(write, at);
                 }
                 at
             }));
         }
-        // A client that gets no value cannot know which delete it has found.
+        // A client that gets no value cannot tell which delete it has found. So use the time of the latest acknowledged
+        // delete, or `NEVER` while a delete or an expiry may still take effect.
         if S::has_value(answer) { known_at } else { self.nothing.known() }
     }
 
-    /// Returns the time at which a client first learned of an acknowledged write. Only the write `number`, the writes
-    /// shortly before it, and the newest writes are searched.
+    /// Returns the time at which a client first learned of an acknowledged write, or `None` if the write is not found.
+    /// `number` is the caller's guess of the write's number. The search covers only that write, the writes shortly
+    /// before it, and the newest writes.
     fn acknowledged_near(&self, write: S::Write, number: u64) -> Option<u64> {
         // The write with this number is nearly always the match.
         if let Some(acknowledged) = self.get(number).filter(|entry| entry.write == write) {
@@ -285,6 +301,8 @@ impl<S: StoreModel> WriteHistory<S> {
             return newest.number;
         }
         let forgotten_count = self.forgotten_count();
+        // Search the remembered writes before `newest`, from newer to older. The `skip` passes over `newest` and the
+        // writes that were acknowledged after it.
         let found = if self.vanishing_count == 0 {
             None
         } else {
@@ -297,7 +315,8 @@ impl<S: StoreModel> WriteHistory<S> {
                 )
                 .find_map(|(number, entry)| (entry.vanishes <= start).then_some(number))
         };
-        // Forgotten writes may have vanished, and are not counted as missed.
+        // If no remembered write has vanished but a forgotten write may have, assume that all forgotten writes have.
+        // The empty answer then does not count as missing them.
         let forgotten = if self.vanishing_forgotten { forgotten_count } else { 0 };
         found.unwrap_or(forgotten.min(newest.number - 1))
     }
@@ -306,6 +325,7 @@ impl<S: StoreModel> WriteHistory<S> {
     /// remembered write, returns the number of the newest forgotten write, or 0.
     fn highest_included_write(&mut self, answer: &S::Copy, limit: u64) -> u64 {
         let forgotten_count = self.forgotten_count();
+        // Search the most recent `UNCACHED_DEPTH` writes directly, because most answers have one of them.
         let uncached_floor = forgotten_count.max(limit.saturating_sub(UNCACHED_DEPTH));
         if let Some(highest_included) = self.highest_included_between(answer, uncached_floor, limit)
         {
@@ -314,6 +334,7 @@ impl<S: StoreModel> WriteHistory<S> {
         if uncached_floor <= forgotten_count {
             return forgotten_count.min(limit);
         }
+        // The answer is far behind. Search only the older writes that its cached comparison has not covered.
         let cache_index =
             self.comparison_cache.iter().position(|entry| S::same_versions(&entry.answer, answer));
         let cached = cache_index
@@ -334,15 +355,17 @@ impl<S: StoreModel> WriteHistory<S> {
         highest_included.max(forgotten_count)
     }
 
-    /// Returns the highest number above `low`, up to `high`, of a write that the answer has.
+    /// Returns the highest number in `low + 1..=high` of a write that the answer has.
     fn highest_included_between(&self, answer: &S::Copy, low: u64, high: u64) -> Option<u64> {
         let has = |number: &u64| self.get(*number).is_some_and(|entry| S::has(answer, entry.write));
         (low + 1..=high).rev().find(has)
     }
 
+    /// Caches a comparison. `index` is the position of the cached comparison of the same answer, if there is one.
     fn remember_comparison(&mut self, index: Option<usize>, entry: ComparedAnswer<S>) {
         match index {
-            // Keep the cached result if it covers more writes. A read that began earlier can return later.
+            // Keep the cached result if it covers more writes. This happens when a read that began earlier returns
+            // later.
             Some(index) if self.comparison_cache[index].compared_up_to > entry.compared_up_to => {}
             Some(index) => *self.comparison_cache[index] = entry,
             None if self.comparison_cache.len() < CACHED_COMPARISONS_MAX => {
@@ -355,6 +378,8 @@ impl<S: StoreModel> WriteHistory<S> {
         }
     }
 
+    /// Describes the missed writes from number `first` to `newest`. If write `first` is forgotten and is not the key's
+    /// very first write, the acknowledgement time of `newest` is used, which understates the staleness.
     fn missed_from(&self, first: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
         let since = match self.get(first) {
             Some(write) => write.at,

@@ -1,12 +1,14 @@
-//! Distributions of one-way delays, from which the predictor draws.
+//! Distributions of one-way message delays, from which a PBS prediction draws.
+//!
+//! "The paper" below is *Probabilistically Bounded Staleness for Practical Partial Quorums* (Bailis et al., VLDB 2012).
 
 use ringside_random::{Latency, LatencyError};
 use serde::{Deserialize, Serialize};
 
-/// The maximum delay, 1,000 days in milliseconds. Longer delays are clamped to this value.
+/// The maximum delay, 1,000 days in milliseconds. A longer parameter is invalid, and a longer draw is clamped.
 ///
-/// The limit exists because the difference of two infinite delays is NaN. It does not affect the statistics: only one
-/// in 10^16 of LNKD-DISK's writes would take longer.
+/// The limit exists because the difference of two infinite delays is NaN. It does not affect the statistics: even in
+/// the paper's heavy-tailed fit for spinning disks (LNKD-DISK), only one write in 10^16 would take longer.
 pub(super) const LONGEST_MS: f64 = 86_400e6;
 
 /// The maximum depth of nested mixtures, which is the same as for a [`Latency`].
@@ -14,12 +16,12 @@ const MAX_MIXTURE_DEPTH: u32 = 4;
 
 /// A distribution of one-way delays, in fractional milliseconds.
 ///
-/// The variants cover the distributions that the paper fits (Bailis et al., VLDB 2012, section 5.5, table 3), simple
+/// The variants cover the distributions that the paper fits to production systems (section 5.5, table 3), simple
 /// distributions for teaching, and measured values.
 ///
-/// This type differs from the [`Latency`] of a simulated channel in two ways. A `Latency` is in whole microseconds,
-/// which would round the fits and measured delays, and it has no tables. [`Delay::from`] and [`Delay::to_latency`]
-/// convert between the two types.
+/// The simulated network uses a similar type, [`Latency`], which does not suit predictions for two reasons. It draws
+/// whole microseconds, which would round fitted and measured delays. It also has no variant like [`Delay::Table`].
+/// [`Delay::from`] and [`Delay::to_latency`] convert between the two types.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Delay {
@@ -47,7 +49,7 @@ pub enum Delay {
         /// The tail index, the paper's alpha: the smaller, the heavier the tail.
         shape: f64,
     },
-    /// Several distributions, one of which is chosen for each delay in proportion to its weight.
+    /// Pairs of weight and distribution. Each delay is drawn from one distribution, chosen in proportion to its weight.
     Mixture(Vec<(f64, Delay)>),
     /// Measured delays in milliseconds, in any order, all equally likely.
     Table(Vec<f64>),
@@ -85,6 +87,7 @@ impl Delay {
         self.check_at_depth(0)
     }
 
+    /// Checks a distribution that is nested in `depth` mixtures.
     fn check_at_depth(&self, depth: u32) -> Result<(), DelayError> {
         match self {
             Self::Constant { ms } => check_delay("the delay", *ms),
@@ -126,6 +129,7 @@ impl Delay {
             Self::Uniform { min_ms, max_ms } if max_ms > min_ms => {
                 ((max_ms - ms) / (max_ms - min_ms)).clamp(0.0, 1.0)
             }
+            // A uniform distribution with equal bounds is a constant, so the probability is 0 or 1.
             Self::Constant { ms: max_ms } | Self::Uniform { max_ms, .. } => {
                 f64::from(u8::from(*max_ms > ms))
             }
@@ -160,8 +164,8 @@ impl Delay {
 }
 
 impl Delay {
-    /// Converts the distribution to the latency model of a simulated channel. Returns `None` if it contains a table,
-    /// which channels do not support.
+    /// Converts the distribution to a latency model for the simulated network. Returns `None` if it contains a
+    /// [`Delay::Table`], which [`Latency`] cannot express.
     pub fn to_latency(&self) -> Option<Latency> {
         let us = |ms: &f64| (ms * 1e3).round() as u64;
         Some(match self {
@@ -182,8 +186,8 @@ impl Delay {
     }
 }
 
-/// Converts the latency model of a simulated channel, to predict what that cluster will do. The channel
-/// rounds to whole microseconds; the prediction does not.
+/// Converts a latency model of the simulated network, to predict how a simulated cluster will behave. The simulation
+/// rounds each delay to whole microseconds, but the prediction does not.
 impl From<&Latency> for Delay {
     fn from(latency: &Latency) -> Self {
         match latency {

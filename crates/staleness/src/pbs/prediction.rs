@@ -1,4 +1,8 @@
-//! A prediction in progress, which runs trials in slices and accumulates their results.
+//! A Monte Carlo prediction of staleness, which runs trials in batches and accumulates their results.
+//!
+//! A *trial* simulates one write and one read after it, with random message delays. Its *threshold* is the time after
+//! the write's acknowledgement from which the read would be fresh. The caller chooses some *times* after the
+//! acknowledgement. The probability of a fresh read at such a time is the share of thresholds that do not exceed it.
 
 use std::ops::Range;
 
@@ -37,11 +41,12 @@ pub enum MergeError {
     Overlapping,
 }
 
-/// A Monte Carlo prediction by WARS (Bailis et al., VLDB 2012, section 5.1).
+/// A prediction by the WARS model, which is named after the four message delays of a trial: the write, its
+/// acknowledgement, the read and its answer (Bailis et al., VLDB 2012, section 5.1).
 ///
-/// Each trial has an ordinal, and its randomness depends only on the seed and that ordinal. So the result depends on
-/// which trials were run, but not on their order, their slices or their threads. To run in parallel, give each thread
-/// its own prediction with the same arguments and different ordinals, and merge the results.
+/// Trials are numbered by *ordinals*, and a trial's randomness depends only on the seed and its ordinal. So the result
+/// depends on which trials were run, but not on their order, their batches or their threads. To run in parallel, give
+/// each thread its own prediction with the same arguments and different ordinals, and merge the results.
 ///
 /// A prediction takes about 1.6 MB, regardless of the number of trials.
 #[derive(Clone, Debug)]
@@ -57,13 +62,15 @@ pub struct Prediction {
     times: Times,
 }
 
-/// The requested times, with the extra counts that make the share of fresh reads exact at each time. The histogram
-/// counts the thresholds in all buckets before a time's bucket, and `counts_in_bucket` counts the thresholds inside that bucket
-/// that do not exceed the time.
+/// The requested times, with extra counts that make the share of fresh reads exact at each time.
+///
+/// A requested time usually falls inside a bucket of the histogram of thresholds. The histogram then gives the number
+/// of thresholds in all earlier buckets, but cannot tell how many in that bucket lie before the time.
 #[derive(Clone, Debug)]
 struct Times {
     /// The times, without duplicates.
     ascending_ms: Vec<f64>,
+    /// For each time, the number of positive thresholds that are in the same bucket and do not exceed the time.
     counts_in_bucket: Vec<u32>,
     /// For each bucket, whether any requested time falls into it.
     bucket_has_time: Vec<bool>,
@@ -88,7 +95,7 @@ impl Times {
         })
     }
 
-    /// Adds the thresholds of some trials to `total`.
+    /// Adds the thresholds of some trials to `counts_in_bucket`.
     fn record(&mut self, thresholds_ms: &[f64]) {
         for &threshold_ms in thresholds_ms {
             let bucket_index = bucket(threshold_ms);
@@ -97,7 +104,8 @@ impl Times {
                 let times =
                     self.ascending_ms[first..].iter().zip(&mut self.counts_in_bucket[first..]);
                 let in_bucket = times.take_while(|(ms, _)| bucket(**ms) == bucket_index);
-                // The histogram counts zeros separately. Adding 0 for them avoids an unpredictable branch.
+                // The histogram counts thresholds of zero separately, so they must not count here. Adding 0 for them
+                // avoids an unpredictable branch.
                 let count = u32::from(threshold_ms > 0.0);
                 in_bucket.for_each(|(_, total)| *total += count);
             }
@@ -113,8 +121,8 @@ impl Prediction {
     #[deprecated(note = "renamed to `MAX_TIMES`")]
     pub const MOST_TIMES: usize = Self::MAX_TIMES;
 
-    /// Creates a prediction of `P(consistent)` at some times, in milliseconds after the write's
-    /// acknowledgement. No trial has run yet: call [`Prediction::run`].
+    /// Creates a prediction of the probability of a fresh read at each of `times_ms`, which are in milliseconds after
+    /// the write's acknowledgement. No trial has run yet: call [`Prediction::run`].
     ///
     /// # Errors
     ///
@@ -160,6 +168,7 @@ impl Prediction {
         if !is_same {
             return Err(MergeError::Different);
         }
+        // `join` adds the other prediction's ordinals. If any are shared, it changes nothing and returns `false`.
         if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
@@ -203,8 +212,8 @@ impl Prediction {
         (trials > 0).then(|| Share::of(self.threshold.zeros(), trials))
     }
 
-    /// Returns t-visibility (section 3.4): how long after the acknowledgement it takes until `share` of the reads, from
-    /// 0 to 1, are fresh. Returns `None` before the first trial.
+    /// Returns t-visibility (Bailis et al., section 3.4): how long after the acknowledgement it takes until `share` of
+    /// the reads, from 0 to 1, are fresh. Returns `None` before the first trial.
     pub fn t_visibility(&self, share: f64) -> Option<Quantile> {
         self.quantile(&self.threshold, share)
     }
@@ -224,7 +233,7 @@ impl Prediction {
         (trials > 0).then(|| Quantile::of(histogram, trials, quantile))
     }
 
-    /// Returns the usual results as plain data.
+    /// Returns a summary as plain data: the probabilities of a fresh read, t-visibility, latencies and k-staleness.
     pub fn report(&self) -> PredictionReport {
         let n = self.wars.n();
         let r = self.wars.r();
@@ -232,6 +241,8 @@ impl Prediction {
         let quantiles = |histogram, quantiles: &[f64]| {
             quantiles.iter().filter_map(|&quantile| self.quantile(histogram, quantile)).collect()
         };
+        // For each k, report the probability that a read returns one of the last k versions. The formula assumes plain
+        // R and W, so nothing is reported if a consistency level counts answers by data centre.
         let within = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
         let versions = if self.wars.counts_by_data_centre() { &[][..] } else { &[1, 2, 3, 5, 10] };
         PredictionReport {

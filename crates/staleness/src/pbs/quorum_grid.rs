@@ -1,4 +1,6 @@
-//! Predictions for all R and W of one N at once.
+//! Predictions of staleness and latency for every combination of R and W at one N.
+//!
+//! A *trial* simulates one write and one read after it, with random message delays. Trials are numbered by *ordinals*.
 
 use std::ops::Range;
 
@@ -12,19 +14,19 @@ type CoarseHistogram = DelayHistogram<COARSE>;
 
 /// The predictions of [`Prediction`](super::Prediction) for all R and W of one N at once, from the same trials.
 ///
-/// The random delays of a trial do not depend on R and W. The grid draws them and sorts the replicas once for all N * N
-/// pairs, so all 140 pairs for N = 1 to 7 take about as long as ten single predictions.
+/// The random delays of a trial do not depend on R and W. So the grid draws the delays and sorts the replicas only once
+/// for all N * N pairs. Seven grids for N = 1 to 7, with 140 pairs, take about as long as ten single predictions.
 ///
-/// Some replicas can be down. They answer neither the write nor the read. Replicas differ only by region, so the caller
-/// gives only the number that are down.
+/// Some replicas can be down, and answer neither the write nor the read. The caller gives only their number. If it
+/// matters which replicas are down, each trial chooses them at random.
 ///
-/// Trials have ordinals, as in a [`Prediction`](super::Prediction), so they can run in any slices and on any threads,
-/// and be merged. The shares of fresh reads exactly match single predictions with the same seed. The quantiles come
-/// from coarser histograms and match to within 0.8%. A grid takes 26 KB for each R, each W, and each pair whose quorums
-/// need not overlap: 0.9 MB at N = 7.
+/// A trial depends only on the seed and its ordinal, so trials can run in any batches and on any threads, and be
+/// merged. The shares of fresh reads exactly match single predictions with the same seed. The quantiles come from
+/// coarser histograms and match to within 0.8%. A grid takes 26 KB for each R, each W, and each pair in which reads can
+/// be stale: 0.9 MB at N = 7.
 #[derive(Clone, Debug)]
 pub struct QuorumGrid {
-    /// The model. Its R and W are not used.
+    /// The settings and message delays of the WARS model. Its R and W are not used.
     wars: Wars,
     /// The number of replicas that answer.
     up: u16,
@@ -36,7 +38,7 @@ pub struct QuorumGrid {
     reads: Vec<CoarseHistogram>,
     /// The write latencies for each W from 1 to `up`.
     writes: Vec<CoarseHistogram>,
-    /// The pairs of R and W whose quorums need not overlap. With any other pair, reads are always fresh.
+    /// The pairs with R + W <= `up`, whose quorums need not overlap. With any other pair, reads are always fresh.
     pairs: Vec<QuorumPair>,
 }
 
@@ -47,13 +49,13 @@ struct QuorumPair {
     w: u16,
     /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
     thresholds: CoarseHistogram,
-    /// The number of fresh reads at each of the times.
+    /// The number of fresh reads at each time in `QuorumGrid::times_ms`.
     fresh: Vec<u32>,
 }
 
 impl QuorumPair {
-    /// Records `count` trials. `gap_ms` is the time after the write's start from which a read is fresh, and `write_ms`
-    /// is the write's latency.
+    /// Records the first `count` trials of two columns, which have one value for each trial. `gap_ms` is the time after
+    /// the write's start from which a read is fresh, and `write_ms` is the write's latency.
     fn record(&mut self, gap_ms: &Column, write_ms: &Column, count: usize, times_ms: &[f64]) {
         let threshold_ms: Column =
             std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
@@ -103,6 +105,8 @@ impl QuorumGrid {
             return;
         }
         for range in self.completed_trials.missing(&ordinals) {
+            // `outcomes.reads[r - 1]` has the read latencies and the `gap_ms` values for R = r, and
+            // `outcomes.writes[w - 1]` has the write latencies for W = w.
             self.trials.run_ranked(range.clone(), usize::from(self.up), |outcomes| {
                 let count = outcomes.count;
                 for (histogram, [read_ms, _]) in self.reads.iter_mut().zip(outcomes.reads) {
@@ -133,6 +137,7 @@ impl QuorumGrid {
         if !is_same {
             return Err(MergeError::Different);
         }
+        // `join` adds the other grid's ordinals. If any are shared, it changes nothing and returns `false`.
         if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
@@ -154,8 +159,8 @@ impl QuorumGrid {
         self.completed_trials.count()
     }
 
-    /// Returns the probability of a fresh read at each of the times, in the order given. Like the methods below, this
-    /// returns `None` before the first trial, or if fewer than R or W replicas are up.
+    /// Returns the probability of a fresh read at each time that was passed to [`QuorumGrid::new`], in the same order.
+    /// Like the methods below, this returns `None` before the first trial, or if fewer than R or W replicas are up.
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
         let trials = self.trials_with(r.max(w))?;
         let shares =
@@ -166,9 +171,10 @@ impl QuorumGrid {
     /// Returns the probability that a read at a random moment is stale, if the key is written at random moments, on
     /// average every `write_every_ms` milliseconds.
     ///
-    /// The time since the last write is then exponentially distributed, so a read starts before its trial's threshold
-    /// with probability `1 - exp(-threshold / write_every_ms)`. As everywhere in the model, a read can miss only the
-    /// last write, which is a good approximation if writes to a key rarely overlap.
+    /// A trial's threshold is the time after the write's acknowledgement from which a read is fresh. The time since the
+    /// last write is exponentially distributed, so a read starts before the threshold with probability
+    /// `1 - exp(-threshold / write_every_ms)`. The result is the mean of this over all trials. The model assumes that a
+    /// read can miss only the last write, which is a good approximation if writes to a key rarely overlap.
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
         let trials = self.trials_with(r.max(w))?;
         let p_too_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
@@ -194,13 +200,13 @@ impl QuorumGrid {
         Some(quantile_ms(self.writes.get(usize::from(w) - 1)?, trials, quantile))
     }
 
-    /// Returns the number of trials, or `None` if no trial has run or `needed` is not between 1 and `up`.
+    /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up`.
     fn trials_with(&self, needed: u16) -> Option<f64> {
         let trials = self.trials();
         (trials > 0 && (1..=self.up).contains(&needed)).then_some(f64::from(trials))
     }
 
-    /// Returns the counts of a pair, or `None` if its quorums overlap.
+    /// Returns the results for this R and W, or `None` if their quorums always overlap, so that no read is stale.
     fn pair(&self, r: u16, w: u16) -> Option<&QuorumPair> {
         self.pairs.iter().find(|pair| (pair.r, pair.w) == (r, w))
     }

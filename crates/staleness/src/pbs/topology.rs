@@ -1,11 +1,18 @@
 //! Draws the coordinators of a trial: whether each is itself a replica, and which replicas are in its region.
+//!
+//! A *trial* of a prediction simulates one write and one read after it, and is numbered by its *ordinal*. A *region* is
+//! a data centre. A *layout* lists the region of each node, in ring order starting from a key, so its first N nodes are
+//! the key's replicas. Keys in different parts of the ring can have different layouts, and each trial draws one. A
+//! model without layouts has all replicas in one region, or each replica in its own region.
+//!
+//! Sets of replicas are bit masks, in which bit i stands for replica i.
 
 use ringside_random::{Draws, Seed};
 
 use super::level::Needed;
 use super::wars::{Clients, Coordinator, Through, Wars};
 
-/// The IDs of this module's random streams. The legs use [a different stream](super::trial).
+/// Labels that derive this module's two random streams from the seed. [`trial`](super::trial) uses other labels.
 const REGION_STREAM: u64 = 1;
 const COORDINATOR_STREAM: u64 = 2;
 
@@ -33,8 +40,8 @@ impl CoordinatorSite {
         (self.own_mask != 0).then(|| self.own_mask.trailing_zeros() as usize)
     }
 
-    /// Returns the delay of a leg to or from `replica`: zero if the replica is the coordinator, `near_ms` if it is in
-    /// the same region, and `near_ms + remote_ms` otherwise.
+    /// Returns the delay of a message between the coordinator and `replica`: zero if the replica is the coordinator,
+    /// `near_ms` if it is in the same region, and `near_ms + remote_ms` otherwise.
     #[inline]
     pub(super) fn leg_ms(self, replica: usize, near_ms: f64, remote_ms: f64) -> f64 {
         // Multiply by 0 or 1, because branches here would be unpredictable.
@@ -50,34 +57,38 @@ pub(super) struct Topology {
     /// The number of candidate coordinators if there are no layouts, or `None` if the coordinator is never a replica.
     /// The replicas are the first N candidates.
     candidate_count: Option<u16>,
+    /// Whether the write and the read use the same coordinator, different coordinators, or independent draws.
     through: Through,
-    /// Whether delays or levels depend on the coordinators' positions.
+    /// Whether message delays or consistency levels depend on the coordinators' positions.
     affects_results: bool,
-    /// Whether the write and the read need a replica in their coordinator's region.
+    /// For the write and for the read, whether its coordinator must be in a region that has a replica. This is so at a
+    /// local consistency level, such as `LOCAL_QUORUM`.
     need_local: [bool; 2],
+    /// Whether the write and the read come from the same region.
     clients: Clients,
-    /// The replicas of each region if there are no layouts.
+    /// The mask of the replicas in each region. It is used only if there are no layouts.
     regions: Vec<u64>,
     layouts: Vec<KeyLayout>,
     region_seed: Seed,
     coordinator_seed: Seed,
 }
 
-/// A layout of regions around keys, prepared for drawing.
+/// One layout, with the coordinator positions that it allows.
 #[derive(Clone, Debug)]
 struct KeyLayout {
-    /// The cumulative share of keys up to this layout.
+    /// The share of keys that have this layout or an earlier layout in `Topology::layouts`.
     up_to: f64,
-    /// The replicas in each region that has replicas.
+    /// The mask of the replicas in each region that has replicas.
     regions: Vec<u64>,
     /// The position of each node that may coordinate.
     sites: Vec<CoordinatorSite>,
-    /// The number of `sites` that have a replica in their region. If a level is local, these sites come first.
+    /// The number of `sites` that have a replica in their region. If the write or the read has a local consistency
+    /// level, these sites come first.
     local_site_count: usize,
 }
 
 impl KeyLayout {
-    /// Prepares a layout of at least N nodes.
+    /// Prepares a layout. `node_regions` has the region number of each node, and must list at least N nodes.
     fn new(regions: &[u16], up_to: f64, wars: &Wars) -> Self {
         let n = usize::from(wars.n());
         let replicas = &regions[..n];
@@ -88,6 +99,7 @@ impl KeyLayout {
                 .fold(0, |near, replica_region| near << 1 | u64::from(replica_region == region))
         };
         let candidates = match wars.coordinator() {
+            // `Apart` means that the coordinator is never a replica.
             Coordinator::Apart => n..regions.len(),
             Coordinator::Replica => 0..n,
             Coordinator::Any { .. } => 0..regions.len(),
@@ -99,8 +111,8 @@ impl KeyLayout {
         let mut by_region: Vec<u64> = replicas.iter().map(near).collect();
         let is_near = |site: &CoordinatorSite| site.near != 0;
         if wars.needed().into_iter().any(Needed::is_local) {
-            // If no candidate shares a region with a replica, assume an extra node without data in each replica's
-            // region.
+            // A local consistency level needs a coordinator in a region with a replica. If no candidate is in such a
+            // region, assume an extra node without data in each replica's region.
             if !sites.iter().any(is_near) {
                 sites = by_region.iter().map(|&near| CoordinatorSite::new(None, near)).collect();
             }
@@ -115,14 +127,15 @@ impl KeyLayout {
         Self { up_to, regions: by_region, sites, local_site_count }
     }
 
-    /// Lists the positions of the nodes that may coordinate.
+    /// Lists the positions of the nodes that may coordinate. With `need_local`, only nodes in a region that has a
+    /// replica are listed.
     fn sites(&self, need_local: bool) -> &[CoordinatorSite] {
         if need_local { &self.sites[..self.local_site_count] } else { &self.sites }
     }
 }
 
 impl Topology {
-    /// Prepares a model whose legs have been checked.
+    /// Builds the topology from the settings of a prediction, which `Wars::new` has already validated.
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
         let legs = wars.legs();
         let n = wars.n();
@@ -136,7 +149,8 @@ impl Topology {
         let layouts = layouts.collect();
         let candidate_count = wars.coordinator().candidate_count(n);
         let [read, write] = wars.needed().map(Needed::is_local);
-        // If the write and the read come from the same region, both operations must be possible there.
+        // If the write and the read come from the same region and either needs a local replica, then both coordinators
+        // must be in a region that has one.
         let both_need_local = clients == Clients::SameRegion && (write || read);
         Self {
             n,
@@ -147,6 +161,7 @@ impl Topology {
                 || wars.counts_by_data_centre(),
             need_local: [write || both_need_local, read || both_need_local],
             clients,
+            // With a delay between regions, each replica has its own region. Otherwise one region has all N replicas.
             regions: if legs.remote_ms > 0.0 {
                 (0..n).map(|replica| 1 << replica).collect()
             } else {
@@ -158,7 +173,7 @@ impl Topology {
         }
     }
 
-    /// Whether delays or levels depend on the coordinators' positions.
+    /// Whether message delays or consistency levels depend on the coordinators' positions.
     pub(super) const fn affects_results(&self) -> bool {
         self.affects_results
     }
@@ -181,7 +196,8 @@ impl Topology {
         let reader = match self.clients {
             Clients::Anywhere => readers[draws.below(readers.len() as u64) as usize],
             Clients::SameRegion => {
-                // Nodes in regions without replicas are all at the same distance from them.
+                // Equal masks mean the same region. All regions without replicas have the mask 0, and can be treated as
+                // one region, because they are equally far from every replica.
                 let mut same_region = readers.iter().filter(|site| site.near == writer.near);
                 let count = same_region.clone().count() as u64;
                 *same_region.nth(draws.below(count) as usize).unwrap_or(&writer)
@@ -190,7 +206,7 @@ impl Topology {
         [writer, reader]
     }
 
-    /// Returns the replicas in each region that has replicas, for the trial with this ordinal.
+    /// Returns the mask of the replicas in each region that has replicas, for the trial with this ordinal.
     pub(super) fn regions(&self, ordinal: u64) -> &[u64] {
         if self.layouts.is_empty() {
             return &self.regions;
@@ -198,19 +214,21 @@ impl Topology {
         &self.layout(self.region_seed.child(ordinal).draws().unit()).regions
     }
 
-    /// Returns the layout around the key that a draw from (0, 1] chooses.
+    /// Chooses a layout in proportion to its share of the keys. `draw` is a uniform random number in (0, 1].
     fn layout(&self, draw: f64) -> &KeyLayout {
         // Rounding may leave the last cumulative share slightly below 1, so clamp the index.
         let index = self.layouts.partition_point(|layout| layout.up_to < draw);
         &self.layouts[index.min(self.layouts.len() - 1)]
     }
 
-    /// Draws the node that coordinates an operation. For the read, `writer` is the coordinator of the write.
+    /// Draws the index of the node that coordinates an operation. For the read, `writer` is the index of the write's
+    /// coordinator. For the write, it is `None`.
     fn coordinator(&self, nodes: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
         let nodes = u64::from(nodes);
         match (writer, self.through) {
             (Some(writer), Through::Same) => writer,
             (Some(writer), Through::Another) if nodes > 1 => {
+                // Draw uniformly from all nodes except the writer.
                 (writer + 1 + draws.below(nodes - 1)) % nodes
             }
             _ => draws.below(nodes),
@@ -227,6 +245,7 @@ impl Topology {
         let n = u64::from(self.n);
         let mut shared_region = None;
         let mut writer = None;
+        // The closure runs first for the write, and then for the read.
         [(); 2].map(|()| {
             let random_region = region_draws.below(n) as usize;
             let drawn =
@@ -240,6 +259,8 @@ impl Topology {
             if self.clients == Clients::SameRegion {
                 region = *shared_region.get_or_insert(region);
             }
+            // Replica i is in region i. So a coordinator that is a replica is the replica of its region, even if
+            // `SameRegion` has changed that region.
             CoordinatorSite::new(own.map(|_| region), self.regions[region])
         })
     }

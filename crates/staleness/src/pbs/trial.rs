@@ -1,4 +1,9 @@
-//! Runs trials of the model. A trial is one write and one read after it.
+//! Runs trials of the WARS model of staleness. A *trial* is one write and one read after it, numbered by an *ordinal*.
+//!
+//! Each replica has four random delays, its *legs*: W carries the write to it, A carries the acknowledgement back, R
+//! carries the read to it, and S carries the answer back. The replica's answer is fresh if the write arrives before the
+//! read. So it is fresh if the read starts at least W - R after the write's start. This difference is called the *gap*
+//! (`gap_ms`). A coordinator's *site* says whether it is a replica, and which replicas are in its region.
 
 mod levels;
 
@@ -12,12 +17,12 @@ use super::stream::Stream;
 use super::topology::{CoordinatorSite, Topology};
 use super::wars::{ReadsTo, Wars};
 
-/// The IDs of this module's random streams. [`Topology`] uses other IDs.
+/// Labels that derive this module's two random streams from the seed. [`Topology`] uses other labels.
 const LEG_STREAM: u64 = 0;
 const DOWN_STREAM: u64 = 3;
 
-/// The number of trials that are computed together: their columns stay in the processor's nearest cache,
-/// and the compiler turns a loop over a column into vector instructions.
+/// The number of trials that are computed together, as one *block*. A block's columns fit in the L1 cache, and the
+/// compiler turns a loop over a column into vector instructions.
 pub(super) const BLOCK_LEN: usize = 256;
 
 /// One quantity, with a value for each trial in a block.
@@ -38,33 +43,34 @@ pub(super) struct TrialOutcomes<'a> {
 /// The results of a block of trials for all R and W at once, in milliseconds.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RankedOutcomes<'a> {
-    /// For each R, the latency of the read, and the time after the write's start from which the read is fresh.
+    /// For each R from 1, two columns: the latency of the read, and the smallest gap among its R answers.
     pub(super) reads: &'a [[Column; 2]],
-    /// For each W, the latency of the write.
+    /// For each W from 1, the latency of the write.
     pub(super) writes: &'a [[Column; 1]],
     /// The number of valid trials at the start of each column.
     pub(super) count: usize,
 }
 
-/// The model prepared for trials.
+/// Runs trials for one set of settings and delays.
 ///
-/// A trial's randomness depends on its ordinal, and a leg's randomness on its replica. Replica i has the same four
-/// draws for any N, R, W and delays, so that two settings are compared on common random numbers.
+/// A replica's four random draws depend only on the seed, the trial's ordinal and the replica's index. They are the
+/// same for any N, R, W and delay distributions, so that differences between two settings are not sampling noise.
 #[derive(Clone, Debug)]
 pub(super) struct Trials {
     n: usize,
     r: usize,
     w: usize,
     reads_to: ReadsTo,
-    /// The number of replicas that a read asks. Replicas are interchangeable, so it asks the first replicas. If answers
-    /// are counted by region this is N, because the replicas to ask then differ between trials.
+    /// The number of replicas that a read asks. Replicas are interchangeable, so it asks the first `asked_count` of
+    /// them. If answers are counted by region this is N, because the replicas to ask then differ between trials.
     asked_count: usize,
-    /// The answers that a read and a write wait for, if they are counted by region.
+    /// The answers that the read and the write wait for, if a consistency level counts answers by region.
     by_region: Option<[Needed; 2]>,
     /// The distinct distributions of the legs.
     samplers: Vec<Sampler>,
     /// The index in `samplers` for each of the legs W, A, R and S.
     sampler_indices: [usize; 4],
+    /// The extra one-way delay of a message between two regions.
     remote_ms: f64,
     leg_seed: Seed,
     down_seed: Seed,
@@ -110,12 +116,13 @@ impl Trials {
         if let Some(needed) = self.by_region {
             return self.run_by_region(needed, ordinals, visit);
         }
-        // For each replica, `acks` holds the arrival time of its acknowledgement. `answers` holds the arrival time of
-        // its answer to the read, and the time after the write's start from which that answer is fresh.
+        // For each replica, `acks` has one column: the round-trip time of the write. `answers` has two columns: the
+        // round-trip time of the read, and the gap.
         let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
         let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
         for start in ordinals.clone().step_by(BLOCK_LEN) {
-            // The last block computes more trials than are counted.
+            // The last block may extend past `ordinals.end`. Its extra trials are computed, but `count` leaves them
+            // out.
             let sites = self.topology.affects_results().then(|| self.sites(start));
             self.draw(start, sites.as_deref(), &mut acks, &mut answers);
             if let Some(sites) = sites.filter(|_| self.asked_count < self.n) {
@@ -124,6 +131,7 @@ impl Trials {
             let [write_ms] = sort_smallest(&mut acks, self.w);
             let taken = &mut answers[..self.asked_count];
             let [read_ms, _] = *sort_smallest(taken, self.r);
+            // The read is fresh if any of its R answers is fresh, so take the smallest gap among them.
             let [_, mut gap_ms] = taken[0];
             for [_, other_ms] in &taken[1..self.r] {
                 gap_ms
@@ -173,8 +181,9 @@ impl Trials {
                 ReadsTo::All => _ = sort_smallest(reads, up),
                 ReadsTo::Quorum => move_coordinator_first(reads, &read_coordinators),
             }
-            // A read of R answers takes as long as its slowest answer, and is fresh as soon as any of its answers is
-            // fresh.
+            // A read takes as long as its slowest answer, and is fresh if any of its answers is fresh. So compute the
+            // running maximum of the latencies and the running minimum of the gaps. `reads[r - 1]` then has the result
+            // for R = r.
             for rank in 1..up {
                 let [longest_ms, least_ms] = reads[rank - 1];
                 let [read_ms, gap_ms] = &mut reads[rank];
@@ -190,8 +199,8 @@ impl Trials {
     }
 
     /// Chooses at random which replicas are down in each trial, and moves them behind the first `up` replicas. This is
-    /// needed only if replicas are distinguishable. A coordinator stays up as long as another replica can be chosen.
-    /// The indices in `readers` are updated when their replicas move.
+    /// needed only if replicas differ by region or can coordinate. A coordinator stays up as long as another replica
+    /// can be chosen. The indices in `read_coordinators` are updated when their replicas move.
     fn take_replicas_down(
         &self,
         start: u32,
@@ -205,6 +214,7 @@ impl Trials {
             let mut draws = self.down_seed.child(u64::from(start) + index as u64).draws();
             let own =
                 sites.map_or([None; 2], |sites| sites[index].map(CoordinatorSite::own_replica));
+            // Bit i is set if replica i coordinates the write or the read.
             let mut coordinating: u64 =
                 own.into_iter().flatten().fold(0, |all, own| all | 1 << own);
             for last in (up..self.n).rev() {
@@ -214,7 +224,7 @@ impl Trials {
                     0 => last,
                     count => others.clone().nth(draws.below(count) as usize).unwrap_or(last),
                 };
-                // The last replica moves to the chosen replica's index.
+                // The chosen replica swaps places with replica `last`, so move the bit of `last` to `chosen`.
                 let moved = coordinating >> last & 1;
                 coordinating = coordinating & !(1 << last) & !(1 << chosen) | moved << chosen;
                 if chosen < last {
@@ -230,13 +240,14 @@ impl Trials {
         }
     }
 
-    /// Draws the positions of the writer's and of the reader's coordinators in a block of trials.
+    /// Draws the sites of the write's and the read's coordinators for the block that begins with the ordinal `start`.
     fn sites(&self, start: u32) -> Vec<[CoordinatorSite; 2]> {
         let start = u64::from(start);
         (start..start + BLOCK_LEN as u64).map(|ordinal| self.topology.draw(ordinal)).collect()
     }
 
-    /// Draws the delays of all replicas in a block of trials, given the coordinators' positions if they matter.
+    /// Draws the legs of all replicas for the block that begins with the ordinal `start`, and fills `acks` and
+    /// `answers`. `sites` is `None` if the coordinators' sites do not affect the delays.
     fn draw(
         &self,
         start: u32,
@@ -261,12 +272,16 @@ impl Trials {
             }
             if let Some(sites) = sites {
                 for (leg, column) in legs_ms.iter_mut().enumerate() {
-                    // The writer's coordinator sends W and receives A. The reader's coordinator sends R and receives S.
+                    // Legs 0 and 1 (W and A) belong to the write's coordinator, and legs 2 and 3 (R and S) to the
+                    // read's coordinator. `leg_ms` adds `remote_ms` between regions, and returns 0 for the coordinator
+                    // itself.
                     for (leg_ms, sites) in column.iter_mut().zip(sites) {
                         *leg_ms = sites[leg / 2].leg_ms(replica, *leg_ms, self.remote_ms);
                     }
                 }
             }
+            // Delay each read request (leg R) until the previous replica's request has arrived. The coordinator's
+            // request to itself is exempt, because it needs no message.
             if self.in_order {
                 for (index, (request_ms, latest_ms)) in
                     legs_ms[2].iter_mut().zip(&mut latest_ms).enumerate()
@@ -310,7 +325,7 @@ pub(super) fn threshold_ms(gap_ms: f64, write_ms: f64) -> f64 {
 }
 
 /// Partially sorts the replicas by their first column in each trial, so that the smallest `count` come first, in order.
-/// Returns the last of those replicas. Selection sort is fastest here, because a key has few replicas.
+/// Returns the columns at index `count - 1`. Selection sort is fastest here, because a key has few replicas.
 fn sort_smallest<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     count: usize,
@@ -322,7 +337,7 @@ fn sort_smallest<const COLUMNS: usize>(
     &replicas[count - 1]
 }
 
-/// Swaps two replicas in the trial at `index`.
+/// Swaps two replicas in the trial at `index`. `lower` must be less than `higher`.
 fn swap_replicas<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     [one, later]: [usize; 2],
@@ -342,7 +357,8 @@ fn put_in_order<const COLUMNS: usize>(
     // The first column is the sort key, so it must change last.
     for column in (0..COLUMNS).rev() {
         for index in 0..BLOCK_LEN {
-            // Swap with bit masks, because the compiler would turn a swap of floats into an unpredictable branch.
+            // Swap by XOR, because the compiler would turn a conditional swap of floats into an unpredictable branch.
+            // `swap_mask` is all ones if the values must be swapped, and otherwise zero.
             let swap_mask = u64::from(second[0][index] < first[0][index]).wrapping_neg();
             let one = first[column][index].to_bits();
             let other = second[column][index].to_bits();

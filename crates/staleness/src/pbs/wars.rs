@@ -1,5 +1,11 @@
 //! The settings of a prediction: the sizes of the quorums, the replicas that a read asks, the coordinators
 //! and the delays.
+//!
+//! A prediction simulates a write and one read after it. The WARS model is named after the four message delays to and
+//! from each replica, its *legs*: the write (W), its acknowledgement (A), the read (R) and its answer (S).
+//!
+//! A *region* is a data centre. A [`Layout`](super::Layout) lists the region of each node, in ring order starting from
+//! a key, so its first N nodes are the key's replicas. Layouts are optional.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,17 +20,18 @@ pub(super) const REPLICAS_MAX: u16 = 64;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReadsTo {
-    /// All N replicas; the read takes the first R answers: Dynamo, Riak.
+    /// The read asks all N replicas and takes the first R answers, as in Dynamo and Riak.
     #[default]
     All,
-    /// R replicas only; the read waits for all of them: Cassandra, and Voldemort (Bailis et al., section 2.3).
+    /// The read asks only R replicas and waits for all of them, as in Cassandra and Voldemort (Bailis et al., section
+    /// 2.3).
     Quorum,
 }
 
 /// The nodes from which the coordinators of a write and a read are drawn.
 ///
-/// A coordinator that is a replica needs no message to ask itself, so its own legs take no time. If replicas are far
-/// apart, the coordinator is its own local replica.
+/// A coordinator that is a replica needs no message to ask itself, so its own legs take no time. If each replica is in
+/// a different region, such a coordinator has no other replica in its region.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Coordinator {
@@ -41,7 +48,7 @@ pub enum Coordinator {
     },
 }
 
-/// The regions from which the clients of a write and of the read after it send their requests.
+/// Whether a write and the read after it come from clients in the same region.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Clients {
@@ -52,7 +59,7 @@ pub enum Clients {
     SameRegion,
 }
 
-/// Whether a write and the read after it use the same coordinator, when coordinators are drawn from all nodes.
+/// Whether a write and the read after it go through the same coordinator. This has no effect if there are layouts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Through {
@@ -160,8 +167,9 @@ impl Wars {
     /// Models a cluster of `nodes` nodes, at least N, any of which can coordinate. `through` says whether a write and
     /// the read after it use the same coordinator.
     ///
-    /// As on real connections, the requests that a read sends together then arrive in the order in which they were
-    /// sent. Writes need no such rule, because their measured delays already include this effect.
+    /// This also makes the requests that a read sends to its replicas arrive in the order in which they were sent, as
+    /// on real connections. The model does not do this for writes, because their measured delays already include the
+    /// effect.
     #[must_use]
     pub const fn with_cluster(mut self, nodes: u16, through: Through) -> Self {
         self.coordinator = Coordinator::Any { nodes };
@@ -179,8 +187,9 @@ impl Wars {
     /// Sets the consistency levels of reads and writes, which override R and W. A level of `None` leaves R or W in
     /// effect.
     ///
-    /// The data centres are the regions of the [`Layout`](super::Layout)s. Without layouts there is a single data
-    /// centre, or one for each replica if replicas are remote.
+    /// Levels such as `LOCAL_QUORUM` count answers by data centre. The data centres are the regions of the
+    /// [`Layout`](super::Layout)s. Without layouts there is a single data centre, or one for each replica if
+    /// [`Legs::remote_ms`] is above zero.
     #[must_use]
     pub fn with_levels(
         mut self,
@@ -188,6 +197,7 @@ impl Wars {
         write: impl Into<Option<Level>>,
     ) -> Self {
         self.levels = Levels { read: read.into(), write: write.into() };
+        // `Level::count` returns the quorum size, or `None` for a level that counts answers by data centre.
         let count = |level: Option<Level>| level.and_then(|level| level.count(self.n));
         self.r = count(self.levels.read).unwrap_or(self.r);
         self.w = count(self.levels.write).unwrap_or(self.w);
@@ -240,7 +250,7 @@ impl Wars {
         self.levels
     }
 
-    /// Returns the answers that a read and a write wait for.
+    /// Returns the answers that the read waits for, and the acknowledgements that the write waits for.
     pub(super) const fn needed(&self) -> [Needed; 2] {
         [Needed::new(self.levels.read, self.r), Needed::new(self.levels.write, self.w)]
     }
@@ -250,7 +260,7 @@ impl Wars {
         !matches!(self.needed(), [Needed::Any(_), Needed::Any(_)])
     }
 
-    /// The delays of the four legs.
+    /// The delays of the four legs, with the extra delay between regions and the layouts.
     pub const fn legs(&self) -> &Legs {
         &self.legs
     }

@@ -1,18 +1,19 @@
-//! A compact histogram of delays, for quantiles of many seconds and windows in little memory.
+//! A compact histogram of delays. It is small enough to keep one for each of hundreds of time windows.
 
-/// The number of bins in an octave.
+/// The number of bins in an octave: a range from one power of two to the next, such as 128 to 255 microseconds.
 const BINS_PER_OCTAVE: usize = 64;
 /// The index of the last bin. It starts one bin below 2^37 us (38 hours), and also counts all longer delays.
 const LAST_BIN: usize = 32 * BINS_PER_OCTAVE - 1;
 
 /// A histogram of delays in microseconds. Histograms can be added and subtracted without loss.
 ///
-/// Delays below 128 us are exact. Above that, a bin's width is at most 1/64 of its delays, and its midpoint represents
-/// them, so a quantile is accurate to 0.8%. Zeros are counted separately, so a second of fresh reads allocates no
-/// memory. Only the octaves between the shortest and the longest delay are stored, which takes at most 8 KB.
+/// Each delay below 128 us has its own bin. Above that, a bin's width is at most 1/64 of its lower bound, and its
+/// midpoint represents its delays, so a quantile is accurate to 0.8%. Zeros are counted outside the bins, so a
+/// histogram of only zeros (such as the staleness ages of fresh reads) allocates no memory. Only the octaves between
+/// the shortest and the longest delay are stored, which takes at most 8 KB.
 ///
-/// The totals of a run use a [`Histogram`](crate::Histogram), but that type is too large for hundreds of windows: it
-/// would take twice the memory with two digits, and ten times with three.
+/// The totals of a whole run use the more precise [`Histogram`](crate::Histogram) instead. That type would take twice
+/// as much memory at a precision of two significant digits, and ten times as much at three.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Bins {
     zeros: u64,
@@ -23,11 +24,12 @@ pub(crate) struct Bins {
     counts: Vec<u32>,
 }
 
-/// A read-only form of [`Bins`] that stores only the nonempty bins. In a quiet run, most bins are empty.
+/// A read-only form of [`Bins`] that saves memory by storing only the nonempty bins.
 #[derive(Clone, Debug)]
 pub(super) struct PackedBins {
     zeros: u64,
     max_us: u64,
+    /// The indices of the nonempty bins, in ascending order. `counts` has the count of each.
     bins: Box<[u16]>,
     counts: Box<[u32]>,
 }
@@ -47,8 +49,8 @@ impl PackedBins {
     }
 }
 
-/// Returns the nearest rank of a quantile among `count` values, where rank 1 is the smallest value. A tiny tolerance
-/// keeps a rounding error from raising the rank by one.
+/// Returns the rank of a quantile among `count` values, where rank 1 is the smallest value. For example, the quantile
+/// 0.95 of 100 values has rank 95. The factor `1.0 - 1e-12` keeps a rounding error from raising the rank by one.
 pub(crate) fn rank(quantile: f64, count: u64) -> u64 {
     let rank = (quantile * count as f64 * (1.0 - 1e-12)).ceil() as u64;
     rank.clamp(1, count.max(1))
@@ -56,6 +58,8 @@ pub(crate) fn rank(quantile: f64, count: u64) -> u64 {
 
 /// Returns the bin of a delay above zero.
 const fn bin(us: u64) -> usize {
+    // Keep the seven leading bits of the delay. If any bits are shifted out, `us >> shift` is between 64 and 127, and
+    // each further shift moves on by one octave of bins.
     let shift = us.ilog2().saturating_sub(6) as usize;
     let bin = shift * BINS_PER_OCTAVE + (us >> shift) as usize;
     if bin < LAST_BIN { bin } else { LAST_BIN }
@@ -63,6 +67,7 @@ const fn bin(us: u64) -> usize {
 
 /// Returns the middle of a bin, in microseconds.
 const fn middle_us(bin: usize) -> u64 {
+    // Invert `bin`: restore the shift and the leading bits. Then add half the bin's width, which is `1 << shift`.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
     let leading = (bin - shift * BINS_PER_OCTAVE) as u64;
     (leading << shift) + ((1 << shift) >> 1)
@@ -92,12 +97,12 @@ impl Bins {
         self.max_us
     }
 
-    /// Sets the longest delay, after a [`subtract`](Self::subtract).
+    /// Sets the longest delay. Call this after [`subtract`](Self::subtract), which cannot compute the new maximum.
     pub(crate) const fn set_max(&mut self, max_us: u64) {
         self.max_us = max_us;
     }
 
-    /// Adds the counts of other bins.
+    /// Adds the counts of another histogram.
     pub(crate) fn add(&mut self, other: &Self) {
         self.zeros += other.zeros;
         if other.above_zero == 0 {
@@ -133,7 +138,7 @@ impl Bins {
         self.counts.clear();
     }
 
-    /// Packs the bins that are not empty.
+    /// Returns the histogram in its compact, read-only form.
     pub(super) fn pack(&self) -> PackedBins {
         let nonempty = || self.counts.iter().zip(self.first_bin..).filter(|(count, _)| **count > 0);
         PackedBins {
@@ -155,8 +160,9 @@ impl Bins {
         (count > 0).then(|| self.largest_us(count - rank(quantile, count) + 1, std::iter::empty()))
     }
 
-    /// Returns the delay at `rank`, where rank 1 is the longest, among the recorded delays and `others`. `others`
-    /// yields positive delays with their counts, longest first.
+    /// Returns the `n`th longest delay among the recorded delays and `others`, where `n = 1` is the longest. `others`
+    /// yields pairs of a positive delay and its count, longest first. Returns 0 if there are fewer than `n` positive
+    /// delays.
     pub(crate) fn largest_us(&self, rank: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
         let mut remaining = rank;
         let mut others = others.peekable();

@@ -1,7 +1,12 @@
-//! Service level indicators: findings are counted into totals, a time series, two SLO monitors and a curve.
+//! Service level indicators: the metrics of a run.
 //!
-//! Virtual time is divided into whole seconds. The findings of a second are counted once, and the counts
-//! are passed on when the second is over:
+//! The *oracle* observes a run and reports *findings*, such as a stale read or a write that has reached all replicas.
+//! It also provides *gauges*: current values, such as the number of hints. This module aggregates both into the totals
+//! of the run, a time series, two SLO monitors, and a *curve* of the share of fresh reads against the time since the
+//! last write.
+//!
+//! Virtual time is divided into whole seconds. The findings of the current second are counted in a `Tally`, which is
+//! passed on when the second is over:
 //!
 //! ```text
 //!   finding --+--> totals of the run, the curve        at once
@@ -11,8 +16,8 @@
 //!                               +--> SLO, compressed   with its durations divided
 //! ```
 //!
-//! Memory is bounded, whatever the length of the run. Results depend on the findings and their times
-//! alone, not on when they are read nor on how time is advanced between them.
+//! Memory is bounded, whatever the length of the run. The results depend only on the findings and their times. They do
+//! not depend on when the caller asks for them, or on the steps in which the caller advances time.
 
 mod bins;
 mod curve;
@@ -70,14 +75,16 @@ pub struct Meters {
     target_counts: Vec<TargetCounts>,
     totals: Totals,
     series: Series,
+    /// Evaluates the SLO with the durations that it specifies.
     full: SloWatch,
+    /// Evaluates the SLO with shortened durations, so that a run of a minute can show the alerts of an hour.
     compressed: SloWatch,
     curve: Curve,
 }
 
 impl Meters {
-    /// Creates the meters for a run that begins at time zero. The SLO is evaluated twice: in full, and with all its
-    /// durations divided by `compression`, which is 1 or more.
+    /// Creates the meters for a run that begins at time zero. The SLO is evaluated twice: once as specified, and once
+    /// with all its durations divided by `compression`, which is 1 or more.
     ///
     /// The SLO should have passed its [`check`](Slo::check). An invalid SLO does no harm, but its results are
     /// meaningless.
@@ -100,6 +107,7 @@ impl Meters {
         debug_assert_eq!(at_us / SECOND_US, self.second, "time is advanced before what happens");
         self.totals.record(finding);
         self.tally.record(finding);
+        // Both monitors have the same targets, so the finding is counted once, and `target_counts` serves both.
         self.full.count(finding, &mut self.target_counts);
         if let Finding::Read(read) = finding
             && let Some(since_commit_us) = read.since_commit_us
@@ -108,8 +116,8 @@ impl Meters {
         }
     }
 
-    /// Records the size of the repair backlog and the number of hints after an event, so that the reported maxima
-    /// include peaks within a second.
+    /// Records the size of the repair backlog (the pairs of key and replica that need a repair) and the number of
+    /// hints. Call this after each event, so that the reported maxima include peaks within a second.
     pub fn note_levels(&mut self, backlog: u64, hints: u64) {
         self.totals.note_levels(backlog, hints);
     }
@@ -121,9 +129,9 @@ impl Meters {
 
     /// Closes every second that has ended by `at_us`.
     ///
-    /// `gauges` are the values just before the findings at `at_us`, and have not changed since the last finding.
-    /// `pending` counts the acknowledged writes that have not converged, by the second of their acknowledgement;
-    /// `gauges.pending` is their total.
+    /// `gauges` must be the values from before the event at `at_us`, because they are used for all the seconds that are
+    /// closed. `pending` counts the acknowledged writes that have not reached all their replicas, by the second of
+    /// their acknowledgement; `gauges.pending` is their total.
     pub fn advance_to(&mut self, at_us: u64, gauges: Gauges, pending: &BTreeMap<u64, u32>) {
         if !self.is_due(at_us) {
             return;
@@ -142,8 +150,9 @@ impl Meters {
         self.second = now_s;
     }
 
-    /// Returns everything measured so far. The oracle counts `sessions` and `given_up`, which are copied into the
-    /// result.
+    /// Returns everything measured so far. Two values come from the oracle and are copied into the result: `sessions`
+    /// has the violations of session guarantees, and `given_up` is the number of writes that the oracle stopped
+    /// tracking.
     pub fn measured(
         &self,
         now_us: u64,
@@ -154,7 +163,7 @@ impl Meters {
         self.totals.measured(now_us, gauges, sessions, given_up)
     }
 
-    /// Returns the counts and histograms that add up over runs.
+    /// Returns the counts and histograms in a form that can be summed over several runs.
     pub fn tallies(&self, gauges: Gauges, sessions: &Sessions, given_up: u64) -> Tallies {
         self.totals.tallies(gauges, sessions, given_up)
     }
@@ -170,7 +179,8 @@ impl Meters {
         self.series.recent_seconds()
     }
 
-    /// Returns the status of the run against its SLO, as of the last completed sixtieth of the window.
+    /// Returns the status of the run against its SLO. The status is updated each time the SLO's sliding window
+    /// advances, which it does in steps of about a sixtieth of its length.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
             Timescale::Full => self.full.slo_status(&self.target_counts),
@@ -193,12 +203,12 @@ impl Meters {
         }
     }
 
-    /// Lists the points of the measured staleness curve that have reads.
+    /// Lists the points of the measured staleness curve. Points without reads are left out.
     pub fn curve(&self) -> Vec<CurvePoint> {
         self.curve.points()
     }
 
-    /// Resets the curve, because a setting that it depends on has changed.
+    /// Discards the curve's counts. Call this when a setting that affects staleness, such as R or W, has changed.
     pub fn restart_curve(&mut self) {
         self.curve = Curve::new();
     }

@@ -1,4 +1,8 @@
 //! The measurements over the whole run.
+//!
+//! The input comes from the oracle, which observes the run: *findings* are events such as a stale read, and *gauges*
+//! are current values such as the number of hints. A write has *converged* when all its replicas have it. The *backlog*
+//! (`debt` in the gauges and reports) is the number of pairs of key and replica that need a repair.
 
 use std::collections::VecDeque;
 
@@ -15,35 +19,41 @@ use crate::units::ms;
 
 /// The number of seconds over which the backlog's growth and repair rates are averaged.
 const RATE_WINDOW_S: u64 = 60;
-/// The number of buckets for replica lag. The last bucket also counts all greater lags.
+/// The number of buckets for replica lag: the number of replicas that had not acknowledged a write when it met its
+/// quorum. The last bucket also counts all greater lags.
 const REPLICA_LAG_BUCKETS: usize = 8;
 
 /// Counts and histograms of the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Totals {
-    /// The counts that can be summed over runs, without the final gauges. The histograms of age, lag and convergence
-    /// exclude zeros, which the next three fields count.
+    /// The counts that can be summed over runs. Its fields for gauges are unused here, and `tallies()` fills them in.
+    /// Its histograms of age, lag and convergence exclude zeros, which the next three fields count.
     tallies: Tallies,
     ages: ZerosAndMax,
     lags: ZerosAndMax,
     convergence: ZerosAndMax,
+    /// The sum of the reads' version lags: how many acknowledged writes each answer was behind.
     lag_sum: u128,
     replica_lags: [u64; REPLICA_LAG_BUCKETS],
     replica_lag_sum: u64,
+    /// The number of pairs that have entered the backlog.
     accrued: u64,
+    /// The number of pairs that have left the backlog because they were repaired.
     paid: u64,
+    /// The number of pairs that have left the backlog without a repair.
     written_off: u64,
     peak_backlog: u64,
     peak_hints: u64,
     repairs: Repairs,
     /// For each recent second, the number of pairs that entered the backlog and the number that were repaired.
     recent_backlog_changes: VecDeque<(u64, u64)>,
-    /// Lost writes that had converged.
+    /// The number of writes that were lost after they had converged.
     lost_later: u64,
 }
 
 /// The number of zeros and the exact maximum, which accompany a histogram of the nonzero values. Most values are zero,
-/// and the histogram knows the maximum only to three digits.
+/// so a plain counter for them is faster. The histogram rounds to three significant digits, so it lacks the exact
+/// maximum.
 #[derive(Clone, Copy, Debug, Default)]
 struct ZerosAndMax {
     zeros: u64,
@@ -73,6 +83,7 @@ impl ZerosAndMax {
         if count == 0 {
             return None;
         }
+        // Find the rank among the nonzero values. If it is below 1, the quantile falls among the zeros.
         let Some(rank @ 1..) = rank(quantile, count).checked_sub(self.zeros) else {
             return Some(0);
         };
@@ -103,6 +114,7 @@ impl Totals {
                 self.ages.record(&mut tallies.age_us, read.age_us);
                 self.lags.record(&mut tallies.lag, read.lag);
                 self.lag_sum += u128::from(read.lag);
+                // `branches` is the number of siblings that the read returned.
                 if read.branches >= 2 {
                     tallies.conflicts += 1;
                     tallies.conflict_versions += u64::from(read.branches);
@@ -142,7 +154,8 @@ impl Totals {
         self.peak_hints = self.peak_hints.max(hints);
     }
 
-    /// Closes a second that was followed by `idle_s` seconds without findings.
+    /// Records the backlog changes of a second that has ended. `idle_s` is the number of seconds without findings that
+    /// followed it.
     pub(super) fn close(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
         self.note_levels(gauges.debt, gauges.hints);
         self.recent_backlog_changes.push_back((second.accrued, second.paid));
@@ -151,7 +164,8 @@ impl Totals {
         self.recent_backlog_changes.drain(..excess);
     }
 
-    /// Returns the counts that add up over runs, as of now.
+    /// Returns the counts so far, in a form that can be summed over several runs. `given_up` is the number of writes
+    /// that the oracle stopped tracking before they converged.
     pub(super) fn tallies(&self, gauges: Gauges, sessions: &Sessions, given_up: u64) -> Tallies {
         Tallies {
             pending: gauges.pending,

@@ -1,4 +1,8 @@
 //! Counts and measures the events for one target of an SLO.
+//!
+//! A target limits one *indicator*, such as the 95th percentile of staleness age. An *event* is a read or a write that
+//! counts towards the indicator. Events come from *findings*, which an observer of the run reports. An acknowledged
+//! write is *pending* until all its replicas have it, and has then *converged*.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +14,10 @@ use crate::units::{SECOND_US, ms};
 /// The number of alert rules for each target: one warns, and one pages the operator.
 pub(super) const RULE_COUNT: usize = 2;
 
-/// The number of reads or writes that count towards an SLO target, and how many of them exceed each limit. The limits
-/// are the target itself, followed by the limit of each rule.
+/// The number of events for an SLO target, and how many of them exceed each of its three limits.
+///
+/// `over_limit[0]` is for the target value, `over_limit[1]` for the warning limit, and `over_limit[2]` for the paging
+/// limit. If the indicator is a rate, all three count the same bad events: the stale reads or the lost writes.
 ///
 /// Alerts depend only on these exact counts. The histograms are used only to report the indicator's value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -44,8 +50,10 @@ impl TargetCounts {
 /// alert never comes too early, but may come a second late.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingWrites<'a> {
+    /// The number of pending writes by the second in which they were acknowledged.
     by_second: &'a BTreeMap<u64, u32>,
     total: u64,
+    /// The time at which the ages of the writes are measured, in seconds.
     end_s: u64,
 }
 
@@ -63,8 +71,8 @@ impl<'a> PendingWrites<'a> {
         self.total
     }
 
-    /// Counts the writes that are older than `limit_us`. It is faster to subtract the few younger writes from the
-    /// total.
+    /// Counts the writes that are older than `limit_us`. Few writes are younger than that, so this counts the younger
+    /// writes and subtracts them from the total.
     fn older_than(&self, limit_us: u64) -> u64 {
         let first_young = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
         let young: u64 =
@@ -76,6 +84,7 @@ impl<'a> PendingWrites<'a> {
     fn oldest_first(self) -> impl Iterator<Item = (u64, u64)> + 'a {
         self.by_second.iter().map(move |(second, count)| {
             let age_s = self.end_s.saturating_sub(*second + 1);
+            // The write was acknowledged before its second ended, so it is at least a microsecond older than `age_s`.
             (age_s * SECOND_US + 1, u64::from(*count))
         })
     }
@@ -137,7 +146,7 @@ impl TargetMeter {
 /// Converts a limit from milliseconds to microseconds, rounding down.
 fn whole_us(limit_ms: f64) -> u64 {
     let us = (limit_ms * 1_000.0) as u64;
-    // A rounding error may leave the product just below a whole number.
+    // A rounding error may leave the product just below a whole number, so check whether the next number fits too.
     if ms(us.saturating_add(1)) <= limit_ms { us.saturating_add(1) } else { us }
 }
 
@@ -151,8 +160,8 @@ pub(super) struct Span<'a> {
 }
 
 impl<'a> Span<'a> {
-    /// Creates a span from its counts and its histograms of ages and convergence. Writes that are pending
-    /// at its end are added, if the indicator counts them.
+    /// Creates a span from its counts and its histograms of staleness ages and convergence times. If the indicator is
+    /// the convergence time, each write that is still pending counts as an event, with its age so far.
     pub(super) fn new(
         meter: &'a TargetMeter,
         mut counts: TargetCounts,
@@ -165,7 +174,8 @@ impl<'a> Span<'a> {
             let over_limit = meter.limits_us.map(|limit_us| pending.older_than(limit_us));
             counts.add(&TargetCounts { events: pending.total, over_limit });
         }
-        // A write that is lost in this span may have been acknowledged before it.
+        // A write that is lost in this span may have been acknowledged before it, so there can be more losses than
+        // events. Raise `events`, so that the rate cannot exceed 1.
         counts.events = counts.events.max(counts.over_limit[0]);
         Self { meter, counts, bins, pending }
     }
@@ -174,7 +184,8 @@ impl<'a> Span<'a> {
         self.counts
     }
 
-    /// Whether the indicator exceeds the limit of a rule. Returns `false` if the span has no events.
+    /// Whether the indicator exceeds the limit of a rule: 0 for the warning rule, or 1 for the paging rule. Returns
+    /// `false` if the span has no events.
     pub(super) fn is_above(&self, rule: usize) -> bool {
         self.exceeds(1 + rule)
     }
@@ -186,6 +197,7 @@ impl<'a> Span<'a> {
         }
         match self.meter.indicator {
             Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {
+                // The quantile exceeds the limit if the events within the limit do not reach the quantile's rank.
                 events - over_limit[limit_index] < rank(quantile, events)
             }
             Indicator::StaleReadRate | Indicator::LostWrites => {
@@ -194,9 +206,11 @@ impl<'a> Span<'a> {
         }
     }
 
-    /// Returns the indicator's value, clamped so that it is on the same side of each limit as the exact counts. Returns
-    /// `None` if there are no events, or only pending writes from the last second, whose convergence time is still
-    /// unknown.
+    /// Returns the indicator's value, or `None` if there are no events. Pending writes from the last second do not
+    /// count as events here, because their convergence time is still unknown.
+    ///
+    /// A quantile comes from a histogram, which rounds. The result is therefore clamped, so that it lies on the same
+    /// side of each limit as `exceeds` reports from the exact counts.
     pub(super) fn value(&self) -> Option<f64> {
         let TargetCounts { events, over_limit } = self.counts;
         let recent_pending =

@@ -1,4 +1,8 @@
 //! Service level objectives (SLOs) for staleness as data, and a run's status against them.
+//!
+//! An SLO has several *targets*. Each target limits one *indicator*, such as the share of stale reads, over a sliding
+//! window. It also has two *alert rules*: one raises a warning, and one pages the operator. A rule is *broken* while
+//! its condition for an alert holds. The window slides in steps of about a sixtieth of its length, called *parts*.
 
 mod alerts;
 mod check;
@@ -21,16 +25,16 @@ pub(crate) use watch::SloWatch;
 pub enum Timescale {
     /// The durations that the SLO specifies.
     Full,
-    /// All durations divided by the compression factor, usually 60, because a class cannot watch a run for an hour.
+    /// All durations divided by the compression factor, usually 60, so that an hour's window takes a minute to watch.
     #[default]
     Compressed,
 }
 
 /// A service level objective: a set of targets over a sliding window, each with its alert rules.
 ///
-/// A class cannot watch a run for an hour. So the same rules are also evaluated with every duration divided by a
-/// *compression* factor, which by default gives a window of a minute. The targets themselves (milliseconds of age,
-/// shares of reads) are not scaled.
+/// A window of an hour is too long to watch in a lecture. So the same rules are also evaluated with every duration
+/// divided by a *compression* factor, which by default gives a window of a minute. The target values (milliseconds of
+/// age, shares of reads) are not scaled.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Slo {
@@ -49,9 +53,9 @@ pub struct SloTarget {
     /// The value that the indicator must not exceed: milliseconds for an age or a time, and a share from 0
     /// to 1 for a rate.
     pub target: f64,
-    /// The secondary rule, which raises a warning.
+    /// The rule that raises a warning.
     pub warning: AlertRule,
-    /// The primary rule, which pages the operator.
+    /// The rule that pages the operator.
     pub page: AlertRule,
     /// The runbook: what to check first.
     pub look_at: Vec<RunbookEntry>,
@@ -65,21 +69,22 @@ pub type Objective = SloTarget;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Indicator {
-    /// A quantile of staleness age over all reads, in milliseconds.
+    /// A quantile of staleness age over all reads, in milliseconds. A read's staleness age is the time since the
+    /// acknowledgement of the first write that it missed, or zero if it is fresh.
     StalenessAge {
         /// Which quantile, above 0 and below 1.
         quantile: f64,
     },
     /// The share of reads that are stale, from 0 to 1.
     StaleReadRate,
-    /// A quantile of the time that acknowledged writes take to converge, in milliseconds. A write that
-    /// has not converged counts by its age so far.
+    /// A quantile of the time that acknowledged writes take to reach all their replicas, in milliseconds. A write that
+    /// is still on its way counts with the time since its acknowledgement.
     Convergence {
         /// Which quantile, above 0 and below 1.
         quantile: f64,
     },
-    /// The share of acknowledged writes that are lost, from 0 to 1. A loss counts when it happens, also if its write is
-    /// older than the window.
+    /// The share of acknowledged writes that are lost, from 0 to 1. A loss counts in the window in which it happens,
+    /// even if the write was acknowledged before that window.
     LostWrites,
 }
 
@@ -99,14 +104,14 @@ pub struct AlertRule {
 pub enum Lasting {
     /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// The indicator is measured for each sixtieth of the window, and must exceed the limit for this total time within
-    /// the window.
+    /// The indicator is measured separately for each part of the window. The alert is raised once the parts above the
+    /// limit add up to `ms`. They need not be consecutive.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// The indicator is measured for each sixtieth of the window, and must exceed the limit continuously for longer
-    /// than this time.
+    /// The indicator is measured separately for each part of the window. The alert is raised once consecutive parts
+    /// have been above the limit for longer than `ms`.
     Running {
         /// The time in milliseconds.
         ms: f64,
@@ -127,7 +132,7 @@ pub enum RunbookEntry {
     Load,
     /// Nodes that are down.
     NodesDown,
-    /// The write rate, in relation to W.
+    /// The rate of writes, and whether W is too low for that rate.
     WriteLoad,
     /// Hints that wait for their replicas.
     HintQueues,
@@ -139,9 +144,9 @@ pub enum RunbookEntry {
     Partitions,
     /// A replica that no longer accepts writes: take it out of rotation.
     StuckReplica,
-    /// Lost disks, in relation to the number of replicas that W guarantees.
+    /// Lost disks. A write that only W replicas hold is lost with W disks.
     LostDisks,
-    /// Clock skew, if the last write wins.
+    /// Clock skew, which can lose writes if conflicts are resolved by last write wins.
     Clocks,
 }
 
@@ -152,9 +157,9 @@ pub enum Severity {
     /// Neither rule is broken.
     #[default]
     Fine,
-    /// The secondary rule is broken.
+    /// The warning rule is broken, but the paging rule is not.
     Warning,
-    /// The primary rule is broken.
+    /// The paging rule is broken.
     Page,
 }
 
@@ -180,8 +185,8 @@ pub type Board = SloStatus;
 pub struct TargetStatus {
     /// The target and its alert rules.
     pub objective: SloTarget,
-    /// The indicator over the whole window, or `None` if nothing was measured. Pending writes that were acknowledged
-    /// within the last second do not count as a measurement.
+    /// The indicator over the whole window, or `None` if nothing was measured. For convergence, it is also `None` if
+    /// the only writes were acknowledged within the last second and have not reached all their replicas yet.
     pub value: Option<f64>,
     /// The most severe of the broken rules.
     pub state: Severity,
@@ -194,7 +199,8 @@ pub struct TargetStatus {
     pub events: u64,
     /// The number of these events that were bad: stale, lost, or above the target.
     pub bad: u64,
-    /// The number of newer reads or writes, which will count once the current part of the window ends.
+    /// The number of reads or writes that are too recent to be in `events`. They will count once the current part of
+    /// the window ends.
     pub unjudged: u64,
 }
 
@@ -207,7 +213,7 @@ pub type ObjectiveStatus = TargetStatus;
 pub struct Alert {
     /// The index of the alert's target in the SLO.
     pub objective: usize,
-    /// The rule: a warning or a page.
+    /// Which of the target's two rules raised the alert.
     pub severity: Severity,
     /// The start of the alert, in milliseconds of virtual time.
     pub since_ms: f64,
@@ -215,17 +221,17 @@ pub struct Alert {
     pub until_ms: Option<f64>,
     /// The limit that was exceeded.
     pub limit: f64,
-    /// The latest value of the indicator above the limit while the alert lasts, and afterwards the value
-    /// that ended it.
+    /// While the alert lasts, the latest value of the indicator that was above the limit. After the alert has ended,
+    /// the value at its end.
     pub value: f64,
-    /// The worst value of the indicator.
+    /// The worst value of the indicator during the alert.
     pub worst: f64,
     /// The reason why the alert ended, or `None` while it lasts.
     #[serde(skip)]
     pub ended_by: Option<AlertEnd>,
 }
 
-/// The reason why an alert ended: the state of the rule that is no longer broken.
+/// The measurements at the moment when an alert ended, which explain why its rule was no longer broken.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct AlertEnd {
     /// The indicator of the rule.
@@ -236,7 +242,7 @@ pub struct AlertEnd {
     pub value: Option<f64>,
     /// Whether any reads or writes counted towards the indicator.
     pub has_events: bool,
-    /// The time within the window in which the indicator was above the limit, in milliseconds.
+    /// For how long the indicator was above the limit within the window, in milliseconds.
     pub above_ms: f64,
     /// The factor by which the rule's durations are divided.
     pub compression: f64,

@@ -1,4 +1,8 @@
 //! The evaluation of an SLO over a sliding window.
+//!
+//! Each target of the SLO limits one *indicator*, such as the share of stale reads. It has two alert rules: rule 0
+//! warns, and rule 1 pages the operator. The input is *findings*, which an observer of the run reports for each read
+//! and write. An acknowledged write is *pending* until all its replicas have it.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -9,7 +13,8 @@ use super::{AlertEnd, Lasting, Severity, Slo, SloStatus, SloTarget, TargetStatus
 use crate::finding::Finding;
 use crate::sli::Bins;
 
-/// Evaluates an SLO over a sliding window, which advances in steps of a sixtieth of its length.
+/// Evaluates an SLO over a sliding window. The window is divided into up to 60 *parts*, and advances by one part at a
+/// time. The *open* part collects new counts, and joins the window when it is *closed*.
 ///
 /// ```text
 ///      |<------------- the window: 60 parts ------------->|
@@ -35,8 +40,11 @@ pub(crate) struct SloWatch {
 /// The counts of a part of the window.
 #[derive(Clone, Debug, Default)]
 struct WindowPart {
+    /// The counts for each target of the SLO.
     counts: Vec<TargetCounts>,
+    /// A histogram of the reads' staleness ages.
     ages: Bins,
+    /// A histogram of the times that writes took to reach all their replicas.
     convergence: Bins,
 }
 
@@ -82,9 +90,13 @@ struct TargetTrack {
     total_parts_above: [u64; RULE_COUNT],
     /// For each rule, the number of consecutive parts, up to the latest, in which the indicator exceeded the limit.
     consecutive_parts_above: [u64; RULE_COUNT],
+    /// The indicator over the whole window, as of the last evaluation.
     value: Option<f64>,
+    /// The counts over the whole window as of the last evaluation, including pending writes if the indicator counts
+    /// them.
     counts: TargetCounts,
     state: Severity,
+    /// The time at which the target entered `state`.
     since_ms: f64,
 }
 
@@ -104,7 +116,8 @@ impl SloWatch {
         }
     }
 
-    /// Counts a finding for each target of the SLO.
+    /// Adds a finding to `counts`, which has an entry for each target of the SLO. The watch itself does not change
+    /// until the caller passes these counts to [`add`](Self::add).
     pub(crate) fn count(&self, finding: &Finding, counts: &mut [TargetCounts]) {
         let tracks = self.tracks.iter().zip(counts);
         tracks.for_each(|(track, counts)| track.meter.count(finding, counts));
@@ -115,7 +128,7 @@ impl SloWatch {
         self.open_part.add(counts, ages, convergence);
     }
 
-    /// Closes every part that has ended by `end_s`. There have been no findings since the last [`add`](Self::add), so
+    /// Closes every part that has ended by `now_s`. There have been no findings since the last [`add`](Self::add), so
     /// all but the first of these parts are empty.
     pub(crate) fn advance_to(&mut self, end_s: u64, pending: PendingWrites<'_>) {
         while self.end_s <= end_s {
@@ -138,6 +151,7 @@ impl SloWatch {
             && let Some(expired) = self.parts.pop_front()
         {
             self.window.subtract(&expired);
+            // A histogram cannot update its maximum in a subtraction, so recompute it from the remaining parts.
             let longest = |bins: fn(&WindowPart) -> &Bins| {
                 self.parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
@@ -155,7 +169,8 @@ impl SloWatch {
         self.end_s += self.timing.part_s;
     }
 
-    /// Whether further empty parts would change nothing but the ages of pending writes.
+    /// Whether closing further empty parts would leave every alert as it is, so that these parts can be skipped. This
+    /// requires a full window of empty parts, and every target to be either quiet or stuck, as defined below.
     fn is_steady(&self, pending: u64) -> bool {
         let part_count = self.timing.count;
         let is_full = self.parts.len() as u64 == part_count;
@@ -171,7 +186,7 @@ impl SloWatch {
             })
     }
 
-    /// Skips `parts` empty parts of a steady window without evaluating them.
+    /// Skips `part_count` empty parts without evaluating them. Call this only if `is_steady` is true.
     fn skip(&mut self, parts: u64) {
         self.end_s += parts * self.timing.part_s;
         for track in &mut self.tracks {
@@ -185,7 +200,8 @@ impl SloWatch {
         self.alerts.changes()
     }
 
-    /// Returns the status of the run as of the latest closed part. `second` has the counts of the open second.
+    /// Returns the status of the run as of the latest closed part. `current_second` has the counts that the caller has
+    /// not passed to `add` yet.
     pub(crate) fn slo_status(&self, second: &[TargetCounts]) -> SloStatus {
         let open_events = self
             .open_part
@@ -236,11 +252,14 @@ impl TargetTrack {
         self.slide([latest.is_above(0), latest.is_above(1)], timing.count);
         self.value = window.value();
         self.counts = window.counts();
+        // With very few events, a single bad one would raise an alert, so an `AtOnce` rule on the stale read rate waits
+        // for a minimum number of reads.
         let has_enough = self.counts.events >= self.meter.indicator.events_min();
         let mut state = Severity::Fine;
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
+            // `are_enough` is whether this many parts cover the duration that the rule requires.
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough && window.is_above(index),
                 Lasting::Within { .. } => {
@@ -265,6 +284,7 @@ impl TargetTrack {
                 is_above: span.is_above(index),
             };
             if is_broken {
+                // `hold` begins the alert, or continues it if it is already active.
                 alerts.hold(reading);
             } else {
                 let end = AlertEnd {
@@ -283,7 +303,7 @@ impl TargetTrack {
         }
     }
 
-    /// Records whether the latest part was above each rule's limit.
+    /// Records whether the latest part was above each rule's limit, and forgets the part that has left the window.
     fn slide(&mut self, above: [bool; RULE_COUNT], parts_max: u64) {
         self.above.push_back(above);
         let expired =
@@ -296,6 +316,7 @@ impl TargetTrack {
         }
     }
 
+    /// Returns the target's status. `unevaluated` is the number of reads or writes that are not in a closed part yet.
     fn status(&self, unevaluated: u64) -> TargetStatus {
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed = self.meter.error_budget() * events as f64;

@@ -1,4 +1,10 @@
-//! Coordination of gets, and of the read that a register's put begins with.
+//! Coordination of gets (reads).
+//!
+//! In *register mode*, which makes keys linearizable, a put begins with a read, and this file counts the answers to
+//! that read too. In that mode, and with blocking read repair, a get also does a *write-back*: it sends its result to
+//! replicas that lack it, and replies only when enough replicas hold it.
+//!
+//! An operation's `tally` records which replicas were asked and which have answered.
 
 use super::get_core::GetCore;
 use super::{Coordination, Core};
@@ -38,12 +44,14 @@ impl Node {
         operation.spare = spare;
         self.open_read(now, &mut operation, &asked);
         if !operation.is_over {
+            // Schedule a speculative retry for the time at which this read becomes unusually slow.
             if may_speculate
                 && let Some(quantile) = self.config.settings.quorum.speculation
                 && let Some(usual_latency) = self.latencies.quantile(quantile)
             {
                 self.speculations.push(now + usual_latency, request);
             }
+            // With digest reads, only one replica is asked for its versions, and the others for a digest.
             let own_replica = asked.contains(&self.replica.id).then_some(self.replica.id);
             let full_reader = own_replica.or_else(|| asked.first().copied());
             for &to in &asked {
@@ -54,8 +62,8 @@ impl Node {
         self.keep_if_unfinished(Box::new(operation));
     }
 
-    /// Returns the replicas that a get asks first, and the spare replicas that it may ask later. Replicas whose
-    /// answers would not count are left out.
+    /// Returns the replicas that a get asks first, and the spare replicas that it may ask later. Replicas whose answers
+    /// would not count, such as remote replicas at `LOCAL_QUORUM`, are left out.
     fn read_targets(&self, key: &Key, needed: &Needed) -> (PreferenceList, PreferenceList) {
         let n = self.config.quorum.n();
         let ring = self.cluster_view.ring();
@@ -76,6 +84,7 @@ impl Node {
             (node != self.replica.id, !self.cluster_view.believes_up(node))
         });
         let mut still_needed = needed.clone();
+        // `take` uses up one needed answer, and returns `false` once the node's data centre needs no more.
         candidates.into_iter().partition(|node| still_needed.take(*node))
     }
 
@@ -142,12 +151,13 @@ impl Node {
         let order = self.replica.order;
         let replica = &mut self.replica;
         let counts = operation.tally.would_count(from);
-        // A put that has begun to write still receives answers to its read.
+        // Record the answer in the tally, or ignore it if it is late or repeated. A put in register mode can still
+        // receive answers to its read after it has begun to write.
         if operation.is_over || !operation.is_reading() || !operation.tally.answer(from) {
             return replica.emit(Event::Ignored { request, from });
         }
-        // Record the write times for clock truncation. The next put's context may name these writers, and this node
-        // may not be a replica of the key.
+        // Truncating a vector clock drops the entries with the oldest writes, so remember when these versions were
+        // written. A later put through this node may need the times, and this node may not store the key itself.
         if let ReadAnswer::Versions(siblings) = &answer
             && replica.settings.versions.truncation.is_some()
         {
@@ -189,6 +199,7 @@ impl Node {
         });
     }
 
+    /// Records that `from` holds the result of a get's write-back, and advances the operation.
     fn count_holder(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
         let request = operation.request;
         let get = match &mut operation.core {
@@ -213,6 +224,7 @@ impl Node {
         };
         let differing = get.check_digests(order);
         if !differing.is_empty() {
+            // `recall` takes back a replica's answer, so that the tally waits for that replica again.
             differing.iter().for_each(|&node| operation.tally.recall(node));
             self.replica.emit(Event::DigestMismatch { request, asked: differing.clone() });
             for to in differing {
@@ -225,7 +237,7 @@ impl Node {
             return;
         }
         let is_written_back = get.holders().map(|holders| holders.state() == QuorumState::Met);
-        // Start the write-back only if it has not started yet.
+        // `None` means that no write-back has started, so start it now if the settings require one.
         if is_written_back.unwrap_or_else(|| self.write_back(now, operation)) {
             self.reply_to_get(operation);
         }
@@ -243,13 +255,16 @@ impl Node {
             debug_assert!(false, "only a get writes back, but {:?} is a put", operation.request);
             return false;
         };
+        // `needed` says how many replicas must hold the result. `extra_targets` are the replicas that are sent the
+        // result although they have not answered.
         let (needed, extra_targets) = if settings.quorum.register {
             // Replicas that have not answered or were not asked may lack the result, so it is sent
             // to them as well.
             let mut extra_targets = PreferenceList::from_slice(tally.waiting());
             extra_targets.extend(std::mem::take(spare));
             if config.levels.read.is_some_and(Level::is_local) {
-                // The replicas of other data centres were not asked, and a write may need them.
+                // A read at a local consistency level did not ask the replicas of other data centres. The write-back
+                // needs a write quorum, which may include them, so they are sent the result too.
                 let ring = self.cluster_view.ring();
                 let replicas = ring.preference_list(key.position(), config.quorum.n());
                 let is_new =
@@ -264,6 +279,7 @@ impl Node {
             return true;
         };
         let total = needed.total();
+        // This returns `true` if enough replicas already hold the result, or if the read found no version.
         if get.begin_write_back(needed, order) {
             return true;
         }
@@ -290,6 +306,7 @@ impl Node {
         );
         let (request, Some(response)) = (operation.request, operation.reply()) else { return };
         let tally = &operation.tally;
+        // The speculative retry decided the read if the quorum would not be met without its answer.
         if let Some(replica) = operation.speculative
             && tally.has_answered(replica)
             && tally.is_exact()
@@ -317,7 +334,8 @@ pub(super) fn send_repairs(replica: &mut Replica, now: Instant, operation: &mut 
     }
 }
 
-/// Sends one replica the versions that it lacks. The coordinator repairs itself without a message.
+/// Sends one replica the versions that it lacks. `needs_ack` asks the replica to acknowledge them. The coordinator
+/// repairs itself without a message.
 fn send_repair(replica: &mut Replica, now: Instant, repair: Repair, ack: bool) {
     let Repair { request, key, to, siblings } = repair;
     let reported = siblings.clone();

@@ -1,4 +1,8 @@
 //! The life cycle that gets and puts share: refusing, starting, advancing and timing out.
+//!
+//! An operation (a [`Coordination`]) has a `tally`, which records the replicas that were asked and those that have
+//! answered. The client gets its reply as soon as the quorum is met. The operation is over only when all these replicas
+//! have answered or it times out, so that late answers can still cause read repairs.
 
 use super::get::send_repairs;
 use super::{Coordination, Core};
@@ -26,7 +30,8 @@ impl Node {
         self.replica.respond(id, options.forwarder, response);
     }
 
-    /// Starts the timeout of a new operation, unless its options postpone the timeout.
+    /// Starts the timeout of a new operation. If the request has the option `postpones_timeout`, the caller must call
+    /// [`Node::start_timeout`] later instead.
     pub(super) fn open_operation(&mut self, now: Instant, operation: &Coordination) {
         let request = operation.request;
         assert!(
@@ -43,13 +48,15 @@ impl Node {
         self.deadlines.push(now + self.config.request_timeout, request);
     }
 
-    /// Returns the answers that a request with these options needs.
+    /// Returns how many answers a request needs: the quorum in its options, or else the configured quorum or
+    /// consistency level.
     pub(super) fn needed(&self, operation: Operation, options: RequestOptions) -> Needed {
         options.quorum.map_or_else(|| self.config.needed(operation, self.replica.id), Needed::Any)
     }
 
-    /// Starts an operation with a read of the replicas in `asked`. If they are too few for the quorum, the operation
-    /// fails at once, and the caller must not send the reads.
+    /// Starts an operation that will read from the replicas in `asked`. The caller sends the reads. If these replicas
+    /// are too few for the quorum, the operation fails at once and `is_over` is set, and the caller must not send
+    /// anything.
     pub(super) fn open_read(
         &mut self,
         now: Instant,
@@ -82,11 +89,14 @@ impl Node {
             asked: PreferenceList::from_slice(asked),
             needed: operation.tally.needed(),
             dot,
+            // A quorum in the request's options overrides the consistency level.
             level: if operation.options.quorum.is_some() { None } else { level },
         });
     }
 
-    /// Runs `step` on the operation that a replica has answered. If the operation has ended, the answer is ignored.
+    /// Handles an answer from the replica `from` by running `step` on the request's operation. The operation is taken
+    /// out of `coordinations` for the call, so that `step` can also borrow the node. If the operation has ended, this
+    /// only emits `Event::Ignored`.
     pub(super) fn with_operation(
         &mut self,
         request: RequestId,
@@ -114,17 +124,19 @@ impl Node {
         }
     }
 
-    /// Advances an operation as far as its answers allow, and sends repairs after the reply.
+    /// Advances an operation as far as its answers allow, and sends read repairs once the client has its reply.
     pub(super) fn advance_operation(&mut self, now: Instant, operation: &mut Coordination) {
         match (operation.tally.state(), &operation.core) {
             (QuorumState::Unreachable, _) => {
                 return self.fail(operation, UnavailableReason::TooFewNodes);
             }
             (QuorumState::Met, Core::Get(_)) => self.settle_get(now, operation),
+            // To make a key linearizable, a put can read a quorum first. That read is complete, so the put now writes.
             (QuorumState::Met, Core::Put(put)) if put.is_reading() => {
                 return self.write(now, operation);
             }
             (QuorumState::Met, Core::Put(_)) => {
+                // `reply` returns the response only the first time, so later acknowledgements do not reply again.
                 if let Some(response) = operation.reply() {
                     self.replica.reply(operation, response);
                 }
@@ -148,7 +160,8 @@ impl Node {
         operation.is_over = true;
     }
 
-    /// Sends the speculative retries that are due, and ends the operations that have timed out.
+    /// Sends the speculative retries that are due (a slow read asks one more replica), and ends the operations that
+    /// have timed out.
     pub(crate) fn handle_deadlines(&mut self, now: Instant) {
         while let Some(request) = self.speculations.pop_due(now) {
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
@@ -177,6 +190,8 @@ impl Replica {
     /// Responds to a client, and emits whether the quorum was met.
     pub(super) fn reply(&mut self, operation: &Coordination, response: Response) {
         let request = operation.request;
+        // This is the operation's own tally, unless a get had to write its result back before replying. It then counts
+        // the replicas that hold the result.
         let tally = operation.deciding_tally();
         debug_assert!(
             !response.is_ok() || tally.state() == QuorumState::Met,

@@ -1,4 +1,8 @@
 //! Coordination of puts and deletes.
+//!
+//! The key's replicas are also called its *primaries*, to distinguish them from fallbacks, which keep hints for them.
+//! In *register mode*, which makes keys linearizable, a put reads a quorum before it writes. An operation's `tally`
+//! records which nodes were asked and which have answered.
 
 use smallvec::SmallVec;
 
@@ -37,13 +41,14 @@ pub(crate) struct WriteRequest {
     pub(crate) key: Key,
     /// The value, or `None` for a delete.
     pub(crate) value: Option<Value>,
+    /// The versions that the client has seen, which the write replaces.
     pub(crate) context: Context,
     pub(crate) ttl: Option<Duration>,
 }
 
 impl Node {
-    /// Begins a put or delete: assigns a dot to the write and sends it to the replicas. In register mode, it reads a
-    /// quorum first.
+    /// Begins a put or delete: assigns the write its dot (this node's name and a counter), and sends it to the
+    /// replicas. In register mode, it reads a quorum first.
     pub(crate) fn begin_put(
         &mut self,
         now: Instant,
@@ -56,7 +61,8 @@ impl Node {
         let actor = self.replica.disk.actor;
         let storage = &mut self.replica.disk.storage;
         let dot = if self.replica.order == Order::Plain {
-            // With plain vectors, all siblings share one clock. That clock may be ahead of this node's own counter.
+            // `Plain` means version vectors without dots, in which all siblings share one vector. That vector, or the
+            // client's context, may be ahead of this node's own counter, so the new counter must exceed both.
             let clock_counter = storage.get(&key).map_or(0, |held| held.clock().get(actor));
             storage.next_dot_above(actor, &key, clock_counter.max(context.to_vector().get(actor)))
         } else {
@@ -65,6 +71,7 @@ impl Node {
         let mut put = PutCore::new(dot, value, context, ttl);
         if !self.config.settings.quorum.register {
             let core = Core::Put(put);
+            // `Needed::Any(0)` is a placeholder. `send_write` replaces the tally with the real quorum.
             return self.begin_write(
                 now,
                 Coordination::new(now, request, key, options, Needed::Any(0), core),
@@ -113,6 +120,7 @@ impl Node {
             return self.advance_operation(now, operation);
         }
         let Write { request, key, dot, siblings } = &write;
+        // Only a counter or a set has a state. Remember it, because this node's next update builds on it.
         if let Some(version) = siblings.with_state() {
             self.replica.disk.storage.note_update(key, version);
         }
@@ -131,7 +139,8 @@ impl Node {
         for hint in hints {
             let counts = hints_count && self.config.share_centre(hint.target, hint.holder);
             let is_kept = self.send_hint(now, &write, hint, HintCause::Suspected, counts);
-            // A coordinator that is also a primary, or keeps two hints, counts as one node.
+            // If this node keeps the hint itself, count its acknowledgement now. The tally must still be waiting for
+            // this node, which counts only once even if it is also a primary or keeps two hints.
             if is_kept
                 && counts
                 && !operation.is_over
@@ -142,7 +151,7 @@ impl Node {
         }
     }
 
-    /// Counts a node that stored a write or keeps it as a hint.
+    /// Counts the acknowledgement of a node that has stored a write or keeps it as a hint.
     pub(crate) fn count_write(&mut self, now: Instant, request: RequestId, from: NodeId) {
         self.with_operation(request, from, |node, operation| {
             node.count_write_ack(now, operation, from);
@@ -157,6 +166,7 @@ impl Node {
     fn count_write_ack(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
         let request = operation.request;
         let counts = operation.tally.would_count(from);
+        // `answer` records the acknowledgement, and returns `false` if the node was not asked or has already answered.
         if operation.is_over || operation.is_reading() || !operation.tally.answer(from) {
             return self.replica.emit(Event::Ignored { request, from });
         }
@@ -174,6 +184,7 @@ impl Node {
             unreachable!("only puts write")
         };
         let request = *request;
+        // An update of a counter or a set already has its version.
         if put.operation.is_update() {
             return put.to_write(request, key);
         }
@@ -184,10 +195,12 @@ impl Node {
                 self.replica.emit(Event::Truncated { request, key: key.clone(), dropped });
             }
         }
+        // With version vectors without dots, the write is sent together with the coordinator's own siblings.
         let held = match order {
             Order::Plain => self.replica.disk.get(key).cloned().unwrap_or_default(),
             Order::Dotted | Order::LastWriteWins => Siblings::new(),
         };
+        // In register mode, the rank orders the write after all versions that its read found. Otherwise it is 0.
         let rank = put.write(order, wall, &held);
         if rank > 0 {
             self.replica.emit(Event::Ranked { request, rank });
@@ -211,6 +224,8 @@ impl Node {
         let mut targets = Targets { asked: PreferenceList::new(), hints: SmallVec::new(), needed };
         let mut used_nodes = PreferenceList::from_slice(&primaries);
         used_nodes.extend_from_slice(&extra_targets);
+        // A strict quorum sends the write even to a primary that is believed to be down, and a sloppy quorum does not.
+        // Such a primary gets a fallback if the quorum is sloppy or hints are on.
         for &primary in &primaries {
             let is_up = self.cluster_view.believes_up(primary);
             if is_up || !sloppy {
@@ -219,6 +234,7 @@ impl Node {
             if is_up || !(sloppy || hints.on) {
                 continue;
             }
+            // No hint is kept for a primary that has been silent for longer than the hint window.
             if hints.on && self.cluster_view.silence(primary, now) > hints.window {
                 let request = *request;
                 let key = key.clone();
@@ -242,9 +258,9 @@ impl Node {
         targets
     }
 
-    /// Returns the node that keeps a hint for the replica `target`: the coordinator itself, or the
-    /// next node on the ring that is up and not in `used_nodes`, or `None` if no such node is left. A node
-    /// in the data centre of the replica is preferred.
+    /// Chooses the node that keeps a hint for the replica `target`. If the settings say so, this is the coordinator.
+    /// Otherwise it is the next node on the ring that is up and not in `used_nodes`, preferably in the data centre of
+    /// `target`. Returns `None` if no such node is left.
     fn hint_holder(&self, key: &Key, target: NodeId, used_nodes: &[NodeId]) -> Option<NodeId> {
         if self.config.settings.hints.holder == Holder::Coordinator {
             return Some(self.replica.id);
@@ -253,7 +269,7 @@ impl Node {
         let view = &self.cluster_view;
         let is_free = |node: &NodeId| !used_nodes.contains(node);
         if self.config.placement.is_some() {
-            // These are the nodes that a read of a sloppy quorum asks.
+            // The cluster has data centres. Prefer a node that a sloppy read would ask, so that reads find the hint.
             let n = usize::from(self.config.quorum.n());
             let sloppy_replicas = ring.walk(key.position(), |node| view.believes_up(node), n);
             let is_near = |node: &NodeId| is_free(node) && self.config.share_centre(*node, target);
@@ -265,7 +281,8 @@ impl Node {
         ring.walk(key.position(), is_eligible, 1).first().copied()
     }
 
-    /// Asks a fallback to keep a write as a hint. Returns `true` if the fallback is this node and has kept the hint.
+    /// Asks a fallback to keep a write as a hint. `needs_ack` asks the fallback to acknowledge it. Returns `true` only
+    /// if the fallback is this node and has kept the hint.
     fn send_hint(
         &mut self,
         now: Instant,
