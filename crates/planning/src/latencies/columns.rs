@@ -1,11 +1,8 @@
 //! The meanings of a table's columns, which come from their headers or from the user.
 
-use ringside_lab::format::list;
-use ringside_language::text;
-
+use super::problem::LatencyProblem;
 use super::series::{self, has_word};
-use super::sheet::{self, SheetRow};
-use super::{LatencyFileError, Setting};
+use super::sheet::SheetRow;
 
 /// Words in the header of the column that names the operations.
 const OPERATION_HEADERS: [&str; 9] =
@@ -46,7 +43,7 @@ pub(super) fn chosen(
     names: &[String],
     width: usize,
     wanted: &str,
-) -> Result<Vec<usize>, LatencyFileError> {
+) -> Result<Vec<usize>, LatencyProblem> {
     let find = |wanted: &str| {
         let by_header = (0..width).find(|column| name(names, *column).eq_ignore_ascii_case(wanted));
         by_header.or_else(|| {
@@ -55,33 +52,16 @@ pub(super) fn chosen(
     };
     let find_each = || wanted.split(',').map(|part| find(part.trim())).collect();
     find(wanted).map(|column| vec![column]).or_else(find_each).ok_or_else(|| {
-        let reason = text!(
-            "there is no column {wanted}; the file has {names}",
-            names = headers(names, 0..width)
-        );
-        LatencyFileError::new(reason)
+        LatencyProblem::UnknownColumn {
+            wanted: wanted.to_owned(),
+            names: (0..width).map(|column| name(names, column)).collect(),
+        }
     })
 }
 
-/// Returns an error that asks the user which of `columns` has the latencies.
-pub(super) fn ambiguity_error(names: &[String], columns: &[usize]) -> LatencyFileError {
-    let reason =
-        text!("the latencies could be in {names}", names = headers(names, columns.iter().copied()));
-    choice_error(names, columns, reason)
-}
-
-/// Returns an error that gives `reason`, and offers `columns` as choices for the latency column.
-pub(super) fn choice_error(
-    names: &[String],
-    columns: &[usize],
-    reason: String,
-) -> LatencyFileError {
-    let choices = columns.iter().map(|column| name(names, *column)).collect();
-    LatencyFileError { choices, ..LatencyFileError::needs_setting(Setting::Column, reason) }
-}
-
-fn headers(names: &[String], columns: impl Iterator<Item = usize>) -> String {
-    list(&columns.take(12).map(|column| sheet::quoted(&name(names, column))).collect::<Vec<_>>())
+/// Returns the problem that the latencies could be in any of `columns`.
+pub(super) fn ambiguity(names: &[String], columns: &[usize]) -> LatencyProblem {
+    LatencyProblem::SeveralColumns(columns.iter().map(|column| name(names, *column)).collect())
 }
 
 /// Finds the column that names the operations, among the columns that `is_free` accepts. `rows` are the table's first

@@ -1,14 +1,14 @@
 //! The formats of latency files, and how a file's format is detected.
 
 use ringside_lab::ScenarioError;
-use ringside_lab::format::list;
 use ringside_lab::scenario::{duplicate_field_warnings, read_json};
 use ringside_language::text;
 
 use super::delays::read_delays;
+use super::problem::LatencyProblem;
 use super::sheet::{Sheet, SheetHeader};
 use super::{
-    Latencies, LatencyFileError, Options, Setting, delay_table, hdr_log, nodetool, operation_table,
+    Latencies, LatencyFileError, Options, delay_table, hdr_log, nodetool, operation_table,
     percentile_table, prometheus, summaries, ycsb,
 };
 
@@ -88,7 +88,7 @@ impl Format {
     ///
     /// Fails if several formats match, and lists them. Also fails for a tool's summary that has too little detail, and
     /// says which file to use instead.
-    pub(super) fn detect(text: &str, options: &Options) -> Result<Self, LatencyFileError> {
+    pub(super) fn detect(text: &str, options: &Options) -> Result<Self, LatencyProblem> {
         let lines: Vec<&str> = text.lines().take(DETECTION_LINES).map(str::trim).collect();
         let any_line = |matches: fn(&str) -> bool| lines.iter().any(|line| matches(line));
         if is_json(text) {
@@ -110,8 +110,8 @@ impl Format {
             .map(|candidate| candidate.0)
             .collect();
         if matching.is_empty() {
-            if let Some(error) = summaries::detect(&lines) {
-                return Err(error);
+            if let Some(problem) = summaries::detect(&lines) {
+                return Err(problem);
             }
             matching = Self::detect_table(&Sheet::new(text, DETECTION_LINES));
             // A column that the user names, and that is not a percentile, can only belong to a table of operations.
@@ -122,13 +122,7 @@ impl Format {
         if let [only] = matching[..] {
             return Ok(only);
         }
-        let names: Vec<&str> = matching.iter().map(|format| format.name()).collect();
-        let reason = text!("it matches several formats: {names}", names = list(&names));
-        let choices = matching.iter().map(|format| format.id().to_owned()).collect();
-        Err(LatencyFileError {
-            choices,
-            ..LatencyFileError::needs_setting(Setting::Format, reason)
-        })
+        Err(LatencyProblem::SeveralFormats(matching))
     }
 
     /// Returns the formats that match a table. If none matches, returns [`Self::Delays`], whose reader then reports the
@@ -197,7 +191,11 @@ fn read_json_latencies(
     text: &str,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
-    let with_line = |error: ScenarioError| LatencyFileError::new(error.with_line(text));
+    let with_line = |error: ScenarioError| LatencyFileError {
+        reason: error.with_line(text),
+        setting: None,
+        choices: Vec::new(),
+    };
     let json = read_json(text).map_err(with_line)?;
     if prometheus::is_response(&json) {
         return prometheus::read_api(name, &json, options);

@@ -12,10 +12,10 @@
 use base64::Engine as _;
 use base64::alphabet::STANDARD;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
-use ringside_language::text;
 
 use super::distribution::Bucket;
 use super::inflater::Inflater;
+use super::problem::LatencyProblem;
 
 /// Base64, whose padding some writers leave out.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
@@ -46,12 +46,15 @@ impl Decoder {
     }
 
     /// Decodes a histogram, and adds it to the entry of `sums` that has the same bucket layout.
-    pub(super) fn add(&mut self, base64: &str, sums: &mut Vec<Counts>) -> Result<(), String> {
-        let damaged = || text!("its histogram is damaged or incomplete").to_owned();
+    pub(super) fn add(
+        &mut self,
+        base64: &str,
+        sums: &mut Vec<Counts>,
+    ) -> Result<(), LatencyProblem> {
         let decompressed = zlib_stream(base64, &mut self.compressed)?
             .and_then(|stream| self.inflater.unpack(stream));
         let (layout, count_size, counts) =
-            decompressed.and_then(parse_header).ok_or_else(damaged)?;
+            decompressed.and_then(parse_header).ok_or(LatencyProblem::DamagedHistogram)?;
         let existing_index = sums.iter().position(|sum| sum.layout == layout);
         let index = existing_index.unwrap_or(sums.len());
         if existing_index.is_none() {
@@ -61,7 +64,7 @@ impl Decoder {
             Some(count_size) => sums[index].add_fixed(counts, count_size, &mut self.bucket_budget),
             None => sums[index].add_varints(counts, &mut self.bucket_budget),
         };
-        result.ok_or_else(damaged)
+        result.ok_or(LatencyProblem::DamagedHistogram)
     }
 }
 
@@ -69,15 +72,14 @@ impl Decoder {
 fn zlib_stream<'buffer>(
     base64: &str,
     buffer: &'buffer mut Vec<u8>,
-) -> Result<Option<&'buffer [u8]>, String> {
+) -> Result<Option<&'buffer [u8]>, LatencyProblem> {
     buffer.resize(base64.len(), 0);
     let Ok(length) = BASE64.decode_slice(base64, buffer) else { return Ok(None) };
     let mut compressed = &buffer[..length];
     let cookie = take(&mut compressed).map(u32::from_be_bytes);
     let version = cookie.unwrap_or_default() & VERSION_MASK;
     if DOUBLE_COOKIES.iter().any(|double| cookie == Some(*double)) {
-        let reason = text!("it has a DoubleHistogram, which is not supported");
-        return Err(reason.to_owned());
+        return Err(LatencyProblem::DoubleHistogram);
     }
     let stream = take(&mut compressed)
         .and_then(|length| compressed.get(..u32::from_be_bytes(length) as usize));
@@ -325,7 +327,7 @@ mod tests {
     fn other_kinds_are_named() {
         let refused = |bytes: &[u8]| {
             let payload = BASE64.encode(bytes);
-            Decoder::new().add(&payload, &mut Vec::new()).expect_err("it is not read")
+            Decoder::new().add(&payload, &mut Vec::new()).expect_err("it is not read").to_string()
         };
         for (cookie, expected) in [
             (0x0c72_124f_u32, "DoubleHistogram"),

@@ -17,6 +17,13 @@ pub struct MeasuredLevel {
     pub(super) writes: QuorumWait,
 }
 
+/// The error for a text that is not a consistency level.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", text!(
+    "write ONE, QUORUM or ALL for three replicas, 3/5 for three of five, or read=ONE,write=QUORUM"
+))]
+pub struct MeasuredLevelError;
+
 /// The number of replicas that an operation asks, and the number of answers that it waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct QuorumWait {
@@ -72,9 +79,9 @@ impl fmt::Display for QuorumWait {
 }
 
 impl FromStr for MeasuredLevel {
-    type Err = String;
+    type Err = MeasuredLevelError;
 
-    fn from_str(text: &str) -> Result<Self, String> {
+    fn from_str(text: &str) -> Result<Self, MeasuredLevelError> {
         let text = text.to_lowercase();
         let level_of = |name: &str| {
             let mut parts = text.split(',').filter_map(|part| part.split_once('='));
@@ -86,9 +93,7 @@ impl FromStr for MeasuredLevel {
             2 => level_of("read").zip(level_of("write")),
             _ => QuorumWait::read(&text).map(|quorum| (quorum, quorum)),
         };
-        let (reads, writes) = levels.ok_or_else(|| {
-            text!("write ONE, QUORUM or ALL for three replicas, 3/5 for three of five, or read=ONE,write=QUORUM").to_owned()
-        })?;
+        let (reads, writes) = levels.ok_or(MeasuredLevelError)?;
         Ok(Self { reads, writes })
     }
 }

@@ -9,7 +9,7 @@
 //!
 //! let raw: String = (1..=2_000).map(|us| format!("READ,1700000000000,{us}\n")).collect();
 //! let latencies = latencies::read("raw.csv", raw.as_bytes(), &Options::default()).unwrap();
-//! assert!(latencies.found.ends_with("microseconds (the default for this tool); reads: READ; nothing is left out"));
+//! assert!(latencies.summary.ends_with("microseconds (the default for this tool); reads: READ; nothing is left out"));
 //! let models = latencies.models(&Setup::default()).unwrap();
 //! assert_eq!(models.all[0].assumption, "W takes as long as A, and R as long as S");
 //! ```
@@ -31,6 +31,7 @@ mod parse_log;
 mod percentile_table;
 mod percentiles;
 mod prediction;
+mod problem;
 mod prometheus;
 mod ranges;
 mod remarks;
@@ -44,7 +45,7 @@ mod ycsb;
 
 pub use distribution::{Bucket, Distribution};
 pub use format::Format;
-pub use level::MeasuredLevel;
+pub use level::{MeasuredLevel, MeasuredLevelError};
 pub use model::{MeasurementPoint, Model, Models, Setup};
 pub(crate) use percentiles::share as percentile_share;
 pub use prediction::{ModelPrediction, Unmeasured, predict};
@@ -57,6 +58,7 @@ use ringside_language::text;
 use ringside_staleness::pbs;
 
 use crate::file::text_of;
+use problem::LatencyProblem;
 
 /// The latencies in a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -104,7 +106,7 @@ pub struct Options {
 ///
 /// Names the invalid line or field with the reason, or the setting that the user must provide.
 pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, LatencyFileError> {
-    let text = text_of(bytes).map_err(|error| LatencyFileError::new(error.to_string()))?;
+    let text = text_of(bytes).map_err(LatencyProblem::NotText)?;
     let name = name.rsplit(['/', '\\']).next().unwrap_or(name);
     let format = options.format.map_or_else(|| Format::detect(&text, options), Ok)?;
     let mut latencies = format.read(name, &text, options)?;
@@ -140,11 +142,11 @@ impl Latencies {
     /// # Errors
     ///
     /// Fails if either file has one-way delays, which are complete and cannot be combined.
-    pub fn join(mut self, other: Self) -> Result<Self, String> {
+    pub fn join(mut self, other: Self) -> Result<Self, LatencyFileError> {
         let (LatencyData::Measured(series), LatencyData::Measured(other_series)) =
             (&mut self.content, other.content)
         else {
-            return Err(text!("one-way delays cannot be combined with another file").to_owned());
+            return Err(LatencyProblem::CombinedDelays.into());
         };
         let mut separate_uses = parse_log::describe_uses(series);
         separate_uses.extend(parse_log::describe_uses(&other_series));

@@ -7,6 +7,7 @@ use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::level::{MeasuredLevel, QuorumWait};
+use super::problem::LatencyProblem;
 use super::{
     Distribution, Latencies, LatencyData, LatencyFileError, Note, Series, SeriesKind, Setting,
     selection, splitting,
@@ -114,7 +115,7 @@ impl Latencies {
         match setup.measured_at {
             Some(MeasurementPoint::Replica) => (operations, local) = (None, local.or(operations)),
             Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
-                (operations, local) = (operations.or(local), None)
+                (operations, local) = (operations.or(local), None);
             }
             None => {}
         }
@@ -162,7 +163,7 @@ impl RoundTrips {
         series: &[Series],
         read: SeriesKind,
         write: SeriesKind,
-    ) -> Result<Option<Self>, LatencyFileError> {
+    ) -> Result<Option<Self>, LatencyProblem> {
         let is_unnamed = read == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
         let reads = sum_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read })?;
@@ -190,15 +191,10 @@ impl RoundTrips {
         &mut self,
         setup: &Setup,
         reads_to: ReadsTo,
-    ) -> Result<Vec<Note>, LatencyFileError> {
+    ) -> Result<Vec<Note>, LatencyProblem> {
         let mut notes = Vec::new();
         if setup.measured_at == Some(MeasurementPoint::Client) {
-            let reason = text!(
-                "client-side latencies include the trip to the coordinator, so the network round trip is needed too"
-            );
-            let rtt = setup
-                .rtt
-                .ok_or_else(|| LatencyFileError::needs_setting(Setting::RoundTrip, reason))?;
+            let rtt = setup.rtt.ok_or(LatencyProblem::ClientWithoutRoundTrip)?;
             *self = self.shifted(-rtt.as_ms());
             notes.push(
                 text!(
@@ -238,7 +234,7 @@ impl RoundTrips {
 fn sum_of_kind(
     series: &[Series],
     kind: SeriesKind,
-) -> Result<Option<Distribution>, LatencyFileError> {
+) -> Result<Option<Distribution>, LatencyProblem> {
     let matching: Vec<&Series> = series.iter().filter(|series| series.kind == kind).collect();
     match matching[..] {
         [] => Ok(None),
@@ -246,9 +242,8 @@ fn sum_of_kind(
         _ => {
             let sum = Distribution::sum(matching.iter().map(|series| &series.distribution))
                 .filter(|_| kind != SeriesKind::Unknown);
-            sum.map(Some).ok_or_else(|| {
-                selection::ambiguity_error(matching.iter().map(|series| &*series.name))
-            })
+            sum.map(Some)
+                .ok_or_else(|| selection::ambiguity(matching.iter().map(|series| &*series.name)))
         }
     }
 }

@@ -13,11 +13,12 @@
 //! Columns are found by name, because their order differs between versions. The latencies of `tablehistograms` are
 //! local to one node, and exclude the network. A table is read word by word, because email wraps its long lines.
 
-use ringside_language::{count, text};
+use ringside_language::count;
 use ringside_sorted::sort_by;
 
 use super::parse_log::{ParseLog, UnitSource};
 use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
+use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{self, Series, SeriesKind};
 use super::{Format, Latencies, LatencyFileError, Options, Unit};
@@ -76,11 +77,8 @@ pub(super) fn read(
         for (name, percentiles) in
             table.columns.iter().filter(|column| column.0.ends_with("Latency"))
         {
-            let distribution_in = |unit_ms| {
-                percentiles
-                    .distribution(name, unit_ms, CASSANDRA_BUCKET_RATIO)
-                    .map_err(LatencyFileError::new)
-            };
+            let distribution_in =
+                |unit_ms| percentiles.distribution(name, unit_ms, CASSANDRA_BUCKET_RATIO);
             let Some(unscaled) = distribution_in(1.0)? else { continue };
             let kind =
                 SeriesKind::from_name(&format!("{}{name}", if is_local { "local " } else { "" }));
@@ -104,9 +102,7 @@ pub(super) fn read(
         }
     }
     if series.is_empty() {
-        return Err(LatencyFileError::new(text!(
-            "all of its latencies are zero: the node has served no requests recently, so run nodetool under load"
-        )));
+        return Err(LatencyProblem::IdleNode.into());
     }
     let count = count!(tables.len() as u64, "# table", "# tables");
     let format = format!("{}, {count}", Format::Nodetool.name());
@@ -136,7 +132,7 @@ fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
             tables
                 .last_mut()
                 .map_or(Ok(()), NodetoolTable::finish)
-                .map_err(|error| LatencyFileError::at_line(last_line, &error))?;
+                .map_err(|problem| problem.at_line(last_line))?;
             if new_title.is_some() {
                 title = new_title;
                 continue;
@@ -151,17 +147,13 @@ fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
         }
         if let Some(table) = tables.last_mut().filter(|table| !table.is_complete) {
             last_line = if line.trim().is_empty() { last_line } else { line_number };
-            table
-                .read_line(line)
-                .map_err(|error| LatencyFileError::at_line(line_number, &error))?;
+            table.read_line(line).map_err(|problem| problem.at_line(line_number))?;
         }
     }
     let Some(table) = tables.last_mut() else {
-        return Err(LatencyFileError::new(text!(
-            "it has no table whose header begins with Percentile"
-        )));
+        return Err(LatencyProblem::NoNodetoolTable.into());
     };
-    table.finish().map_err(|error| LatencyFileError::at_line(last_line, &error))?;
+    table.finish().map_err(|problem| problem.at_line(last_line))?;
     number_duplicate_titles(&mut tables);
     Ok(tables)
 }
@@ -180,7 +172,7 @@ fn number_duplicate_titles(tables: &mut [NodetoolTable]) {
 }
 
 impl NodetoolTable {
-    fn read_line(&mut self, line: &str) -> Result<(), String> {
+    fn read_line(&mut self, line: &str) -> Result<(), LatencyProblem> {
         let has_commas = self.has_commas;
         let mut is_quoted = false;
         let cells = line.split(|character: char| {
@@ -196,20 +188,20 @@ impl NodetoolTable {
     }
 
     /// Reads a word of the header, a unit, the label of a row, or a value.
-    fn read_cell(&mut self, cell: &str) -> Result<(), String> {
+    fn read_cell(&mut self, cell: &str) -> Result<(), LatencyProblem> {
         // A spreadsheet may write 50% as 0.5.
         let fraction = || percentiles::number(cell).filter(|number| *number > 0.0 && *number < 1.0);
         match self.current_row {
             Some((share, cell_count)) if cell_count < self.columns.len() => {
                 // Some system locales print a decimal comma.
-                let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row_error())?;
+                let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row())?;
                 self.columns[cell_count].1.0.push((share, value));
                 self.current_row = Some((share, cell_count + 1));
                 self.is_complete = share >= 1.0 && cell_count + 1 == self.columns.len();
             }
             None if cell == "Percentile" => {}
             None if COLUMN_NAME_PREFIXES.contains(&cell) => {
-                self.partial_name = format!("{}{cell} ", self.partial_name)
+                self.partial_name = format!("{}{cell} ", self.partial_name);
             }
             None if COLUMN_NAME_ENDINGS.contains(&cell) => {
                 self.columns
@@ -224,25 +216,21 @@ impl NodetoolTable {
                 None if self.current_row.is_some() && cell.starts_with(char::is_alphabetic) => {
                     self.is_complete = true;
                 }
-                None => return Err(self.invalid_row_error()),
+                None => return Err(self.invalid_row()),
             },
         }
         Ok(())
     }
 
-    fn invalid_row_error(&self) -> String {
-        count!(
-            self.columns.len() as u64,
-            "this is not a table row: expected a percentile and # number",
-            "this is not a table row: expected a percentile and # numbers"
-        )
+    fn invalid_row(&self) -> LatencyProblem {
+        LatencyProblem::NotANodetoolRow { column_count: self.columns.len() }
     }
 
     /// Marks the table as complete. Fails if it has no rows, or if its last row lacks cells.
-    fn finish(&mut self) -> Result<(), String> {
+    fn finish(&mut self) -> Result<(), LatencyProblem> {
         self.is_complete =
             self.current_row.is_some_and(|(_, cell_count)| cell_count == self.columns.len());
-        if self.is_complete { Ok(()) } else { Err(text!("the table is incomplete").to_owned()) }
+        if self.is_complete { Ok(()) } else { Err(LatencyProblem::IncompleteTable) }
     }
 }
 

@@ -7,11 +7,12 @@
 
 use std::collections::BTreeMap;
 
-use ringside_language::{count, text};
+use ringside_language::count;
 use ringside_sorted::SortedSet;
 
 use super::distribution::{Bucket, Distribution};
 use super::parse_log::ParseLog;
+use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{self, Series, SeriesKind, has_word};
 use super::sheet::{self, Sheet, SheetRow};
@@ -76,7 +77,7 @@ fn time_columns<'a>(
     names: &[String],
     rows: &[SheetRow],
     options: &'a Options,
-) -> Result<(Vec<usize>, Option<&'a str>), LatencyFileError> {
+) -> Result<(Vec<usize>, Option<&'a str>), LatencyProblem> {
     let mut tag = options.tag.as_deref();
     let width = rows.iter().map(SheetRow::width).fold(names.len(), usize::max);
     if let Some(column_option) = &options.column {
@@ -108,7 +109,7 @@ fn time_columns<'a>(
         candidates.iter().map(|column| SeriesKind::from_name(&columns::name(names, *column))),
     );
     if kinds.len() < candidates.len() {
-        return Err(columns::ambiguity_error(names, &candidates));
+        return Err(columns::ambiguity(names, &candidates));
     }
     Ok((candidates, tag))
 }
@@ -119,7 +120,7 @@ fn check_rows(
     rows: &[SheetRow],
     latency_column: usize,
     numeric: &[usize],
-) -> Result<(), LatencyFileError> {
+) -> Result<(), LatencyProblem> {
     let values = |column: usize| {
         rows.iter().filter_map(move |row| sheet::DecimalMark::Point.read(row.cell(column)))
     };
@@ -139,13 +140,10 @@ fn check_rows(
     else {
         return Ok(());
     };
-    let reason = text!(
-        "this may be a histogram or a time series, with counts or latencies in {other}, but a \
-         prediction needs each measured latency or percentiles; if each row is one operation, name \
-         its latency column",
-        other = sheet::quoted(&columns::name(names, other))
-    );
-    Err(columns::choice_error(names, &[latency_column, other], reason))
+    Err(LatencyProblem::PossibleHistogram {
+        latency_column: columns::name(names, latency_column),
+        other_column: columns::name(names, other),
+    })
 }
 
 /// Reads the times of each kind of operation.
@@ -178,7 +176,7 @@ pub(super) fn read(
         if let Some((_, cell)) =
             row.non_empty_cells().find(|(column, _)| !names.is_empty() && *column >= names.len())
         {
-            return Err(LatencyFileError::at_line(row.line, &sheet::unnamed_column_error(cell)));
+            return Err(LatencyProblem::UnnamedColumn { cell: cell.to_owned() }.at_line(row.line));
         }
         if outcome_columns
             .iter()
@@ -225,7 +223,7 @@ pub(super) fn read(
 fn series_from_counts(
     counts: &BTreeMap<String, BTreeMap<u64, f64>>,
     tag: Option<&str>,
-) -> Result<Vec<Series>, LatencyFileError> {
+) -> Result<Vec<Series>, LatencyProblem> {
     let selection = Selection::new(tag, counts.keys().map(String::as_str))?;
     let series =
         counts.iter().filter(|(name, _)| selection.contains(name)).filter_map(|(name, counts)| {

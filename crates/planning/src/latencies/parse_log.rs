@@ -3,6 +3,7 @@
 use ringside_lab::format::{first_few, list};
 use ringside_language::{count, text};
 
+use super::problem::LatencyProblem;
 use super::selection::distinct;
 use super::series::{self, Series, SeriesKind};
 use super::sheet::{self, DecimalMark, SheetRow};
@@ -94,7 +95,7 @@ impl ParseLog {
     ) -> Result<Latencies, LatencyFileError> {
         let mut is_named_by_file = false;
         match &mut series[..] {
-            [] => return Err(LatencyFileError::new(text!("it contains no measurements"))),
+            [] => return Err(LatencyProblem::NoMeasurements.into()),
             [only] if only.kind == SeriesKind::Unknown => {
                 only.kind = SeriesKind::from_name(file);
                 is_named_by_file = only.kind != SeriesKind::Unknown;

@@ -9,11 +9,11 @@
 
 use std::collections::BTreeMap;
 
-use ringside_language::text;
 use ringside_sorted::SortedSet;
 
 use super::parse_log::ParseLog;
 use super::percentiles::{self, Percentiles};
+use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{self, FILLERS, Series, SeriesKind, has_word};
 use super::sheet::{self, Sheet, SheetRow};
@@ -48,6 +48,13 @@ struct LatencyCell<'a> {
     share: f64,
     /// The part of the column's header that distinguishes its series from other columns.
     heading: String,
+}
+
+/// The cells of one series.
+struct CellGroup<'a> {
+    name: String,
+    kind: SeriesKind,
+    cells: Vec<&'a LatencyCell<'a>>,
 }
 
 /// Whether a table is certainly a table of percentiles.
@@ -146,30 +153,21 @@ pub(super) fn read(
         && latency_columns.len() > 1
         && options.tag.is_none()
     {
-        return Err(columns::ambiguity_error(
-            &names,
-            &latency_columns.into_iter().collect::<Vec<_>>(),
-        ));
+        let candidates: Vec<usize> = latency_columns.into_iter().collect();
+        return Err(columns::ambiguity(&names, &candidates).into());
     }
     let decimal_mark = sheet::decimal_mark(sheet.rows().skip(header_rows), |column| {
         latency_columns.contains(&column)
     })?;
-    let mut groups: Vec<(String, SeriesKind, Vec<&LatencyCell<'_>>)> = Vec::new();
-    let mut group_indices: BTreeMap<String, usize> = BTreeMap::new();
-    for cell in &cells {
-        let (name, kind) =
-            name_columns.series(cell, percentile_column.is_none(), latency_columns.len() == 1);
-        let index = *group_indices.entry(name.clone()).or_insert(groups.len());
-        if index == groups.len() {
-            groups.push((name, kind, Vec::new()));
-        }
-        groups[index].2.push(cell);
-    }
+    let groups =
+        name_columns.group(&cells, percentile_column.is_none(), latency_columns.len() == 1);
     let selection =
-        Selection::new(options.tag.as_deref(), groups.iter().map(|(name, ..)| &**name))?;
+        Selection::new(options.tag.as_deref(), groups.iter().map(|group| &*group.name))?;
     let mut parse_log = ParseLog::default();
     let mut series = Vec::new();
-    for (name, kind, cells) in groups.iter().filter(|(name, ..)| selection.contains(name)) {
+    for CellGroup { name, kind, cells } in
+        groups.iter().filter(|group| selection.contains(&group.name))
+    {
         let mut percentiles = Percentiles::default();
         for LatencyCell { row, column, share, .. } in cells {
             let stated_unit =
@@ -179,8 +177,7 @@ pub(super) fn read(
                 parse_log.time_ms(row, *column, decimal_mark, stated_unit, options)?,
             ));
         }
-        let distribution =
-            percentiles.distribution(name, 1.0, 1.0).map_err(LatencyFileError::new)?;
+        let distribution = percentiles.distribution(name, 1.0, 1.0)?;
         series.extend(distribution.map(|distribution| Series {
             name: name.clone(),
             kind: *kind,
@@ -251,6 +248,26 @@ impl NameColumns {
         [self.operation, self.unit].contains(&Some(column)) || self.qualifiers.contains(&column)
     }
 
+    /// Groups cells by their series, in the order in which the series first appear.
+    fn group<'a>(
+        &self,
+        cells: &'a [LatencyCell<'a>],
+        is_wide: bool,
+        is_only_column: bool,
+    ) -> Vec<CellGroup<'a>> {
+        let mut groups: Vec<CellGroup<'a>> = Vec::new();
+        let mut group_indices: BTreeMap<String, usize> = BTreeMap::new();
+        for cell in cells {
+            let (name, kind) = self.series(cell, is_wide, is_only_column);
+            let index = *group_indices.entry(name.clone()).or_insert(groups.len());
+            if index == groups.len() {
+                groups.push(CellGroup { name, kind, cells: Vec::new() });
+            }
+            groups[index].cells.push(cell);
+        }
+        groups
+    }
+
     /// Returns the name and the operation kind of the series that a cell belongs to.
     fn series(
         &self,
@@ -303,20 +320,15 @@ fn long_cells<'a>(
         let Some(share) =
             percentiles::share(label).or_else(bare_number).filter(|share| *share <= 1.0)
         else {
-            let error = text!(
-                "{cell} is not a percentile, such as 99 or p99.9",
-                cell = sheet::quoted(label)
-            );
-            return Err(LatencyFileError::at_line(row.line, &error));
+            return Err(LatencyProblem::NotAPercentile { cell: label.to_owned() }.at_line(row.line));
         };
         for (column, cell) in
             row.non_empty_cells().filter(|(column, _)| *column != percentile_column)
         {
             if !names.is_empty() && column >= names.len() {
-                return Err(LatencyFileError::at_line(
-                    row.line,
-                    &sheet::unnamed_column_error(cell),
-                ));
+                return Err(
+                    LatencyProblem::UnnamedColumn { cell: cell.to_owned() }.at_line(row.line)
+                );
             }
             cells.push(LatencyCell { row, column, share, heading: columns::name(names, column) });
         }

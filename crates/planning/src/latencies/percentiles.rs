@@ -1,9 +1,9 @@
 //! Parses the labels of percentiles, and builds a distribution from their values.
 
-use ringside_language::text;
 use ringside_sorted::sort_by;
 
 use super::distribution::Distribution;
+use super::problem::LatencyProblem;
 
 /// The ratio of two neighbouring bounds in Cassandra's histograms. A percentile is the upper bound of its bucket.
 pub(super) const CASSANDRA_BUCKET_RATIO: f64 = 1.2;
@@ -51,7 +51,7 @@ impl Percentiles {
         name: &str,
         unit_ms: f64,
         bucket_ratio: f64,
-    ) -> Result<Option<Distribution>, String> {
+    ) -> Result<Option<Distribution>, LatencyProblem> {
         let mut points: Vec<(f64, f64)> =
             self.0.iter().map(|(share, time)| (*share, time * unit_ms)).collect();
         points.retain(|(_, ms)| !ms.is_nan());
@@ -73,24 +73,18 @@ impl Percentiles {
         };
         if let Some(pair) = points.windows(2).find(is_conflicting) {
             let percentile = (pair[1].0 * 1e8).round() / 1e6;
-            return Err(text!(
-                "{name} has p{percentile} twice, with different times: keep only one measurement"
-            ));
+            return Err(LatencyProblem::DuplicatePercentile { name: name.to_owned(), percentile });
         }
         if let Some(pair) = points.windows(2).find(|pair| pair[0].1 > pair[1].1) {
             let percentile = (pair[1].0 * 1e8).round() / 1e6;
-            return Err(text!(
-                "{name} decreases at p{percentile}, but percentiles must not decrease"
-            ));
+            return Err(LatencyProblem::DecreasingPercentile { name: name.to_owned(), percentile });
         }
         if points[0].1 < 0.0 || min_ms < 0.0 || top_ms.is_infinite() {
-            return Err(text!("{name} has a negative or infinite time"));
+            return Err(LatencyProblem::ImpossiblePercentile { name: name.to_owned() });
         }
         points.dedup_by(|later, earlier| later.0.total_cmp(&earlier.0).is_eq());
         if points.len() < 2 {
-            return Err(text!(
-                "{name} has only one percentile: add others, such as p50, p95 and p99"
-            ));
+            return Err(LatencyProblem::SinglePercentile { name: name.to_owned() });
         }
         Ok(Distribution::from_percentiles(min_ms, &points, max_ms.max(top_ms), bucket_ratio))
     }
@@ -122,11 +116,12 @@ mod tests {
         );
         assert_eq!(of(&[(0.5, 0.0), (0.99, f64::NAN)]), Ok(None));
         assert!(
-            of(&[(0.5, 2.0), (0.99, 1.0)]).is_err_and(|error| error.contains("decreases at p99,"))
+            of(&[(0.5, 2.0), (0.99, 1.0)])
+                .is_err_and(|error| error.to_string().contains("decreases at p99,"))
         );
         assert!(
             of(&[(0.99, 1.0), (1.0, 2.0)])
-                .is_err_and(|error| error.contains("only one percentile"))
+                .is_err_and(|error| error.to_string().contains("only one percentile"))
         );
     }
 }

@@ -1,6 +1,5 @@
 //! Notes and errors about a latency file, each with the setting that resolves it.
 
-use ringside_language::text;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -50,6 +49,9 @@ impl From<String> for Note {
 }
 
 /// The reason why a file cannot be read, or cannot be used for a prediction.
+///
+/// The reason is already worded, because the app's worker sends this error to the main thread, which then needs neither
+/// the readers' messages nor a serialised form of each problem.
 #[derive(Clone, Debug, PartialEq, Eq, Error, Serialize, Deserialize)]
 #[error("{reason}")]
 pub struct LatencyFileError {
@@ -59,19 +61,4 @@ pub struct LatencyFileError {
     pub setting: Option<Setting>,
     /// The values of that setting, if they depend on the file.
     pub choices: Vec<String>,
-}
-
-impl LatencyFileError {
-    pub(super) fn new(reason: impl Into<String>) -> Self {
-        Self { reason: reason.into(), setting: None, choices: Vec::new() }
-    }
-
-    /// Creates an error for a line, counted from 1.
-    pub(super) fn at_line(line: u32, error: &str) -> Self {
-        Self::new(text!("line {line}: {error}"))
-    }
-
-    pub(super) fn needs_setting(setting: Setting, reason: impl Into<String>) -> Self {
-        Self { setting: Some(setting), ..Self::new(reason) }
-    }
 }

@@ -2,14 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use ringside_language::text;
 use ringside_sorted::SortedSet;
 
-use super::{LatencyFileError, Setting};
-use ringside_lab::format::{first_few, list};
-
-/// The maximum number of names that an error lists.
-const MAX_LISTED_NAMES: usize = 12;
+use super::problem::LatencyProblem;
 
 /// The series names that a tag selects. A tag selects the names that equal it, or whose metric equals it. If there are
 /// none, it selects the names that contain it as a whole word, as `latency{dc="dc1"}` contains `dc1`. If the tag has
@@ -27,7 +22,7 @@ impl<'text> Selection<'text> {
     pub(super) fn new(
         tag: Option<&str>,
         names: impl Iterator<Item = &'text str>,
-    ) -> Result<Self, LatencyFileError> {
+    ) -> Result<Self, LatencyProblem> {
         let Some(tag) = tag else { return Ok(Self { names: None }) };
         let mut seen = BTreeSet::new();
         let all_names: Vec<&str> = names.filter(|name| seen.insert(*name)).collect();
@@ -47,11 +42,11 @@ impl<'text> Selection<'text> {
         }
         match (names.is_empty(), all_names.is_empty()) {
             (false, _) => Ok(Self { names: Some(names) }),
-            (true, true) => Err(LatencyFileError::new(text!("it contains no tags").to_owned())),
-            (true, false) => Err(LatencyFileError::new(text!(
-                "there is no tag {tag}; the file has {names}",
-                names = first_few(&all_names, MAX_LISTED_NAMES)
-            ))),
+            (true, true) => Err(LatencyProblem::NoTags),
+            (true, false) => Err(LatencyProblem::UnknownTag {
+                tag: tag.to_owned(),
+                names: all_names.into_iter().map(str::to_owned).collect(),
+            }),
         }
     }
 
@@ -67,21 +62,13 @@ pub(super) fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<String> 
     names.filter(|name| seen.insert(*name)).map(str::to_owned).collect()
 }
 
-/// Returns an error that asks the user to choose one of several series that cannot be summed.
-pub(super) fn ambiguity_error<'a>(names: impl Iterator<Item = &'a str>) -> LatencyFileError {
-    let choices = distinct(names);
-    if let [name] = &choices[..] {
-        return LatencyFileError::new(text!(
-            "it has {name} twice, and the two can't be combined: keep only one"
-        ));
+/// Returns the problem that the series with these names cannot be summed.
+pub(super) fn ambiguity<'a>(names: impl Iterator<Item = &'a str>) -> LatencyProblem {
+    let names = distinct(names);
+    match &names[..] {
+        [name] => LatencyProblem::DuplicateSeries { name: name.clone() },
+        _ => LatencyProblem::SeveralSeries(names),
     }
-    let names = if choices.len() > MAX_LISTED_NAMES {
-        first_few(&choices, MAX_LISTED_NAMES)
-    } else {
-        list(&choices)
-    };
-    let reason = text!("it has {names}: choose one of them as the tag");
-    LatencyFileError { choices, ..LatencyFileError::needs_setting(Setting::Tag, reason) }
 }
 
 /// Returns a series name without its labels.

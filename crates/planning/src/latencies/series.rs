@@ -3,7 +3,8 @@
 use ringside_sorted::SortedSet;
 
 use super::distribution::Distribution;
-use super::{LatencyFileError, Unit, selection};
+use super::problem::LatencyProblem;
+use super::{Unit, selection};
 
 /// Words that name a read.
 const READ_WORDS: [&str; 8] =
@@ -171,7 +172,7 @@ pub(super) fn prefer_plain_names(series: &mut [Series]) {
 
 /// Fails with a request for a tag if the names are ambiguous: only one kind of operation is recognised, no name is
 /// plain, and another series could also hold operations.
-pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyFileError> {
+pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyProblem> {
     let named = || series.iter().filter(|series| series.kind != SeriesKind::Unknown);
     let kinds = SortedSet::from_unsorted(named().map(|series| series.kind));
     let is_ambiguous = |series: &Series| {
@@ -181,7 +182,7 @@ pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyFileError> {
         && !named().any(|series| is_plain_name(&series.name))
         && series.iter().any(is_ambiguous)
     {
-        return Err(selection::ambiguity_error(series.iter().map(|series| &*series.name)));
+        return Err(selection::ambiguity(series.iter().map(|series| &*series.name)));
     }
     Ok(())
 }

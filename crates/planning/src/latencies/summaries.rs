@@ -2,7 +2,8 @@
 
 use ringside_language::{Label, label};
 
-use super::{LatencyFileError, sheet};
+use super::problem::LatencyProblem;
+use super::sheet;
 
 /// The line patterns and the error message for each kind of summary. A line matches a pattern if it contains all of the
 /// pattern's substrings.
@@ -87,8 +88,8 @@ const KNOWN_SUMMARIES: [(&[&[&str]], Label); 11] = [
     ),
 ];
 
-/// If the lines are a known summary, returns an error that says which file to use instead.
-pub(super) fn detect(lines: &[&str]) -> Option<LatencyFileError> {
+/// If the lines are a known summary, returns a problem that says which file to use instead.
+pub(super) fn detect(lines: &[&str]) -> Option<LatencyProblem> {
     // A valid table's header or comments may contain the same words.
     let is_header_or_comment =
         |line: &str| sheet::is_comment(line) || line.to_lowercase().starts_with("percentile");
@@ -97,5 +98,5 @@ pub(super) fn detect(lines: &[&str]) -> Option<LatencyFileError> {
     };
     let has = |parts: &&[&str]| lines.iter().any(|line| matches_pattern(line, parts));
     let (_, message) = KNOWN_SUMMARIES.iter().find(|(patterns, _)| patterns.iter().any(has))?;
-    Some(LatencyFileError::new(message.text()))
+    Some(LatencyProblem::ToolSummary(*message))
 }

@@ -3,9 +3,8 @@
 use ringside_lab::format::{duration, measured_duration, rounded};
 use ringside_language::text;
 
-use super::{
-    Distribution, LatencyData, LatencyFileError, Note, Options, SeriesKind, Setting, series,
-};
+use super::problem::LatencyProblem;
+use super::{Distribution, LatencyData, Note, Options, SeriesKind, Setting, series};
 
 /// A median below this many milliseconds is too short for an operation that crosses a network.
 const TOO_SHORT_MS: f64 = 0.02;
@@ -102,21 +101,15 @@ impl Options {
         &self,
         stated: Option<Unit>,
         unscaled: Option<&Distribution>,
-    ) -> Result<Unit, LatencyFileError> {
+    ) -> Result<Unit, LatencyProblem> {
         match (stated, self.unit) {
-            (Some(stated), Some(given)) if stated != given => Err(LatencyFileError::new(text!(
-                "its times are in {stated}, not in {given}",
-                stated = stated.name(),
-                given = given.name()
-            ))),
+            (Some(stated), Some(given)) if stated != given => {
+                Err(LatencyProblem::OtherUnit { stated, given })
+            }
             (Some(unit), _) | (None, Some(unit)) => Ok(unit),
-            (None, None) => Err(LatencyFileError::needs_setting(
-                Setting::Unit,
-                text!(
-                    "the file does not name the unit of its times; their median is {median}",
-                    median = rounded(unscaled.map_or(0.0, Distribution::median_ms), 4)
-                ),
-            )),
+            (None, None) => Err(LatencyProblem::NoUnit {
+                median: unscaled.map_or(0.0, Distribution::median_ms),
+            }),
         }
     }
 
@@ -125,7 +118,7 @@ impl Options {
         &self,
         tool_default: Unit,
         unscaled: Option<&Distribution>,
-    ) -> Result<Unit, LatencyFileError> {
+    ) -> Result<Unit, LatencyProblem> {
         let is_plausible = unscaled.is_none_or(|distribution| {
             distribution.median_ms() * tool_default.ms() >= TOO_SHORT_MS
         });

@@ -7,10 +7,11 @@
 
 use std::collections::BTreeMap;
 
-use ringside_language::{count, text};
+use ringside_language::count;
 
 use super::distribution::{Bucket, Distribution};
 use super::parse_log::{ParseLog, UnitSource};
+use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{Series, SeriesKind};
 use super::sheet::DecimalMark;
@@ -59,8 +60,7 @@ pub(super) fn read(
             if is_other_output || !line.contains(char::is_alphanumeric) {
                 continue;
             }
-            let error = text!("this is not a measurement, such as READ,1700000000123,345");
-            return Err(LatencyFileError::at_line(line_number, error));
+            return Err(LatencyProblem::NotAMeasurement.at_line(line_number));
         };
         has_data_begun = true;
         let offset_s = (time_ms as f64 - *start_ms.get_or_insert(time_ms) as f64) / 1e3;

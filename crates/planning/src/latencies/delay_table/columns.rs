@@ -1,10 +1,9 @@
 //! The columns of a table of delays, and the header that names them.
 
-use ringside_language::text;
-
 use crate::latencies::Unit;
+use crate::latencies::problem::LatencyProblem;
 use crate::latencies::series::{has_word, split_words};
-use crate::latencies::sheet::{SheetRow, quoted};
+use crate::latencies::sheet::SheetRow;
 
 /// The names of the four legs, in the order of a table without a header.
 pub(super) const LEGS: [char; 4] = ['w', 'a', 'r', 's'];
@@ -43,18 +42,20 @@ impl Column {
 }
 
 /// Returns the columns that a header names. Columns with other names are left out if every leg has its own.
-pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, String> {
+pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, LatencyProblem> {
     let mut columns: Vec<Column> = Vec::new();
     for cell in row {
         let column = match parse_column_name(cell) {
             Some(column) => column,
-            None if SUMMARIES.contains(&&*cell.to_lowercase()) => return Err(summary_error(cell)),
-            None => Column { left_out: Some(quoted(cell)), ..Column::new(&[], None) },
+            None if SUMMARIES.contains(&&*cell.to_lowercase()) => {
+                return Err(LatencyProblem::SummaryColumn { name: cell.clone() });
+            }
+            None => Column { left_out: Some(cell.clone()), ..Column::new(&[], None) },
         };
         let duplicate_leg =
             column.legs.iter().find(|leg| columns.iter().any(|other| other.legs.contains(leg)));
-        if let Some(leg) = duplicate_leg {
-            return Err(text!("leg {leg} has a second column"));
+        if let Some(&leg) = duplicate_leg {
+            return Err(LatencyProblem::LegWithTwoColumns { leg });
         }
         columns.push(column);
     }
@@ -62,24 +63,12 @@ pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, String> {
         LEGS.iter().find(|leg| !columns.iter().any(|column| column.legs.contains(leg)));
     match (missing_leg, columns.iter().find_map(|column| column.left_out.as_ref())) {
         (None, _) => Ok(columns),
-        (Some(leg), None) => Err(text!("leg {leg} has no column")),
+        (Some(&leg), None) => Err(LatencyProblem::LegWithoutColumn { leg }),
         (Some(_), Some(name)) => Err(match row.iter().find(|cell| is_summary(cell)) {
-            Some(cell) => summary_error(cell),
-            None => text!(
-                "{name} is not a time or a known column name: use w, a, r and s (or w and ars) for \
-                 one-way delays; latency_ms (or read_ms and write_ms) for operations; or add a \
-                 column named percentile"
-            ),
+            Some(cell) => LatencyProblem::SummaryColumn { name: cell.clone() },
+            None => LatencyProblem::UnknownHeader { name: name.clone() },
         }),
     }
-}
-
-/// Returns the error message for a summary column.
-fn summary_error(cell: &str) -> String {
-    text!(
-        "{cell} is a summary column, but a prediction needs each measured delay, one per line",
-        cell = quoted(cell)
-    )
 }
 
 /// Whether a column's name says that it has summary statistics.
@@ -123,16 +112,13 @@ fn parse_column_name(cell: &str) -> Option<Column> {
 }
 
 /// Infers the columns of a table without a header from its first row.
-pub(super) fn without_header(row: &SheetRow) -> Result<Vec<Column>, String> {
+pub(super) fn without_header(row: &SheetRow) -> Result<Vec<Column>, LatencyProblem> {
     let filled_width = row.non_empty_cells().last().map_or(0, |(last, _)| last + 1);
     match (row.width(), filled_width) {
         (1, _) | (_, 1) => Ok(vec![Column::new(&LEGS, None)]),
         (4, _) | (_, 4) => {
             Ok([&['w'], &['a'], &['r'], &['s']].map(|legs| Column::new(legs, None)).into())
         }
-        (_, found) => Err(text!(
-            "{found} columns need a header, such as w,ars; for a single column with decimal commas, \
-             add the header ms"
-        )),
+        (_, column_count) => Err(LatencyProblem::NoHeader { column_count }),
     }
 }

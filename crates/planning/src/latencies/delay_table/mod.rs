@@ -14,10 +14,11 @@
 mod columns;
 
 use ringside_lab::format::joined;
-use ringside_language::{count, text};
+use ringside_language::text;
 use ringside_staleness::pbs::{Delay, Legs};
 
 use super::parse_log::{ParseLog, UnitSource};
+use super::problem::LatencyProblem;
 use super::sheet::{self, DecimalMark, Sheet, SheetRow, quoted};
 use super::{Format, Latencies, LatencyFileError, Note, Options, Setting, Unit};
 use columns::{Column, LEGS, from_header, without_header};
@@ -46,8 +47,8 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     let mut count = 0;
     for row in body() {
         for (index, cell) in row.non_empty_cells() {
-            let Some(column) = column(&mut columns, index, cell)
-                .map_err(|error| LatencyFileError::at_line(row.line, &error))?
+            let Some(column) =
+                column(&mut columns, index, cell).map_err(|problem| problem.at_line(row.line))?
             else {
                 continue;
             };
@@ -65,14 +66,12 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
             count += 1;
         }
         if count > DELAYS_MAX {
-            return Err(LatencyFileError::at_line(
-                row.line,
-                &text!("there are more than {DELAYS_MAX} delays"),
-            ));
+            return Err(LatencyProblem::TooManyDelays { max: DELAYS_MAX }.at_line(row.line));
         }
     }
-    let left_out = columns.iter().filter_map(|column| column.left_out.as_ref());
-    parse_log.left_out.extend(left_out.map(|name| text!("column {name}")));
+    for name in columns.iter().filter_map(|column| column.left_out.as_ref()) {
+        parse_log.leave_out_column(name);
+    }
     let mut notes: Vec<Note> = Vec::new();
     if parse_log.lacks_unit {
         notes.push(Note::about(
@@ -97,7 +96,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
         text!("{legs} from column {number}", legs = joined(column.legs).to_uppercase())
     });
     let found = parse_log.summary(Format::Delays.name(), uses.collect());
-    let legs = legs(columns).map_err(|error| LatencyFileError::at_line(sheet.last_line, &error))?;
+    let legs = legs(columns).map_err(|problem| problem.at_line(sheet.last_line))?;
     Ok(Latencies::from_legs(found, legs, notes))
 }
 
@@ -115,27 +114,21 @@ fn decimal_comma_warning(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
          write them with a point",
         cells = quoted(&cells.join(","))
     );
-    Some(Note { is_warning: true, ..LatencyFileError::at_line(first.line, &message).reason.into() })
+    let message = text!("line {line}: {error}", line = first.line, error = message);
+    Some(Note { message, setting: None, is_warning: true })
 }
 
 /// Returns the columns of a table and the number of rows above its delays.
 fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
     let Some(first) = sheet.rows().next() else {
-        return Err(LatencyFileError::new(text!(
-            "it contains no delays: write one per line, in milliseconds"
-        )));
+        return Err(LatencyProblem::NoDelays.into());
     };
     if first.has_only_numbers() {
-        return Ok((
-            without_header(&first)
-                .map_err(|error| LatencyFileError::at_line(first.line, &error))?,
-            0,
-        ));
+        return Ok((without_header(&first).map_err(|problem| problem.at_line(first.line))?, 0));
     }
     let header = sheet.best_header(is_header).unwrap_or_else(|| first.to_header(1));
     Ok((
-        from_header(&header.names)
-            .map_err(|error| LatencyFileError::at_line(header.line, &error))?,
+        from_header(&header.names).map_err(|problem| problem.at_line(header.line))?,
         header.rows_before_data,
     ))
 }
@@ -145,24 +138,24 @@ fn column<'a>(
     columns: &'a mut [Column],
     index: usize,
     cell: &str,
-) -> Result<Option<&'a mut Column>, String> {
-    let expected = columns.len() as u64;
+) -> Result<Option<&'a mut Column>, LatencyProblem> {
+    let header_width = columns.len();
     match columns.get_mut(index) {
-        None => Err(count!(
-            expected,
-            "{cell} is in column {column}, but the header has only # column",
-            "{cell} is in column {column}, but the header has only # columns",
-            cell = quoted(cell),
-            column = index + 1
-        )),
+        None => Err(LatencyProblem::BeyondHeader {
+            cell: cell.to_owned(),
+            column: index + 1,
+            header_width,
+        }),
         Some(column) if column.left_out.is_some() => Ok(None),
-        Some(column) if column.legs.is_empty() => Err(sheet::unnamed_column_error(cell)),
+        Some(column) if column.legs.is_empty() => {
+            Err(LatencyProblem::UnnamedColumn { cell: cell.to_owned() })
+        }
         column => Ok(column),
     }
 }
 
 /// Builds the four legs from the delays in the columns.
-fn legs(columns: Vec<Column>) -> Result<Legs, String> {
+fn legs(columns: Vec<Column>) -> Result<Legs, LatencyProblem> {
     let mut delays_by_leg = LEGS.map(|_| Vec::new());
     for column in columns {
         for leg in column.legs {
@@ -172,7 +165,7 @@ fn legs(columns: Vec<Column>) -> Result<Legs, String> {
         }
     }
     if let Some(index) = delays_by_leg.iter().position(Vec::is_empty) {
-        return Err(text!("leg {leg} has no delays in this table", leg = LEGS[index]));
+        return Err(LatencyProblem::LegWithoutDelays { leg: LEGS[index] });
     }
     let [w, a, r, s] = delays_by_leg.map(Delay::Table);
     Ok(Legs { w, a, r, s, remote_ms: 0.0, layouts: Vec::new() })

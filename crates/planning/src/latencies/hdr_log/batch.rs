@@ -5,6 +5,7 @@ use std::panic::resume_unwind;
 use std::thread::{self, ScopedJoinHandle};
 
 use crate::latencies::hdr_histogram::{Counts, Decoder, merge_sums};
+use crate::latencies::problem::LatencyProblem;
 
 const MAX_BATCHES_PER_TAG: usize = 16;
 const MIN_BATCH_SIZE: usize = 1_000;
@@ -23,7 +24,7 @@ pub(super) struct Batch<'text> {
 pub(super) struct Decoded {
     tag: usize,
     /// The sums, or the number of the first invalid line with the reason.
-    sums: Result<Vec<Counts>, (u32, String)>,
+    sums: Result<Vec<Counts>, (u32, LatencyProblem)>,
 }
 
 impl Batch<'_> {
@@ -32,7 +33,7 @@ impl Batch<'_> {
         let mut decoder = Decoder::new();
         let mut sums = Vec::new();
         let mut add = |(line, histogram): &(u32, &str)| {
-            decoder.add(histogram, &mut sums).map_err(|error| (*line, error))
+            decoder.add(histogram, &mut sums).map_err(|problem| (*line, problem))
         };
         let result = self.histograms.iter().try_for_each(&mut add);
         Decoded { tag: self.tag, sums: result.map(|()| sums) }
@@ -72,13 +73,15 @@ pub(super) fn decode(batches: &[Batch<'_>]) -> Vec<Decoded> {
 pub(super) fn sums(
     tag_count: usize,
     decoded: Vec<Decoded>,
-) -> Result<Vec<Vec<Counts>>, (u32, String)> {
+) -> Result<Vec<Vec<Counts>>, (u32, LatencyProblem)> {
     let mut sums: Vec<Vec<Counts>> = (0..tag_count).map(|_| Vec::new()).collect();
-    let mut first_error: Option<(u32, String)> = None;
+    let mut first_error: Option<(u32, LatencyProblem)> = None;
     for Decoded { tag, sums: batch_sums } in decoded {
         match batch_sums {
             Ok(batch_sums) => merge_sums(&mut sums[tag], batch_sums),
-            Err(error) => first_error = first_error.into_iter().chain([error]).min(),
+            Err(error) => {
+                first_error = first_error.into_iter().chain([error]).min_by_key(|(line, _)| *line);
+            }
         }
     }
     first_error.map_or(Ok(sums), Err)

@@ -15,6 +15,7 @@ use ringside_language::{count, text};
 use super::distribution::Distribution;
 use super::hdr_histogram::Counts;
 use super::parse_log::{ParseLog, UnitSource};
+use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{self, Series, SeriesKind};
 use super::{Format, Latencies, LatencyFileError, Options, Unit};
@@ -106,8 +107,7 @@ pub(super) fn read(
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
     let mut log = Log::new(options, selection);
     for (line_number, line) in (1..).zip(text.lines()) {
-        log.read(line_number, line)
-            .map_err(|error| LatencyFileError::at_line(line_number, &error))?;
+        log.read(line_number, line).map_err(|problem| problem.at_line(line_number))?;
     }
     // Histograms of tags that are left out need no decoding.
     let histograms = log
@@ -116,7 +116,7 @@ pub(super) fn read(
         .map(|tagged| if log.is_redundant(tagged.tag) { &[][..] } else { &tagged.histograms[..] });
     let decoded = batch::decode(&batch::batches(histograms));
     let sums = batch::sums(log.by_tag.len(), decoded);
-    log.latencies(name, &sums.map_err(|(line, error)| LatencyFileError::at_line(line, &error))?)
+    log.latencies(name, &sums.map_err(|(line, problem)| problem.at_line(line))?)
 }
 
 /// The intervals of a log, and the comments that explain them.
@@ -163,7 +163,7 @@ impl<'text> Log<'text> {
     }
 
     /// Parses a line, and stores its histogram without decoding it.
-    fn read(&mut self, line_number: u32, line: &'text str) -> Result<(), String> {
+    fn read(&mut self, line_number: u32, line: &'text str) -> Result<(), LatencyProblem> {
         if let Some(comment) = strip_comment_mark(line) {
             self.read_comment(comment);
             return Ok(());
@@ -176,10 +176,7 @@ impl<'text> Log<'text> {
             if !looks_like_interval && !line.contains("HIST") {
                 return Ok(());
             }
-            let reason = text!(
-                "this is not an interval: expected a start, a length, a maximum and a histogram"
-            );
-            return Err(reason.to_owned());
+            return Err(LatencyProblem::NotAnInterval);
         };
         let name = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
         if !self.is_in_time_range(time_s, length_s)
@@ -230,13 +227,12 @@ impl<'text> Log<'text> {
         let Some(intervals) = self.by_tag.iter().map(|tagged| tagged.histograms.len() as u64).max()
         else {
             let end_s = self.end_s;
-            return Err(LatencyFileError::new(if end_s > 0.0 {
-                text!(
-                    "no interval begins in this part of the log, which is {end_s:.0} seconds long"
-                )
+            let problem = if end_s > 0.0 {
+                LatencyProblem::NoIntervalInRange { end_s }
             } else {
-                text!("the log has no intervals").to_owned()
-            }));
+                LatencyProblem::NoIntervals
+            };
+            return Err(problem.into());
         };
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let unscaled = Distribution::new(raw_buckets.collect(), true);

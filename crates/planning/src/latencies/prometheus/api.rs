@@ -14,6 +14,7 @@ use super::{
     Histogram, Histograms, Latencies, LatencyFileError, Options, ParseLog, latencies, take_quantile,
 };
 use crate::latencies::Bucket;
+use crate::latencies::problem::LatencyProblem;
 
 /// Whether a JSON value is an API response, its `data` object, or its list of results.
 pub(in crate::latencies) fn is_response(json: &Value) -> bool {
@@ -33,13 +34,11 @@ pub(in crate::latencies) fn read(
     json: &Value,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
-    if let Some(error) = json["error"].as_str() {
-        return Err(LatencyFileError::new(text!("Prometheus answered with an error: {error}")));
+    if let Some(answer) = json["error"].as_str() {
+        return Err(LatencyProblem::QueryFailed { answer: answer.to_owned() }.into());
     }
     let Some(results) = results(json).filter(|results| !results.is_empty()) else {
-        let error =
-            text!("Prometheus found nothing: query for buckets, such as latency_seconds_bucket");
-        return Err(LatencyFileError::new(error.to_owned()));
+        return Err(LatencyProblem::EmptyQueryResult.into());
     };
     let mut histograms = Histograms::new();
     let mut has_counts = true;
@@ -79,11 +78,9 @@ pub(in crate::latencies) fn read(
         let metric = metric.strip_suffix("_bucket").unwrap_or(&metric).to_owned();
         let histogram = histograms.entry((metric, labels)).or_default();
         uses_only_last_step |= !is_rate;
-        add(histogram, bound.as_deref(), if is_rate { &all_samples } else { last_sample }).ok_or_else(|| {
-            LatencyFileError::new(text!(
-                "data.result[{number}] is not a bucket (with a label le and a value) or a native histogram: query for the buckets themselves, without histogram_quantile"
-            ))
-        })?;
+        let used_samples = if is_rate { &all_samples } else { last_sample };
+        add(histogram, bound.as_deref(), used_samples)
+            .ok_or(LatencyProblem::ResultWithoutBuckets { index: number })?;
     }
     let mut parse_log = ParseLog::default();
     if has_steps && uses_only_last_step {

@@ -7,12 +7,11 @@
 //! request_latency_seconds{op="write",quantile="0.99"} 0.0028
 //! ```
 
-use ringside_language::text;
-
 use super::{
     Histograms, Labels, Latencies, LatencyFileError, Options, ParseLog, Unit, latencies,
     take_quantile,
 };
+use crate::latencies::problem::LatencyProblem;
 
 /// The suffix of a bucket's metric name.
 const BUCKET_SUFFIX: &str = "_bucket";
@@ -53,17 +52,12 @@ pub(in crate::latencies) fn read(
             (count >= 0.0 && count.is_finite()).then_some((labels, (bound, count)))
         });
         let Some((labels, bucket)) = bucket else {
-            let error = text!(
-                "this is not a bucket, such as latency_seconds_bucket with le=\"0.005\" and a count"
-            );
-            return Err(LatencyFileError::at_line(number, error));
+            return Err(LatencyProblem::NotABucket.at_line(number));
         };
         histograms.entry((metric.to_owned(), labels)).or_default().classic.push(bucket);
     }
     if histograms.is_empty() {
-        return Err(LatencyFileError::new(text!(
-            "it contains no histogram: give metrics whose names end in _bucket, or that have a quantile label"
-        )));
+        return Err(LatencyProblem::NoHistogram.into());
     }
     for ((metric, _), histogram) in &mut histograms {
         histogram.unit = units.get(metric.as_str()).copied().flatten();

@@ -8,11 +8,12 @@ pub(super) use exposition::{is_exposition_line, read as read_exposition};
 
 use std::collections::BTreeMap;
 
-use ringside_language::{count, text};
+use ringside_language::count;
 
 use super::distribution::{Bucket, Distribution};
 use super::parse_log::{ParseLog, UnitSource};
 use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
+use super::problem::{BucketError, LatencyProblem};
 use super::selection::{self, Selection};
 use super::series::{Series, SeriesKind, has_word, split_words};
 use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
@@ -62,25 +63,22 @@ struct Histogram {
 
 impl Histogram {
     /// Returns the buckets, with bounds in the unit of the file.
-    fn buckets(&self) -> Result<Vec<Bucket>, String> {
+    fn buckets(&self) -> Result<Vec<Bucket>, BucketError> {
         let mut classic = self.classic.clone();
         ringside_sorted::sort_by(&mut classic, |candidate, other| candidate.0.total_cmp(&other.0));
         let lacks_infinite_bucket = classic.last().is_some_and(|(bound, _)| bound.is_finite());
         if lacks_infinite_bucket {
-            return Err(text!("the bucket le=\"+Inf\" is missing").to_owned());
+            return Err(BucketError::NoInfiniteBucket);
         }
         let mut buckets = self.native.clone();
         let mut from_ms = 0.0;
         let mut previous_count = 0.0;
         for (index, &(bound, cumulative_count)) in classic.iter().enumerate() {
             if index > 0 && classic[index - 1].0.total_cmp(&bound).is_eq() {
-                return Err(text!("the bucket le=\"{bound}\" appears twice"));
+                return Err(BucketError::Duplicate { bound });
             }
             if cumulative_count < previous_count * (1.0 - EPSILON) {
-                return Err(text!(
-                    "the bucket le=\"{bound}\" has a lower count than the bucket below it, but \
-                     buckets are cumulative"
-                ));
+                return Err(BucketError::NotCumulative { bound });
             }
             let to_ms = f64::max(bound, 0.0);
             let cumulative_count = if cumulative_count > previous_count * (1.0 + EPSILON) {
@@ -212,7 +210,8 @@ fn latencies(
     for (kind, group) in groups {
         // Two metrics of the same kind may count the same operations at different points, so they cannot be summed.
         if group.iter().any(|candidate| candidate.metric != group[0].metric) {
-            return Err(selection::ambiguity_error(group.iter().map(|candidate| candidate.metric)));
+            let metrics = group.iter().map(|candidate| candidate.metric);
+            return Err(selection::ambiguity(metrics).into());
         }
         let Some(unscaled) = combined_distribution(&group, 1.0, has_counts)? else { continue };
         let Candidate { metric, histogram, .. } = group[0];
@@ -283,7 +282,7 @@ fn combined_distribution(
     group: &[Candidate<'_>],
     unit_ms: f64,
     has_counts: bool,
-) -> Result<Option<Distribution>, LatencyFileError> {
+) -> Result<Option<Distribution>, LatencyProblem> {
     let mut buckets = Vec::new();
     let mut summaries = Vec::new();
     for candidate in group {
@@ -291,7 +290,7 @@ fn combined_distribution(
         let unscaled_buckets = candidate
             .histogram
             .buckets()
-            .map_err(|error| LatencyFileError::new(format!("{name}: {error}")))?;
+            .map_err(|error| LatencyProblem::Buckets { histogram: name.clone(), error })?;
         buckets.extend(unscaled_buckets.into_iter().map(|bucket| Bucket {
             from_ms: bucket.from_ms * unit_ms,
             to_ms: bucket.to_ms * unit_ms,
@@ -302,14 +301,11 @@ fn combined_distribution(
         } else {
             1.0
         };
-        let quantiles = Some(&candidate.histogram.quantiles).filter(|_| candidate.is_summary());
-        let summary = quantiles
-            .map_or(Ok(None), |quantiles| quantiles.distribution(&name, unit_ms, bucket_ratio));
-        summaries.extend(
-            summary
-                .map_err(LatencyFileError::new)?
-                .map(|distribution| (candidate.labels, distribution)),
-        );
+        if candidate.is_summary() {
+            let summary =
+                candidate.histogram.quantiles.distribution(&name, unit_ms, bucket_ratio)?;
+            summaries.extend(summary.map(|distribution| (candidate.labels, distribution)));
+        }
     }
     if summaries.len() > 1 {
         // Quantiles cannot be added, so ask the user to choose. Name each summary by the labels that differ.
@@ -322,7 +318,7 @@ fn combined_distribution(
                 .join(",")
         };
         let names: Vec<String> = summaries.iter().map(|summary| name(summary.0)).collect();
-        return Err(selection::ambiguity_error(names.iter().map(String::as_str)));
+        return Err(selection::ambiguity(names.iter().map(String::as_str)));
     }
     Ok(summaries.pop().map(|summary| summary.1).or_else(|| Distribution::new(buckets, has_counts)))
 }

@@ -5,8 +5,8 @@ mod separator;
 
 use csv::{ReaderBuilder, StringRecord};
 use ringside_lab::format::shortened;
-use ringside_language::text;
 
+use super::problem::LatencyProblem;
 use super::{LatencyFileError, Unit};
 pub(super) use number::DecimalMark;
 use number::{delay_ms, split_unit};
@@ -189,7 +189,7 @@ impl SheetRow {
         unit: Option<Unit>,
     ) -> Result<f64, LatencyFileError> {
         let ms = delay_ms(cell, mark, unit.map_or(1.0, Unit::ms));
-        ms.map_err(|error| LatencyFileError::at_line(self.line, &error.describe(&quoted(cell))))
+        ms.map_err(|error| error.in_cell(cell).at_line(self.line))
     }
 }
 
@@ -238,24 +238,17 @@ pub(super) fn decimal_mark(
                 // A cell that parses with neither mark is reported later, with its line.
                 _ => continue,
             };
-            first_example.get_or_insert_with(|| (row.line, quoted(cell)));
+            first_example.get_or_insert_with(|| (row.line, cell.to_owned()));
         }
     }
     match (needs_comma, needs_point, ambiguous) {
-        (Some((comma_line, cell)), Some((line, dotted)), _) => Err(LatencyFileError::at_line(
-            comma_line,
-            &text!(
-                "{cell} has a decimal comma, but {dotted} on line {line} has a decimal point: write \
-                 all numbers with a point"
-            ),
-        )),
-        (None, None, Some((line, cell))) => Err(LatencyFileError::at_line(
-            line,
-            &text!(
-                "the comma in {cell} may separate decimals or thousands: write it with a decimal \
-                 point, or without a comma"
-            ),
-        )),
+        (Some((comma_line, comma_cell)), Some((point_line, point_cell)), _) => {
+            let problem = LatencyProblem::MixedDecimalMarks { comma_cell, point_cell, point_line };
+            Err(problem.at_line(comma_line))
+        }
+        (None, None, Some((line, cell))) => {
+            Err(LatencyProblem::AmbiguousComma { cell }.at_line(line))
+        }
         (Some(_), None, _) => Ok(DecimalMark::Comma),
         (None, _, _) => Ok(DecimalMark::Point),
     }
@@ -266,11 +259,6 @@ fn trim_cell(cell: &str) -> &str {
     let cell = cell.trim();
     let quoted = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     quoted.unwrap_or(cell).trim()
-}
-
-/// Returns the error message for a cell in a column without a name.
-pub(super) fn unnamed_column_error(cell: &str) -> String {
-    text!("{cell} is in a column without a name: name or remove the column", cell = quoted(cell))
 }
 
 /// Quotes a cell for a message, and shortens it: a file may have cells of any length.

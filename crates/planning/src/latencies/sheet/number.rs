@@ -1,9 +1,9 @@
 //! Delays as people, programs and spreadsheets write them: `1.5`, `1,5`, `1 200.5`, `1.5e-3`, `300us`.
 
-use ringside_language::text;
 use ringside_staleness::pbs::Delay;
 
 use crate::latencies::Unit;
+use crate::latencies::problem::LatencyProblem;
 
 /// The decimal separator. The other mark is then the thousands separator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,17 +28,13 @@ pub(super) enum CellError {
 }
 
 impl CellError {
-    /// Describes the error in `cell`, and how to fix it.
-    pub(super) fn describe(self, cell: &str) -> String {
+    /// Returns the problem of a `cell` that has this error.
+    pub(super) fn in_cell(self, cell: &str) -> LatencyProblem {
+        let cell = cell.to_owned();
         match self {
-            Self::NotANumber => {
-                text!("{cell} is not a time; leave a cell empty if it has no time")
-            }
-            Self::Negative => text!(
-                "{cell} is negative, as if a message arrived before it was sent: correct the clocks \
-                 that measured it, or remove it"
-            ),
-            Self::TooLong => text!("{cell} is longer than the maximum delay of 1,000 days"),
+            Self::NotANumber => LatencyProblem::NotATime { cell },
+            Self::Negative => LatencyProblem::NegativeTime { cell },
+            Self::TooLong => LatencyProblem::TimeTooLong { cell },
         }
     }
 }

@@ -10,7 +10,7 @@ use ringside_store::Duration;
 
 use super::deconvolution::{equal_part, mean, remaining_part};
 use super::model::{Model, RoundTrips};
-use super::{LatencyFileError, Setting};
+use super::problem::LatencyProblem;
 
 /// Returns one model for each assumption that fits the measurements. `operations` has the times of whole round trips,
 /// `local` has the times of the replicas' local work, and `rtt` is the network's round-trip time.
@@ -20,30 +20,20 @@ pub(super) fn models(
     operations: Option<&RoundTrips>,
     local: Option<&RoundTrips>,
     rtt: Option<Duration>,
-) -> Result<Vec<Model>, LatencyFileError> {
+) -> Result<Vec<Model>, LatencyProblem> {
     let mut models = Vec::new();
     match (operations, local, rtt) {
         (_, Some(local), Some(rtt)) => {
-            models.push(model_with_known_rtt(local.shifted(rtt.as_ms()), rtt))
+            models.push(model_with_known_rtt(local.shifted(rtt.as_ms()), rtt));
         }
         (Some(operations), None, Some(rtt)) => {
             let median_ms = operations.reads.median_ms().min(operations.writes.median_ms());
             if rtt.as_ms() > median_ms {
-                return Err(LatencyFileError::new(text!(
-                    "half of the operations take less than {median_ms:.3} ms, so a network round \
-                     trip can't take {rtt}"
-                )));
+                return Err(LatencyProblem::RoundTripTooLong { rtt, median_ms });
             }
             models.push(model_with_known_rtt(operations.clone(), rtt));
         }
-        (None, Some(_), None) => {
-            return Err(LatencyFileError::needs_setting(
-                Setting::RoundTrip,
-                text!(
-                    "these are local latencies of replicas, so the network round trip is needed too"
-                ),
-            ));
-        }
+        (None, Some(_), None) => return Err(LatencyProblem::ReplicaWithoutRoundTrip),
         _ => {}
     }
     let Some(operations) = operations else { return Ok(models) };
