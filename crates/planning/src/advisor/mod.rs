@@ -24,6 +24,7 @@
 //! ```
 
 mod deployment;
+mod error;
 mod export;
 mod latency_model;
 mod parse;
@@ -51,8 +52,9 @@ use ringside_lab::guarantees::QuorumFacts;
 use ringside_lab::scenario::bounds::check_range;
 
 pub use deployment::Deployment;
+pub use error::AdvisorSloError;
 pub use row::{AdviceRow, Band, Failure, Figures, FreshAfter, PerOperation, PercentileBands};
-pub use slo::{AdvisorSlo, AdvisorSloError, Requirement};
+pub use slo::{AdvisorSlo, Requirement};
 
 /// The largest N that the advisor considers. The work grows with the square of N.
 const MAX_REPLICAS: u16 = 12;

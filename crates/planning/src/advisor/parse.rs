@@ -2,11 +2,10 @@
 
 use std::str::FromStr;
 
-use ringside_lab::format::shortened;
-use ringside_language::text;
 use ringside_store::Duration;
 
-use super::slo::{AdvisorSlo, AdvisorSloError, Requirement, percent_of};
+use super::error::{AdvisorSloError, RequirementProblem};
+use super::slo::{AdvisorSlo, Requirement, percent_of};
 use crate::latencies::{Unit, percentile_share};
 
 /// The highest latency percentile that an SLO may name. A prediction has too few trials for higher percentiles.
@@ -50,22 +49,15 @@ impl FromStr for AdvisorSlo {
         for phrase in
             text.split([',', ';', '&', '\n']).map(str::trim).filter(|part| !part.is_empty())
         {
-            requirements.extend(parse_requirement(phrase).map_err(|reason| error(phrase, reason))?);
+            let parsed =
+                parse_requirement(phrase).map_err(|problem| problem.in_requirement(phrase))?;
+            requirements.extend(parsed);
         }
-        if requirements.is_empty() { Err(error("", syntax_help())) } else { Ok(Self(requirements)) }
+        if requirements.is_empty() {
+            return Err(RequirementProblem::UnknownForm.in_requirement(""));
+        }
+        Ok(Self(requirements))
     }
-}
-
-fn error(phrase: &str, reason: String) -> AdvisorSloError {
-    AdvisorSloError { requirement: shortened(phrase, 80), reason }
-}
-
-fn syntax_help() -> String {
-    text!(
-        "each part must look like \"95% fresh after 500ms\", \"stale <= 0.1%\", \"read p99.9 <= \
-         20ms\", \"write p99 <= 50ms\" or \"replicas >= 2\""
-    )
-    .to_owned()
 }
 
 /// Replaces each comma between two digits by a decimal point.
@@ -83,10 +75,8 @@ fn normalize_decimal_commas(text: &str) -> Result<String, AdvisorSloError> {
             && integer_part != "0"
             && !rest.trim_start().starts_with('%')
         {
-            let reason = text!(
-                "this comma may separate decimals or thousands: write a decimal point, or leave the comma out"
-            );
-            return Err(error(&format!("{integer_part},{fraction}"), reason.to_owned()));
+            let number = format!("{integer_part},{fraction}");
+            return Err(RequirementProblem::AmbiguousComma.in_requirement(&number));
         }
         normalized.push(if is_decimal { '.' } else { ',' });
         normalized += piece;
@@ -121,7 +111,7 @@ fn split_words(text: &str) -> Vec<String> {
 
 /// Parses one requirement, or returns the reason why it is invalid. A latency limit that applies to both reads and
 /// writes gives two requirements.
-fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
+fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem> {
     let mut words = split_words(text);
     let mut remove_any = |keywords: &[&str]| {
         let count_before = words.len();
@@ -147,7 +137,7 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
             let percent = parse_percent(share)?;
             let after = parse_duration(after)?;
             if percent <= 0.0 {
-                return Err(text!("the share of fresh reads must be above 0%").to_owned());
+                return Err(RequirementProblem::NoFreshReads);
             }
             vec![Requirement::Fresh { percent, after }]
         }
@@ -157,9 +147,8 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
         ([false, false, true], [min])
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
-            vec![Requirement::Replicas {
-                min: min.parse().ok().filter(|count| *count > 0).ok_or_else(syntax_help)?,
-            }]
+            let min = min.parse().ok().filter(|count| *count > 0);
+            vec![Requirement::Replicas { min: min.ok_or(RequirementProblem::UnknownForm)? }]
         }
         ([false, false, false], [name, within])
             if !is_lower_limit && (is_upper_limit || mentions_reads || mentions_writes) =>
@@ -178,36 +167,32 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, String> {
                 .map(|candidate| candidate.1)
                 .collect()
         }
-        _ => return Err(syntax_help()),
+        _ => return Err(RequirementProblem::UnknownForm),
     })
 }
 
-fn parse_percent(text: &str) -> Result<f64, String> {
+fn parse_percent(text: &str) -> Result<f64, RequirementProblem> {
     let digits = text.strip_suffix('%').filter(|number| {
         number.chars().all(|character| character.is_ascii_digit() || character == '.')
     });
-    digits.and_then(|number| number.parse().ok()).filter(|percent| *percent <= 100.0).ok_or_else(
-        || {
-            text!(
-                "\"{text}\" is not a percentage: write a number from 0 to 100 with a percent sign"
-            )
-        },
-    )
+    digits
+        .and_then(|number| number.parse().ok())
+        .filter(|percent| *percent <= 100.0)
+        .ok_or_else(|| RequirementProblem::NotAPercentage { text: text.to_owned() })
 }
 
-fn parse_percentile(text: &str) -> Result<f64, String> {
+fn parse_percentile(text: &str) -> Result<f64, RequirementProblem> {
     percentile_share(text)
         .map(percent_of)
         .filter(|percentile| *percentile > 0.0 && *percentile <= MAX_PERCENTILE)
-        .ok_or_else(|| {
-            text!(
-                "\"{text}\" is not a percentile: write p50, p99 or p99.9, at most p{MOST_PERCENTILE}", MOST_PERCENTILE = MAX_PERCENTILE
-            )
+        .ok_or_else(|| RequirementProblem::NotAPercentile {
+            text: text.to_owned(),
+            max: MAX_PERCENTILE,
         })
 }
 
-fn parse_duration(text: &str) -> Result<Duration, String> {
-    text.parse().map_err(|error| format!("{error}"))
+fn parse_duration(text: &str) -> Result<Duration, RequirementProblem> {
+    text.parse().map_err(RequirementProblem::NotADuration)
 }
 
 #[cfg(test)]

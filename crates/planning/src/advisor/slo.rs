@@ -61,16 +61,6 @@ pub enum Requirement {
     },
 }
 
-/// An error in the text of an SLO.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{requirement}\": {reason}")]
-pub struct AdvisorSloError {
-    /// The requirement that could not be parsed, as it was written.
-    pub requirement: String,
-    /// The reason, as a clause.
-    pub reason: String,
-}
-
 impl AdvisorSlo {
     /// Converts a scenario's SLO, and also returns the indicators that were left out. Convergence is left out, because
     /// it depends on repair, which predictions do not model. The SLO is `None` if every indicator was left out.
@@ -88,7 +78,7 @@ impl AdvisorSlo {
                     after: format::duration(target),
                 }),
                 Indicator::StaleReadRate => {
-                    requirements.push(Requirement::Stale { percent: percent_of(target) })
+                    requirements.push(Requirement::Stale { percent: percent_of(target) });
                 }
                 Indicator::LostWrites => requirements.push(TWO_REPLICAS),
                 Indicator::Convergence { .. } => left_out.push(slo_target.indicator),

@@ -1,11 +1,11 @@
 //! Decodes users' files, strips what surrounds their content, and detects their kind.
 //!
 //! ```
-//! use ringside_planning::file::{Content, decode};
+//! use ringside_planning::file::{FileKind, decode};
 //!
 //! let text = decode(b"ops@db-1:~$ cat workload\r\n> readproportion=0.5\r\n").unwrap();
 //! assert_eq!(text, "\nreadproportion=0.5\n");
-//! assert_eq!(Content::detect(&text), Content::Workload);
+//! assert_eq!(FileKind::detect(&text), FileKind::Workload);
 //! ```
 
 mod content;

@@ -1,6 +1,6 @@
 //! The prediction of a run in a report.
 
-use ringside_staleness::pbs::{Prediction, PredictionReport, Share};
+use ringside_staleness::pbs::{Prediction, PredictionReport, Share, TimesError};
 
 use ringside_lab::Lab;
 use ringside_lab::format::Reason;
@@ -21,6 +21,17 @@ pub(super) struct Forecast {
     pub(super) caveats: Vec<String>,
 }
 
+/// The reason why a run has no prediction.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ForecastError {
+    /// The model cannot represent the run's parameters.
+    #[error("{0}")]
+    Model(Box<dyn std::error::Error>),
+    /// The times of the curve are invalid.
+    #[error("{}", .0.reason())]
+    Times(TimesError),
+}
+
 impl Forecast {
     /// Makes the prediction for a run. Freshness is predicted at the mean time of each measured point, and at enough
     /// other times to draw a smooth line.
@@ -28,14 +39,15 @@ impl Forecast {
     /// # Errors
     ///
     /// The reason why the model can't have the run's parameters.
-    pub(super) fn new(lab: &Lab, curve: &[CurvePoint]) -> Result<Self, String> {
-        let parameters = lab.model_parameters()?;
+    pub(super) fn new(lab: &Lab, curve: &[CurvePoint]) -> Result<Self, ForecastError> {
+        let parameters =
+            lab.model_parameters().map_err(|error| ForecastError::Model(error.into()))?;
         let curve_times = CURVE_EXPONENTS.map(|step| libm::pow(10.0, f64::from(step) / 16.0));
         let measured_times = curve.iter().map(|point| point.mean_ms);
         let times_ms: Vec<f64> =
             std::iter::once(0.0).chain(curve_times).chain(measured_times).collect();
         let prediction = Prediction::new(parameters.wars, &times_ms, SEED);
-        let mut prediction = prediction.map_err(|error| error.reason())?;
+        let mut prediction = prediction.map_err(ForecastError::Times)?;
         prediction.run(0..TRIALS);
         Ok(Self { figures: prediction.report(), caveats: parameters.caveats })
     }

@@ -4,7 +4,7 @@ use ringside_staleness::Measured;
 use ringside_staleness::pbs::{Quantile, Share};
 
 use super::document::ReportTable;
-use super::forecast::Forecast;
+use super::forecast::{Forecast, ForecastError};
 use ringside_lab::Lab;
 use ringside_lab::format::{duration, measured_duration, percent, thousands};
 use ringside_lab::staleness::{CurvePoint, SummaryReport as Counts};
@@ -24,7 +24,7 @@ pub(super) struct ReportedRun<'a> {
     /// The measured staleness curve.
     pub(super) curve: Vec<CurvePoint>,
     /// The prediction, or the reason why there is none.
-    pub(super) forecast: Result<Forecast, String>,
+    pub(super) forecast: Result<Forecast, ForecastError>,
     /// The verdicts on all keys.
     pub(super) verdicts: Vec<Verdict>,
 }

@@ -6,7 +6,7 @@
 //! let text = "workload=site.ycsb.workloads.CoreWorkload\nrecordcount=500\nreadproportion=0.25\n\
 //!             updateproportion=0\nreadmodifywriteproportion=0.75\nthreadcount=8\n";
 //! let workload = workload::read("workloadx", text).unwrap();
-//! let load = workload.over(&Default::default());
+//! let load = workload.apply_to(&Default::default());
 //! assert_eq!((load.read_share, load.modify_share), (0.25, 1.0));
 //! assert_eq!((load.keys, load.clients, load.rate), (500, 8, 20.0));
 //!
@@ -14,12 +14,14 @@
 //! assert_eq!(error.to_string(), "line 1: readproportion must be a number of 0 or more, not most");
 //! ```
 
+mod error;
 mod stress;
 mod ycsb;
 
 use ringside_language::{Label, label, text};
-use thiserror::Error;
 
+pub use error::WorkloadError;
+use error::WorkloadProblem;
 use ringside_lab::scenario::Workload;
 pub use stress::profile_of;
 
@@ -42,16 +44,6 @@ struct SpecifiedFields {
     rate: bool,
     clients: bool,
     keys: bool,
-}
-
-/// The reason why a workload was refused, with its line.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error("{}", self.describe())]
-pub struct WorkloadError {
-    /// The invalid line, counted from 1, or `None` if the error is not about one line.
-    pub line: Option<u32>,
-    /// The reason, as a clause.
-    pub reason: String,
 }
 
 /// A workload that is built in.
@@ -109,7 +101,7 @@ impl Preset {
     }
 }
 
-/// Finds a built-in workload by its name, such as `ycsb-f` or `YCSB_COMMENT F`. Returns `None` for an unknown name.
+/// Finds a built-in workload by its name, such as `ycsb-f` or `YCSB F`. Returns `None` for an unknown name.
 ///
 /// # Errors
 ///
@@ -117,7 +109,7 @@ impl Preset {
 pub fn preset(name: &str) -> Option<Result<ImportedWorkload, WorkloadError>> {
     let name = name.trim().to_lowercase().replace(' ', "-");
     if name == "ycsb-e" {
-        return Some(Err(ycsb::scans_error(None)));
+        return Some(Err(WorkloadProblem::Scans.into()));
     }
     PRESETS.iter().find(|preset| preset.name == name).map(Preset::workload)
 }
@@ -148,10 +140,7 @@ pub fn read_with(
     } else {
         ycsb::read(name, text)
     }?;
-    workload
-        .settings
-        .check()
-        .map_err(|error| WorkloadError { line: None, reason: error.to_string() })?;
+    workload.settings.check().map_err(WorkloadProblem::InvalidSettings)?;
     Ok(workload)
 }
 
@@ -165,17 +154,6 @@ impl ImportedWorkload {
         settings.clients = if clients { settings.clients } else { current.clients };
         settings.keys = if keys { settings.keys } else { current.keys };
         settings
-    }
-}
-
-impl WorkloadError {
-    fn at(line: u32, reason: impl Into<String>) -> Self {
-        Self { line: Some(line), reason: reason.into() }
-    }
-
-    fn describe(&self) -> String {
-        let error = &self.reason;
-        self.line.map_or_else(|| error.clone(), |line| text!("line {line}: {error}"))
     }
 }
 

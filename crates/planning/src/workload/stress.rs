@@ -8,7 +8,7 @@ use ringside_language::text;
 use ringside_random::Popularity;
 use ringside_sorted::SortedMap;
 
-use super::{ImportedWorkload, SpecifiedFields, WorkloadError, clamp_with_note};
+use super::{ImportedWorkload, SpecifiedFields, WorkloadError, WorkloadProblem, clamp_with_note};
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
 /// The beginning of a command.
@@ -58,23 +58,15 @@ pub(super) fn read(
     text: &str,
     profile: Option<&str>,
 ) -> Result<ImportedWorkload, WorkloadError> {
-    let in_profile = |error| WorkloadError { line: None, reason: text!("its profile: {error}") };
-    let queries = profile.map_or_else(
-        || parse_queries(text),
-        |profile| parse_queries(profile).map_err(in_profile),
-    )?;
-    let Some(MixCommand { line, command }) = last_mix(text) else {
-        let reason = text!(
-            "the profile does not say how often each query runs: give its command line, or add it \
-             as a comment, such as # cassandra-stress user profile=this.yaml \
-             ops(insert=1,simple1=9)"
-        );
-        return Err(WorkloadError { line: None, reason: reason.to_owned() });
+    let queries = match profile {
+        Some(profile) => {
+            parse_queries(profile).map_err(|error| WorkloadProblem::InProfile(Box::new(error)))?
+        }
+        None => parse_queries(text)?,
     };
-    let error = |reason: String| WorkloadError::at(line, reason);
-    let (ops, other_options) = split_ratios(&command).ok_or_else(|| {
-        error(text!("the list of ratios in this command is not closed").to_owned())
-    })?;
+    let MixCommand { line, command } = last_mix(text).ok_or(WorkloadProblem::NoMix)?;
+    let (ops, other_options) =
+        split_ratios(&command).ok_or(WorkloadProblem::UnclosedRatios.at_line(line))?;
     let [mut reads, mut writes, mut deletes] = [0.0; 3];
     for part in ops.split(',') {
         let (operation, ratio) = part.split_once('=').unwrap_or((part, ""));
@@ -82,7 +74,7 @@ pub(super) fn read(
         let ratio = ratio.trim();
         let weight = ratio.parse().ok().filter(|weight: &f64| weight.is_finite() && *weight >= 0.0);
         let weight = weight.ok_or_else(|| {
-            error(text!("{part} is not a ratio, such as insert=1", part = part.trim()))
+            WorkloadProblem::NotARatio { part: part.trim().to_owned() }.at_line(line)
         })?;
         match classify_operation(operation, &queries, line)? {
             Statement::Read => reads += weight,
@@ -92,7 +84,7 @@ pub(super) fn read(
     }
     let total = reads + writes + deletes;
     if total == 0.0 {
-        return Err(error(text!("no operation has a share above 0").to_owned()));
+        return Err(WorkloadProblem::NoOperations.at_line(line));
     }
     let mut notes = vec![text!("The mix comes from line {line}: {ops}.")];
     let mut workload = Workload {
@@ -103,7 +95,8 @@ pub(super) fn read(
         shared_keys: true,
         ..Workload::default()
     };
-    let specified = apply_options(&other_options, &mut workload, &mut notes).map_err(error)?;
+    let specified = apply_options(&other_options, &mut workload, &mut notes)
+        .map_err(|problem| problem.at_line(line))?;
     Ok(ImportedWorkload { name: name.to_owned(), settings: workload, notes, specified })
 }
 
@@ -119,10 +112,7 @@ fn classify_operation(
         _ => {}
     }
     let Some(Query { line, cql }) = queries.get(operation) else {
-        return Err(WorkloadError::at(
-            line,
-            text!("there is no query {operation} in this profile"),
-        ));
+        return Err(WorkloadProblem::UnknownQuery { operation: operation.to_owned() }.at_line(line));
     };
     let cql = cql.unwrap_or_default();
     match cql.split_whitespace().next().unwrap_or_default().to_lowercase().as_str() {
@@ -130,10 +120,11 @@ fn classify_operation(
         "insert" | "update" => Ok(Statement::Write),
         "delete" => Ok(Statement::Delete),
         _ => {
-            let reason = text!(
-                "the query {operation} must be a SELECT, INSERT, UPDATE or DELETE, but is {cql:.40}"
-            );
-            Err(WorkloadError::at(*line, reason))
+            let problem = WorkloadProblem::UnsupportedStatement {
+                operation: operation.to_owned(),
+                cql: cql.to_owned(),
+            };
+            Err(problem.at_line(*line))
         }
     }
 }
@@ -157,8 +148,7 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
             in_queries = text.starts_with("queries:");
             let rest = text.split_once(':').map_or("", |(_, rest)| rest).trim();
             if in_queries && !rest.is_empty() && !rest.starts_with('#') {
-                let reason = text!("write each query name on its own line");
-                return Err(WorkloadError::at(line, reason));
+                return Err(WorkloadProblem::InlineQuery.at_line(line));
             }
             continue;
         }
@@ -175,8 +165,7 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
                 queries.insert(name, Query { line, cql: None });
             }
             _ if indent == name_indent => {
-                let reason = text!("write each query name on its own line");
-                return Err(WorkloadError::at(line, reason));
+                return Err(WorkloadProblem::InlineQuery.at_line(line));
             }
             _ => {
                 let cql = match value {
@@ -247,13 +236,16 @@ fn apply_options(
     command: &str,
     workload: &mut Workload,
     notes: &mut Vec<String>,
-) -> Result<SpecifiedFields, String> {
+) -> Result<SpecifiedFields, WorkloadProblem> {
     let mut specified = SpecifiedFields::default();
     let mut ignored = Vec::new();
     let words = command.split_once(COMMAND).map_or("", |(_, options)| options).split_whitespace();
     for word in words {
         let (name, value) = word.split_once('=').unwrap_or((word, ""));
-        let number = |value: &str| parse_count(value).ok_or_else(|| text!("{word} has no number"));
+        let number = |value: &str| {
+            parse_count(value)
+                .ok_or_else(|| WorkloadProblem::OptionWithoutNumber { option: word.to_owned() })
+        };
         match name {
             "threads" => {
                 let clients = number(value)?.max(1.0);

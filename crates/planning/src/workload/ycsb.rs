@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ringside_language::text;
 use ringside_random::Popularity;
 
-use super::{ImportedWorkload, SpecifiedFields, WorkloadError, clamp_with_note};
+use super::{ImportedWorkload, SpecifiedFields, WorkloadError, WorkloadProblem, clamp_with_note};
 use ringside_lab::format::percent;
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
@@ -43,13 +43,11 @@ impl<'text> Properties<'text> {
                 continue;
             }
             if text.ends_with('\\') {
-                let reason = text!("a property cannot continue on the next line");
-                return Err(WorkloadError::at(line, reason));
+                return Err(WorkloadProblem::ContinuedProperty.at_line(line));
             }
             // Java ends a name with an equals sign, a colon or a space.
             let Some((name, value)) = text.split_once(['=', ':', ' ', '\t']) else {
-                let reason = text!("{text} is not a property, such as readproportion=0.5");
-                return Err(WorkloadError::at(line, reason));
+                return Err(WorkloadProblem::NotAProperty { text: text.to_owned() }.at_line(line));
             };
             let value = value.trim_start();
             let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim();
@@ -63,8 +61,8 @@ impl<'text> Properties<'text> {
         let Some(&(line, value)) = self.0.get(name) else { return Ok(default) };
         let number = value.parse().ok().filter(|number: &f64| number.is_finite() && *number >= 0.0);
         number.ok_or_else(|| {
-            let reason = text!("{name} must be a number of 0 or more, not {value}");
-            WorkloadError::at(line, reason)
+            WorkloadProblem::NotANumber { name: name.to_owned(), value: value.to_owned() }
+                .at_line(line)
         })
     }
 
@@ -72,8 +70,7 @@ impl<'text> Properties<'text> {
         let share = self.number(name, default)?;
         match self.0.get(name) {
             Some((line, _)) if share > 1.0 => {
-                let reason = text!("{name} must be from 0 to 1, not {share}");
-                Err(WorkloadError::at(*line, reason))
+                Err(WorkloadProblem::ShareAboveOne { name: name.to_owned(), share }.at_line(*line))
             }
             _ => Ok(share),
         }
@@ -82,15 +79,17 @@ impl<'text> Properties<'text> {
     /// Lists the properties that are ignored here. Fails for another workload class, for scans, and for a name that
     /// looks like a misspelling of a supported property.
     fn ignored_names(&self) -> Result<Vec<&'text str>, WorkloadError> {
-        if let Some((line, value)) = self
+        if let Some(&(line, class)) = self
             .0
             .get("workload")
             .filter(|(_, class)| !class.ends_with("CoreWorkload") && *class != "core")
         {
-            return Err(WorkloadError::at(*line, text!("{value} is not a YCSB core workload")));
+            return Err(WorkloadProblem::OtherClass { class: class.to_owned() }.at_line(line));
         }
-        if self.number("scanproportion", 0.0)? > 0.0 {
-            return Err(scans_error(self.0.get("scanproportion").map(|property| property.0)));
+        if let Some(&(line, _)) = self.0.get("scanproportion")
+            && self.number("scanproportion", 0.0)? > 0.0
+        {
+            return Err(WorkloadProblem::Scans.at_line(line));
         }
         let mut names = Vec::new();
         for (&name, &(line, _)) in self.0.iter().filter(|property| {
@@ -104,20 +103,15 @@ impl<'text> Properties<'text> {
             let meant = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
             // Forks of YCSB add other operations, which are harmless as long as their share is zero.
             let is_share = lower.ends_with("proportion") && !lower.contains('.');
-            if meant.is_some() || (is_share && self.number(name, 0.0) != Ok(0.0)) {
-                let reason = text!("{name} is not a property of YCSB\u{2019}s core workload");
-                let reason = meant.map_or_else(
-                    || reason.clone(),
-                    |meant| text!("{reason}; did you mean {meant}?"),
-                );
-                return Err(WorkloadError::at(line, reason));
+            let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
+            if meant.is_some() || (is_share && !is_zero()) {
+                let problem = WorkloadProblem::UnknownProperty { name: name.to_owned(), meant };
+                return Err(problem.at_line(line));
             }
             names.push(name);
         }
         if names.len() == self.0.len() {
-            let reason =
-                text!("it has no workload property, such as readproportion=0.5").to_owned();
-            return Err(WorkloadError { line: None, reason });
+            return Err(WorkloadProblem::NoProperties.into());
         }
         Ok(names)
     }
@@ -135,10 +129,8 @@ impl<'text> Properties<'text> {
                 operations: self.share("hotspotopnfraction", 0.8)?,
             },
             _ => {
-                let reason = text!(
-                    "the distribution {name} is not supported: use uniform, zipfian, latest or hotspot"
-                );
-                return Err(WorkloadError::at(line, reason));
+                let problem = WorkloadProblem::UnsupportedDistribution { name: name.to_owned() };
+                return Err(problem.at_line(line));
             }
         })
     }
@@ -151,14 +143,6 @@ pub(super) fn has_property(text: &str) -> bool {
     names.any(|name| SUPPORTED_PROPERTIES.contains(&name))
 }
 
-/// Returns the error for a workload with scans. `line` is `None` for a preset.
-pub(super) fn scans_error(line: Option<u32>) -> WorkloadError {
-    let reason = text!(
-        "scans are not supported, because this store hashes its keys and can only read single keys"
-    );
-    WorkloadError { line, reason: reason.to_owned() }
-}
-
 /// Reads a YCSB workload. Missing properties get YCSB's defaults.
 pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
     let properties = Properties::read(text)?;
@@ -169,8 +153,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     let modifies = properties.number("readmodifywriteproportion", 0.0)?;
     let puts = updates + inserts + modifies;
     if reads + puts == 0.0 {
-        let reason = text!("no operation has a share above 0").to_owned();
-        return Err(WorkloadError { line: None, reason });
+        return Err(WorkloadProblem::NoOperations.into());
     }
     let share_of_puts = |share: f64| if puts > 0.0 { share / puts } else { 0.0 };
     let [keys, rate, clients] = [
