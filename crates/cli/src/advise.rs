@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::thread;
 
+use anyhow::{Context as _, Result, anyhow, ensure};
 use clap::Args;
 use ringside_lab::format::{count, indicator_name};
 use ringside_lab::pbs::ReadsTo;
@@ -18,7 +19,6 @@ use crate::input;
 use crate::latency::{self, LatencyArguments};
 use crate::output::{print_json, print_scenario_link};
 use crate::predict;
-use crate::problem::Problem;
 use crate::source::Source;
 use crate::terminal::{note, print, print_wrapped};
 use crate::values;
@@ -96,7 +96,7 @@ pub(crate) struct Advise {
 }
 
 /// Prints the choices of N, R and W, best first.
-pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
+pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latencies = latency::read(&arguments.latency)?;
     latencies.print_notes();
     let assumptions = latencies.models.all.iter().map(|model| model.assumption.clone());
@@ -112,8 +112,8 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n, arguments.down, arguments.seed);
     let advisor = advisor.map_err(|error| match error.field() {
-        None => format!("--latency {}: {error}", latencies.name),
-        Some(path) => format!("--{}: {}", path.replace('_', "-"), error.reason),
+        None => anyhow!("--latency {}: {error}", latencies.name),
+        Some(path) => anyhow!("--{}: {}", path.replace('_', "-"), error.reason),
     })?;
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let advisor = predict::run_trials(advisor, arguments.trials, threads)?;
@@ -130,9 +130,8 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
         note(Advice::left_out());
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets());
-        let best = best.ok_or("no choice meets the SLO, so there is nothing to run")?;
-        let scenario = advisor.deployment().scenario(best);
-        print_scenario_link(scenario.map_err(|error| error.to_string())?)?;
+        let best = best.context("no choice meets the SLO, so there is nothing to run")?;
+        print_scenario_link(advisor.deployment().scenario(best)?)?;
     } else {
         print_wrapped(&format_advice(&advice, &names, arguments))?;
     }
@@ -140,14 +139,14 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode, Problem> {
 }
 
 /// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
-fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
+fn read_slo(text: &str) -> Result<AdvisorSlo> {
     let path = Path::new(text);
     if BuiltIn::find(text).is_none() && !input::is_standard(path) && !path.exists() {
-        return text.parse().map_err(|error| format!("--slo: {error}"));
+        return text.parse().context("--slo");
     }
     let source = Source::read(text, &Changes::default())?;
     let scenario = Scenario::from_value(source.scenario_json()?);
-    let scenario = scenario.map_err(|error| format!("--slo {}", source.locate_error(&error)))?;
+    let scenario = scenario.map_err(|error| anyhow!("--slo {:#}", source.locate_error(&error)))?;
     let (slo, ignored_indicators) = AdvisorSlo::from_scenario_slo(&scenario.slo);
     for indicator in ignored_indicators {
         note(&format!(
@@ -155,15 +154,16 @@ fn read_slo(text: &str) -> Result<AdvisorSlo, Problem> {
             indicator_name(indicator)
         ));
     }
-    slo.ok_or_else(|| format!("--slo {text}: none of its SLOs can be predicted"))
+    slo.with_context(|| format!("--slo {text}: none of its SLOs can be predicted"))
 }
 
 /// Parses a range of replica counts, such as `3` or `1..5`. Both ends are included.
-fn parse_replica_range(text: &str) -> Result<RangeInclusive<u16>, String> {
+fn parse_replica_range(text: &str) -> Result<RangeInclusive<u16>> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let from = values::replicas(from)?;
     let to = values::replicas(to.trim_start_matches('='))?;
-    if from <= to { Ok(from..=to) } else { Err(format!("{from} is above {to}")) }
+    ensure!(from <= to, "{from} is above {to}");
+    Ok(from..=to)
 }
 
 /// The legend that explains the table's columns.
@@ -263,15 +263,11 @@ mod tests {
 
     #[test]
     fn a_range_of_replicas_is_read() {
-        assert_eq!(parse_replica_range("1..7"), Ok(1..=7));
-        assert_eq!(
-            [parse_replica_range("3"), parse_replica_range("2..=4")],
-            [Ok(3..=3), Ok(2..=4)]
-        );
-        assert_eq!(parse_replica_range("5..3"), Err("5 is above 3".to_owned()));
-        assert!(
-            parse_replica_range("1..x")
-                .is_err_and(|error| error.starts_with("this is not a whole number"))
-        );
+        for (text, expected) in [("1..7", 1..=7), ("3", 3..=3), ("2..=4", 2..=4)] {
+            assert_eq!(parse_replica_range(text).expect(text), expected);
+        }
+        let error = |text| parse_replica_range(text).expect_err(text).to_string();
+        assert_eq!(error("5..3"), "5 is above 3");
+        assert!(error("1..x").starts_with("this is not a whole number"));
     }
 }

@@ -1,11 +1,11 @@
 //! The options that change fields of a scenario: `--set`, and `-n`, `-r` and `-w`.
 
+use anyhow::{Context as _, Result};
 use clap::Args;
 use ringside_lab::Scenario;
 use ringside_lab::scenario::set;
 use serde_json::Value;
 
-use crate::problem::Problem;
 use crate::values;
 
 // Clap would take a doc comment for the help of the whole command.
@@ -44,13 +44,12 @@ impl Changes {
 }
 
 /// Makes the changes of `--set` in the file of a scenario.
-pub(crate) fn apply_settings(scenario: &mut Value, settings: &[String]) -> Result<(), Problem> {
+pub(crate) fn apply_settings(scenario: &mut Value, settings: &[String]) -> Result<()> {
     for setting in settings {
-        let (path, value) = setting.split_once('=').ok_or_else(|| {
+        let (path, value) = setting.split_once('=').with_context(|| {
             format!("--set {setting}: write a field and its value, such as cluster.r=1")
         })?;
-        set(scenario, path.trim(), value.trim())
-            .map_err(|error| format!("--set {setting}: {error}"))?;
+        set(scenario, path.trim(), value.trim()).with_context(|| format!("--set {setting}"))?;
     }
     Ok(())
 }

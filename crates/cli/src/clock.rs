@@ -1,12 +1,12 @@
 //! `ringside clock`.
 
+use anyhow::Result;
 use clap::Args;
 use ringside_lab::sorted::SortedMap;
 use ringside_teaching::clocks::{Clocks, Relation};
 use serde::Serialize;
 
 use crate::output::{print_json, print_scenario_link};
-use crate::problem::Problem;
 use crate::terminal::print_wrapped;
 
 #[derive(Args, Debug)]
@@ -38,11 +38,10 @@ struct ClockSummary {
 }
 
 /// Compares two clocks.
-pub(crate) fn clock(arguments: &Clock) -> Result<(), Problem> {
-    let clocks =
-        Clocks::parse(&arguments.first, &arguments.second).map_err(|error| error.to_string())?;
+pub(crate) fn clock(arguments: &Clock) -> Result<()> {
+    let clocks = Clocks::parse(&arguments.first, &arguments.second)?;
     if arguments.link {
-        return print_scenario_link(clocks.scenario().map_err(|error| error.to_string())?);
+        return print_scenario_link(clocks.scenario()?);
     }
     let relation = clocks.relation();
     let merged = clocks.merged();

@@ -1,9 +1,9 @@
 //! The cluster of a prediction: the number of nodes, and those that clients ask.
 
+use anyhow::{Result, ensure};
 use clap::{Args, ValueEnum};
 use ringside_lab::pbs::{self, Wars};
 
-use crate::problem::Problem;
 use crate::values;
 
 // The options of predictions for a cluster in which any node coordinates. (Clap would take a doc comment for the help of the
@@ -45,11 +45,11 @@ impl Cluster {
     /// # Errors
     ///
     /// Refuses fewer nodes than a key has replicas.
-    pub(crate) fn check(self, n: u16) -> Result<(), Problem> {
-        let too_few = self.nodes.filter(|nodes| *nodes < n);
-        too_few.map_or(Ok(()), |nodes| {
-            Err(format!("--nodes: N is {n}, but there are only {nodes} nodes"))
-        })
+    pub(crate) fn check(self, n: u16) -> Result<()> {
+        if let Some(nodes) = self.nodes {
+            ensure!(nodes >= n, "--nodes: N is {n}, but there are only {nodes} nodes");
+        }
+        Ok(())
     }
 
     /// Sets the cluster of a model, if the number of nodes is known.
@@ -57,7 +57,7 @@ impl Cluster {
     /// # Errors
     ///
     /// As [`Cluster::check`].
-    pub(crate) fn apply(self, wars: Wars) -> Result<Wars, Problem> {
+    pub(crate) fn apply(self, wars: Wars) -> Result<Wars> {
         self.check(wars.n())?;
         Ok(match self.nodes {
             None => wars,

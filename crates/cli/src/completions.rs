@@ -1,10 +1,10 @@
 //! `ringside completions`.
 
+use anyhow::Result;
 use clap::{Args, CommandFactory};
 use clap_complete::{Shell, generate};
 
 use crate::arguments::Arguments;
-use crate::problem::Problem;
 use crate::terminal::print;
 
 #[derive(Args, Debug)]
@@ -14,7 +14,7 @@ pub(crate) struct Completions {
 }
 
 /// Prints the completions of a shell.
-pub(crate) fn completions(arguments: &Completions) -> Result<(), Problem> {
+pub(crate) fn completions(arguments: &Completions) -> Result<()> {
     print(script(arguments.shell).trim_end())
 }
 

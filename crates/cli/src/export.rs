@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf, absolute};
 
+use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueEnum};
 use ringside_lab::Duration;
 use ringside_lab::staleness::Timescale;
@@ -10,7 +11,6 @@ use ringside_planning::rules::{RulesFormat, RulesTest, Store, rules};
 use crate::arguments::ChosenRun;
 use crate::identity::check_apart;
 use crate::input;
-use crate::problem::Problem;
 use crate::sink::Sink;
 use crate::terminal::{note, print};
 use crate::values;
@@ -92,20 +92,17 @@ impl From<StoreName> for Store {
 }
 
 /// Writes a scenario's SLOs in the chosen format, and a test of the rules.
-pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
+pub(crate) fn export(arguments: &Export) -> Result<()> {
     let Export { format, chosen, store, out, test, until, compressed } = arguments;
     if test.is_some() && *format != Format::Prometheus {
-        return Err("--test works only with `export prometheus`".to_owned());
+        bail!("--test works only with `export prometheus`");
     }
     if until.is_some() && test.is_none() {
-        return Err("--until needs --test".to_owned());
+        bail!("--until needs --test");
     }
     let (lab, until) = chosen.open(*until)?;
     if lab.scenario().slo.objectives.is_empty() {
-        return Err(format!(
-            "{}: slo.objectives is empty, so there is nothing to export",
-            chosen.scenario
-        ));
+        bail!("{}: slo.objectives is empty, so there is nothing to export", chosen.scenario);
     }
     let outputs = [("--out", out.as_deref()), ("--test", test.as_deref())];
     check_apart(&outputs, &chosen.input_paths())?;
@@ -114,9 +111,7 @@ pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
     let exported = rules(lab.scenario(), RulesFormat::from(*format), store, timescale);
     let Some(test) = test else { return write("--out", out.as_deref(), &exported) };
     let Some(out) = out.as_deref().filter(|out| !input::is_standard(out)) else {
-        return Err(
-            "--test needs --out FILE, because the test refers to the rules file by name".to_owned()
-        );
+        bail!("--test needs --out FILE, because the test refers to the rules file by name");
     };
     let rules_file = path_from(test, out)?;
     let test = Sink::open("--test", Some(test))?;
@@ -130,7 +125,7 @@ pub(crate) fn export(arguments: &Export) -> Result<(), Problem> {
 }
 
 /// Writes a text to the file of an option, or to the standard output.
-fn write(option: &'static str, path: Option<&Path>, text: &str) -> Result<(), Problem> {
+fn write(option: &'static str, path: Option<&Path>, text: &str) -> Result<()> {
     match Sink::open(option, path)? {
         Some(file) => file.finish_with(text),
         None => print(text.trim_end()),
@@ -138,10 +133,10 @@ fn write(option: &'static str, path: Option<&Path>, text: &str) -> Result<(), Pr
 }
 
 /// Returns the path of the rules as promtool reads it in a test: a pattern that begins at the test's folder.
-fn path_from(test: &Path, rules: &Path) -> Result<String, Problem> {
-    let problem = |error| format!("--out {}: {}", rules.display(), input::reason(&error));
-    let whole = absolute(rules).map_err(problem)?;
-    let is_beside = absolute(test).map_err(problem)?.parent() == whole.parent();
+fn path_from(test: &Path, rules: &Path) -> Result<String> {
+    let out_error = |error| anyhow!("--out {}: {}", rules.display(), input::reason(&error));
+    let whole = absolute(rules).map_err(out_error)?;
+    let is_beside = absolute(test).map_err(out_error)?.parent() == whole.parent();
     let name = whole.file_name().map(Path::new).filter(|_| is_beside);
     let path = name.unwrap_or(&whole).display().to_string();
     let is_pattern = |letter: &char| cfg!(unix) && "*?[\\".contains(*letter);

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::thread;
 
+use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::client_text;
@@ -18,7 +19,6 @@ use serde::Serialize;
 use crate::changes::Changes;
 use crate::model_checking::{ModelCheckOptions, ModelCheckSummary, scope_lines};
 use crate::output::{explain_link, print_json};
-use crate::problem::Problem;
 use crate::source::Source;
 use crate::stop::{STOPPED, Stop};
 use crate::terminal::{note, print_wrapped, warn};
@@ -111,15 +111,15 @@ struct FoundRun {
 }
 
 /// Searches the seeds of a scenario for the first run that meets a condition, and prints it.
-pub(crate) fn find(arguments: &Find) -> Result<ExitCode, Problem> {
+pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     let source = Source::read(&arguments.scenario, &arguments.changes)?;
-    let condition = parse(&arguments.condition).map_err(|error| error.to_string())?;
+    let condition = parse(&arguments.condition)?;
     let scenario = read_scenario(&source)?;
     if arguments.model_check {
         return find_by_model_checking(arguments, scenario, &condition);
     }
     if arguments.options.faults() != Faults::default() {
-        return Err("--losses, --duplicates, --crashes and --timeouts need --orders".to_owned());
+        bail!("--losses, --duplicates, --crashes and --timeouts need --orders");
     }
     if arguments.options.has_limit() {
         warn("--states has no effect without --orders");
@@ -164,12 +164,12 @@ fn find_by_model_checking(
     arguments: &Find,
     scenario: Scenario,
     condition: &Moment,
-) -> Result<ExitCode, Problem> {
-    let question = Question::of_moment(condition).ok_or(
+) -> Result<ExitCode> {
+    let question = Question::of_moment(condition).context(
         "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
          lost-write, without a filter",
     )?;
-    let mut lab = Lab::open(scenario).map_err(|error| error.to_string())?;
+    let mut lab = Lab::open(scenario)?;
     let options = &arguments.options;
     let (checked_operations, answer) =
         match Inquiry::of_scenario(&lab, question, options.faults(), options.limits()) {
@@ -258,7 +258,7 @@ impl From<Found> for FoundRun {
 }
 
 /// Returns the scenario that the command line names. For a link, the user's commands become scheduled events.
-fn read_scenario(source: &Source) -> Result<Scenario, Problem> {
+fn read_scenario(source: &Source) -> Result<Scenario> {
     let Some((mut lab, moment)) = source.open_link()? else {
         return source.validated_scenario();
     };

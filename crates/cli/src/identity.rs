@@ -4,10 +4,10 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::Path;
 
+use anyhow::{Result, bail};
 use same_file::Handle;
 
 use crate::input;
-use crate::problem::Problem;
 
 /// The identity of a file.
 #[derive(PartialEq)]
@@ -39,10 +39,7 @@ impl Identity {
 /// # Errors
 ///
 /// Names the output that would overwrite another file.
-pub(crate) fn check_apart(
-    outputs: &[(&str, Option<&Path>)],
-    inputs: &[&Path],
-) -> Result<(), Problem> {
+pub(crate) fn check_apart(outputs: &[(&str, Option<&Path>)], inputs: &[&Path]) -> Result<()> {
     let mut known: Vec<(String, Identity)> = Vec::new();
     for input in inputs {
         let handle = if input::is_standard(input) {
@@ -69,7 +66,7 @@ pub(crate) fn check_apart(
             same
         };
         if let Some(other) = same {
-            return Err(format!("{name}: this is the same file as {other}"));
+            bail!("{name}: this is the same file as {other}");
         }
     }
     Ok(())

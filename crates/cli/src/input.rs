@@ -5,9 +5,8 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use anyhow::{Context as _, Result, anyhow, bail};
 use ringside_planning::file::{decode, decode_whole};
-
-use crate::problem::Problem;
 
 /// Returns the name of an input for messages.
 pub(crate) fn name(path: &Path) -> String {
@@ -19,8 +18,8 @@ pub(crate) fn name(path: &Path) -> String {
 /// # Errors
 ///
 /// Names the input that cannot be read, is a folder, or is no text, with the reason.
-pub(crate) fn read(path: &Path) -> Result<String, Problem> {
-    decode(&read_bytes(path)?).map_err(|error| format!("{}: {error}", name(path)))
+pub(crate) fn read(path: &Path) -> Result<String> {
+    decode(&read_bytes(path)?).with_context(|| name(path))
 }
 
 /// Reads a text in UTF-8 or UTF-16 with all of its lines.
@@ -28,8 +27,8 @@ pub(crate) fn read(path: &Path) -> Result<String, Problem> {
 /// # Errors
 ///
 /// The errors of [`read`].
-pub(crate) fn read_whole(path: &Path) -> Result<String, Problem> {
-    decode_whole(&read_bytes(path)?).map_err(|error| format!("{}: {error}", name(path)))
+pub(crate) fn read_whole(path: &Path) -> Result<String> {
+    decode_whole(&read_bytes(path)?).with_context(|| name(path))
 }
 
 /// Reads a file or the standard input.
@@ -38,18 +37,18 @@ pub(crate) fn read_whole(path: &Path) -> Result<String, Problem> {
 ///
 /// Names the input that cannot be read, or is a folder, with the reason. The standard input is read once: a second
 /// reading would be empty.
-pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, Problem> {
+pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>> {
     let bytes = if is_standard(path) {
         static IS_READ: AtomicBool = AtomicBool::new(false);
         if IS_READ.swap(true, Ordering::Relaxed) {
-            return Err("stdin can be read only once: give the other input as a file".to_owned());
+            bail!("stdin can be read only once: give the other input as a file");
         }
         let mut bytes = Vec::new();
         io::stdin().lock().read_to_end(&mut bytes).map(|_| bytes)
     } else {
         fs::read(path)
     };
-    bytes.map_err(|error| format!("{}: {}", name(path), reason(&error)))
+    bytes.map_err(|error| anyhow!("{}: {}", name(path), reason(&error)))
 }
 
 /// Returns the first of some files that a folder has, or the path itself if it is no folder.
@@ -57,14 +56,14 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, Problem> {
 /// # Errors
 ///
 /// Names the folder that has none of them.
-pub(crate) fn find_in_folder(path: &Path, files: &[&str]) -> Result<PathBuf, Problem> {
+pub(crate) fn find_in_folder(path: &Path, files: &[&str]) -> Result<PathBuf> {
     if is_standard(path) || !path.is_dir() {
         return Ok(path.to_owned());
     }
     let mut paths = files.iter().map(|file| path.join(file));
-    paths
-        .find(|path| path.is_file())
-        .ok_or_else(|| format!("{}: this folder has no {}", path.display(), files.join(" and no ")))
+    paths.find(|path| path.is_file()).with_context(|| {
+        format!("{}: this folder has no {}", path.display(), files.join(" and no "))
+    })
 }
 
 /// Returns the reason of a failed access to a file, as a clause.

@@ -1,5 +1,6 @@
 //! `ringside invariants`.
 
+use anyhow::{Context as _, Result};
 use clap::Args;
 use ringside_lab::Duration;
 use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
@@ -7,7 +8,6 @@ use serde::Serialize;
 
 use crate::arguments::ChosenRun;
 use crate::output::print_json;
-use crate::problem::Problem;
 use crate::terminal::{coloured, print_wrapped};
 use crate::values;
 
@@ -46,14 +46,15 @@ struct InvariantRow<'a> {
 }
 
 /// Runs a scenario, and lists which invariants its configuration guarantees and which have held.
-pub(crate) fn list(arguments: &Invariants) -> Result<(), Problem> {
+pub(crate) fn list(arguments: &Invariants) -> Result<()> {
     let (mut lab, until) = arguments.chosen.open(arguments.until)?;
     lab.advance_to(until);
     let list = match &arguments.key {
         Some(key) => {
-            let verdict = lab.verdict(key);
-            let nobody = || format!("--key {key}: no client used this key");
-            lab.invariants(Some(&verdict.ok_or_else(nobody)?))
+            let verdict = lab
+                .verdict(key)
+                .with_context(|| format!("--key {key}: no client used this key"))?;
+            lab.invariants(Some(&verdict))
         }
         None => lab.invariants_of_all_keys(),
     };

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use clap::{Args, ValueEnum};
 use ringside_lab::format::shortened_message;
 use ringside_lab::pbs::{self, Preset};
@@ -12,7 +13,6 @@ use ringside_planning::latencies::{
 };
 
 use crate::input;
-use crate::problem::Problem;
 use crate::terminal::{note, warn};
 
 // The arguments that select latencies. This is not a doc comment, because clap would use it as the command's help.
@@ -155,7 +155,7 @@ impl ChosenLatencies {
 /// # Errors
 ///
 /// Returns an error that names the invalid file and line, or the missing option.
-pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies, Problem> {
+pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies> {
     let (first, others) = match &arguments.options.tag[..] {
         [] => return read_tag(arguments, None),
         [tag] => return read_tag(arguments, Some(tag)),
@@ -167,7 +167,7 @@ pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies, Prob
 }
 
 /// Reads the series with this tag, or all series if `tag` is `None`.
-fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies, Problem> {
+fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
     let reads_to = options.reads_to.map(|reads_to| match reads_to {
@@ -192,19 +192,19 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLat
         }
         joined = Some(match joined {
             Some(previous) => {
-                previous.join(latencies).map_err(|error| format!("--latency {file}: {error}"))?
+                previous.join(latencies).with_context(|| format!("--latency {file}"))?
             }
             None => latencies,
         });
     }
-    let latencies = joined.ok_or("--latency needs the name of a preset or a file")?;
+    let latencies = joined.context("--latency needs the name of a preset or a file")?;
     let setup = Setup {
         rtt: options.rtt,
         measured_at: options.measured_at,
         level: options.measured_level,
         reads_to,
     };
-    let models = latencies.models(&setup).map_err(|error| describe_refusal(&name, &error))?;
+    let models = latencies.models(&setup).map_err(|error| refusal(&name, &error))?;
     let format_note = |Note { message: text, setting, .. }: &Note| match setting {
         Some(setting) => format!("{name}: {text} ({})", flag_name(*setting)),
         None => format!("{name}: {text}"),
@@ -239,35 +239,31 @@ const fn flag_name(setting: Setting) -> &'static str {
 }
 
 /// Explains why a file was refused, and names the option that would fix the problem.
-fn describe_refusal(name: &str, error: &LatencyFileError) -> Problem {
-    let Some(setting) = error.setting else { return format!("--latency {name}: {error}") };
+fn refusal(name: &str, error: &LatencyFileError) -> anyhow::Error {
+    let Some(setting) = error.setting else { return anyhow!("--latency {name}: {error}") };
     let suggested_values = match setting {
         Setting::Format => format!(" {}", error.choices.join(" or ")),
         Setting::Unit => " ns, us, ms or s".to_owned(),
         Setting::RoundTrip => ", such as --rtt 0.5ms".to_owned(),
         _ => String::new(),
     };
-    format!("--latency {name}: {error}: add {}{suggested_values}", flag_name(setting))
+    anyhow!("--latency {name}: {error}: add {}{suggested_values}", flag_name(setting))
 }
 
 /// Reads a built-in scenario, a file or the standard input.
-fn read_file(
-    name: &str,
-    options: &LatencyOptions,
-    tag: Option<&str>,
-) -> Result<Latencies, Problem> {
+fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<Latencies> {
     let path = Path::new(name);
     let bytes = match BuiltIn::find(name) {
         Some(built_in) => built_in.json().as_bytes().to_vec(),
         None if input::is_standard(path) || path.exists() => {
-            input::read_bytes(path).map_err(|problem| format!("--latency {problem}"))?
+            input::read_bytes(path).map_err(|error| anyhow!("--latency {error:#}"))?
         }
         None => {
             let preset_error = name.parse::<Preset>().map_or_else(
                 |error| error.to_string(),
                 |preset| format!("the preset {preset} cannot be combined with a file"),
             );
-            return Err(format!("--latency {name}: there is no such file; {preset_error}"));
+            bail!("--latency {name}: there is no such file; {preset_error}");
         }
     };
     let interval = options.interval.unwrap_or(Interval { from_s: None, to_s: None });
@@ -280,41 +276,38 @@ fn read_file(
         from_s,
         to_s,
     };
-    latencies::read(name, &bytes, &options).map_err(|error| describe_refusal(name, &error))
+    latencies::read(name, &bytes, &options).map_err(|error| refusal(name, &error))
 }
 
-fn parse_format(text: &str) -> Result<Format, String> {
+fn parse_format(text: &str) -> Result<Format> {
     Format::find(text.trim())
-        .ok_or_else(|| format!("the formats are {}", Format::ALL.map(Format::id).join(", ")))
+        .with_context(|| format!("the formats are {}", Format::ALL.map(Format::id).join(", ")))
 }
 
-fn parse_measured_at(text: &str) -> Result<MeasurementPoint, String> {
-    MeasurementPoint::find(text.trim())
-        .ok_or_else(|| "the choices are client, coordinator and replica".to_owned())
+fn parse_measured_at(text: &str) -> Result<MeasurementPoint> {
+    MeasurementPoint::find(text.trim()).context("the choices are client, coordinator and replica")
 }
 
-fn parse_unit(text: &str) -> Result<Unit, String> {
-    Unit::find(text.trim()).ok_or_else(|| "the units are ns, us, ms and s".to_owned())
+fn parse_unit(text: &str) -> Result<Unit> {
+    Unit::find(text.trim()).context("the units are ns, us, ms and s")
 }
 
-fn parse_interval(text: &str) -> Result<Interval, String> {
-    let (from, to) = text.split_once("..").ok_or("write it as 60..120")?;
+fn parse_interval(text: &str) -> Result<Interval> {
+    let (from, to) = text.split_once("..").context("write it as 60..120")?;
     let parse_seconds = |text: &str| match text.trim() {
         "" => Ok(None),
         text => {
             let seconds =
                 text.parse().ok().filter(|seconds: &f64| seconds.is_finite() && *seconds >= 0.0);
-            seconds.map(Some).ok_or_else(|| format!("{text:?} is not a number of seconds"))
+            seconds.map(Some).with_context(|| format!("{text:?} is not a number of seconds"))
         }
     };
     let from_s = parse_seconds(from)?;
     let to_s = parse_seconds(to)?;
-    match (from_s, to_s) {
-        (Some(from_s), Some(to_s)) if from_s >= to_s => {
-            Err("the range ends before it begins".to_owned())
-        }
-        _ => Ok(Interval { from_s, to_s }),
+    if let (Some(from_s), Some(to_s)) = (from_s, to_s) {
+        ensure!(from_s < to_s, "the range ends before it begins");
     }
+    Ok(Interval { from_s, to_s })
 }
 
 #[cfg(test)]
@@ -324,15 +317,15 @@ mod tests {
     #[test]
     fn an_interval_may_have_one_end() {
         let both = Interval { from_s: Some(60.0), to_s: Some(90.5) };
-        assert_eq!(parse_interval("60..90.5"), Ok(both));
-        assert_eq!(parse_interval("60.."), Ok(Interval { to_s: None, ..both }));
+        assert_eq!(parse_interval("60..90.5").expect("two ends"), both);
+        assert_eq!(parse_interval("60..").expect("one end"), Interval { to_s: None, ..both });
         for (text, expected) in [
             ("60", "write it as 60..120"),
             ("a..2", "\"a\" is not a number of seconds"),
             ("-1..2", "\"-1\" is not a number"),
             ("3..2", "the range ends before it begins"),
         ] {
-            let error = parse_interval(text).expect_err(text);
+            let error = parse_interval(text).expect_err(text).to_string();
             assert!(error.starts_with(expected), "{error}");
         }
     }

@@ -25,7 +25,6 @@ mod man;
 mod model_checking;
 mod output;
 mod predict;
-mod problem;
 mod quorum;
 mod report;
 mod run;
@@ -85,8 +84,9 @@ fn main() -> ExitCode {
     };
     match done {
         Ok(code) => code,
-        Err(problem) => {
-            terminal::error(&shortened_message(&problem));
+        Err(error) => {
+            // The alternate format joins the error and its contexts with colons, outermost first.
+            terminal::error(&shortened_message(&format!("{error:#}")));
             ExitCode::from(BAD_INPUT)
         }
     }

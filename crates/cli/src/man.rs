@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use anyhow::{Result, anyhow};
 use clap::{Args, Command, CommandFactory};
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
@@ -10,7 +11,6 @@ use clap_mangen::roff::{Roff, roman};
 use crate::arguments::Arguments;
 use crate::help::{Topic, topics};
 use crate::input;
-use crate::problem::Problem;
 use crate::terminal::print;
 
 #[derive(Args, Debug)]
@@ -21,11 +21,11 @@ pub(crate) struct ManPages {
 }
 
 /// Prints the main manual page, or writes all pages into a folder.
-pub(crate) fn man(arguments: &ManPages) -> Result<(), Problem> {
+pub(crate) fn man(arguments: &ManPages) -> Result<()> {
     if let Some(folder) = &arguments.out {
         return write(folder);
     }
-    print(page(&command(), None).map_err(|error| error.to_string())?.trim_end())
+    print(page(&command(), None)?.trim_end())
 }
 
 /// Returns the command line with the full names of its commands. `ringside help` has no page.
@@ -54,9 +54,9 @@ fn page(command: &Command, topic: Option<&Topic>) -> io::Result<String> {
     Ok(format!("{}{}", String::from_utf8_lossy(&page), more.to_roff()))
 }
 
-fn write(folder: &Path) -> Result<(), Problem> {
+fn write(folder: &Path) -> Result<()> {
     let written = fs::create_dir_all(folder).and_then(|()| write_pages(&command(), None, folder));
-    written.map_err(|error| format!("--out {}: {}", folder.display(), input::reason(&error)))
+    written.map_err(|error| anyhow!("--out {}: {}", folder.display(), input::reason(&error)))
 }
 
 /// Writes the pages of a command and of its subcommands.

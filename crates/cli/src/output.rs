@@ -1,5 +1,6 @@
 //! The summary of a run, as a table for people and as JSON for programs.
 
+use anyhow::Result;
 use ringside_lab::answers::{Answer, Recorder};
 use ringside_lab::format::{
     describe_alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
@@ -11,7 +12,6 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::answers::{self, AnswerJson};
-use crate::problem::Problem;
 use crate::terminal::{coloured, note, print, print_wrapped, warn};
 
 /// The JSON object of a run.
@@ -84,7 +84,7 @@ impl From<SloStatus> for SloWindowOutput {
 }
 
 /// Prints a link that opens the run in the app at its current time.
-pub(crate) fn print_run_link(lab: &mut Lab) -> Result<(), Problem> {
+pub(crate) fn print_run_link(lab: &mut Lab) -> Result<()> {
     print(&format!("#{}", lab.link()))?;
     explain_link();
     Ok(())
@@ -96,12 +96,12 @@ pub(crate) fn explain_link() {
 }
 
 /// Prints a link that opens a scenario in the app at its start.
-pub(crate) fn print_scenario_link(scenario: Scenario) -> Result<(), Problem> {
-    print_run_link(&mut Lab::open(scenario).map_err(|error| error.to_string())?)
+pub(crate) fn print_scenario_link(scenario: Scenario) -> Result<()> {
+    print_run_link(&mut Lab::open(scenario)?)
 }
 
 /// Prints the run as one JSON object.
-pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<(), Problem> {
+pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<()> {
     let summary = RunSummary {
         title: &lab.scenario().title,
         seed: lab.scenario().seed,
@@ -126,7 +126,7 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<(), Proble
             .collect(),
         requests: answers.iter().map(AnswerJson::of).collect(),
     };
-    let mut summary = serde_json::to_value(&summary).map_err(|error| error.to_string())?;
+    let mut summary = serde_json::to_value(&summary)?;
     // Move the figures of the hint queue into the `hints` object, where a reader expects them.
     if let (Some(queue), Some(hints)) = (
         summary.as_object_mut().and_then(|fields| fields.remove("hint_queue")),
@@ -140,7 +140,7 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<(), Proble
 
 /// Prints the run as text. For a typed example without a workload, only the answers to its requests are printed. Any
 /// other run also gets a section for each active mechanism, and percentiles and SLOs if it has a workload.
-pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<(), Problem> {
+pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<()> {
     let answers = recorder.answers(lab);
     let has_workload = recorder.has_workload() || lab.workload().on;
     let answer_lines = match &lab.scenario().example {
@@ -188,16 +188,7 @@ pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<(), Prob
         lines.push(String::new());
         lines.extend(anomalies);
     }
-    lines.extend([
-        String::new(),
-        format!("{:<14} {:>8} {:>10} {:>9}", "messages", "sent", "delivered", "dropped"),
-    ]);
-    let messages = &report.messages;
-    for (kind, sent) in messages.sent.iter().filter(|(_, sent)| **sent > 0) {
-        let delivered = messages.delivered[kind];
-        let dropped = messages.dropped[kind];
-        lines.push(format!("{kind:<14} {sent:>8} {delivered:>10} {dropped:>9}"));
-    }
+    lines.extend(message_lines(&report));
     for (mechanism, rows) in report.mechanisms.rows() {
         lines.extend([String::new(), mechanism.to_owned()]);
         lines.extend(rows.iter().map(|(name, count)| format!("  {name:<24} {count:>8}")));
@@ -212,6 +203,21 @@ pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<(), Prob
         );
     }
     print_wrapped(&lines.join("\n"))
+}
+
+/// Returns the table of the messages that were sent, delivered and dropped.
+fn message_lines(report: &SummaryReport) -> Vec<String> {
+    let mut lines = vec![
+        String::new(),
+        format!("{:<14} {:>8} {:>10} {:>9}", "messages", "sent", "delivered", "dropped"),
+    ];
+    let messages = &report.messages;
+    for (kind, sent) in messages.sent.iter().filter(|(_, sent)| **sent > 0) {
+        let delivered = messages.delivered[kind];
+        let dropped = messages.dropped[kind];
+        lines.push(format!("{kind:<14} {sent:>8} {delivered:>10} {dropped:>9}"));
+    }
+    lines
 }
 
 fn describe_refusal(Refusal { at, command, reason }: &Refusal) -> String {
@@ -341,8 +347,8 @@ fn operations_line(name: &str, operations_line: &OperationReport) -> String {
 }
 
 /// Prints a value as JSON.
-pub(crate) fn print_json(value: &impl Serialize) -> Result<(), Problem> {
-    print(&serde_json::to_string_pretty(value).map_err(|error| error.to_string())?)
+pub(crate) fn print_json(value: &impl Serialize) -> Result<()> {
+    print(&serde_json::to_string_pretty(value)?)
 }
 
 /// Escapes text for a CSV cell. Text that begins like a formula gets a leading apostrophe, because a spreadsheet would

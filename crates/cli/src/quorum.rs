@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
 use ringside_lab::format::{Reason, count, percent};
 use ringside_lab::guarantees::{QuorumFacts, p_stale_at_once};
@@ -16,7 +17,6 @@ use crate::cluster::Cluster;
 use crate::latency::{self, LatencyArguments, LatencyOptions};
 use crate::model_checking::{self, ModelCheckOptions};
 use crate::output::{print_json, print_scenario_link};
-use crate::problem::Problem;
 use crate::terminal::{print_wrapped, warn};
 use crate::{values, warnings};
 
@@ -86,14 +86,14 @@ struct QuorumSummary {
 }
 
 /// Prints the guarantees and the fault tolerance of a choice of N, R and W.
-pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
+pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     let n = arguments.n;
     let r = arguments.r;
     let w = arguments.w;
-    let facts = QuorumFacts::new(n, r, w).map_err(|error| format!("--{error}"))?;
+    let facts = QuorumFacts::new(n, r, w).map_err(|error| anyhow!("--{error}"))?;
     arguments.cluster.check(n)?;
     if arguments.link {
-        let base = facts.scenario().map_err(|error| error.to_string())?;
+        let base = facts.scenario()?;
         let scenario = with_settings(&base, &arguments.settings)?;
         warnings::of_settings(&scenario, &arguments.settings)
             .iter()
@@ -109,7 +109,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
         .map(|setting| arguments.model_check.answers(&setting));
     if arguments.json {
         let model_check = answers.as_deref().ok().map(model_checking::summaries);
-        let model_check_refusal = answers.err();
+        let model_check_refusal = answers.err().map(|reason| reason.to_string());
         return print_json(&QuorumSummary {
             facts,
             p_stale,
@@ -118,29 +118,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
             model_check_refusal,
         });
     }
-    let QuorumFacts { overlap, reads_survive, writes_survive, p_miss, writes_overlap, .. } = facts;
-    let overlap_text = match u32::try_from(overlap) {
-        Ok(1..) if is_sloppy => {
-            "not always: during a partition, fallbacks answer for replicas".to_owned()
-        }
-        Ok(overlap @ 1..) => format!("always: they share at least {}", count(overlap, "replica")),
-        _ => "not always: they may have no replica in common".to_owned(),
-    };
-    let mut lines = vec![
-        format!("N = {n}, R = {r}, W = {w}: R + W - N = {overlap}"),
-        String::new(),
-        format!("reads overlap writes         {overlap_text}"),
-        format!(
-            "two writes overlap           {}",
-            if writes_overlap && !is_sloppy { "always" } else { "not always" }
-        ),
-        format!("reads tolerate               {} down", count(reads_survive, "replica")),
-        format!("writes tolerate              {} down", count(writes_survive, "replica")),
-        format!(
-            "chance to miss the write     {} if both choose replicas at random",
-            percent(p_miss)
-        ),
-    ];
+    let mut lines = fact_lines(&facts, is_sloppy);
     lines.extend(p_stale.map(|max_chance| {
         let range_start = p_stale_least
             .map_or_else(String::new, |min_chance| format!("{} to ", percent(min_chance)));
@@ -160,27 +138,53 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<(), Problem> {
     print_wrapped(&lines.join("\n"))
 }
 
+/// Returns the lines about the overlap and the fault tolerance of a choice of N, R and W.
+fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
+    let QuorumFacts {
+        n, r, w, overlap, reads_survive, writes_survive, p_miss, writes_overlap, ..
+    } = *facts;
+    let overlap_text = match u32::try_from(overlap) {
+        Ok(1..) if is_sloppy => {
+            "not always: during a partition, fallbacks answer for replicas".to_owned()
+        }
+        Ok(overlap @ 1..) => format!("always: they share at least {}", count(overlap, "replica")),
+        _ => "not always: they may have no replica in common".to_owned(),
+    };
+    vec![
+        format!("N = {n}, R = {r}, W = {w}: R + W - N = {overlap}"),
+        String::new(),
+        format!("reads overlap writes         {overlap_text}"),
+        format!(
+            "two writes overlap           {}",
+            if writes_overlap && !is_sloppy { "always" } else { "not always" }
+        ),
+        format!("reads tolerate               {} down", count(reads_survive, "replica")),
+        format!("writes tolerate              {} down", count(writes_survive, "replica")),
+        format!(
+            "chance to miss the write     {} if both choose replicas at random",
+            percent(p_miss)
+        ),
+    ]
+}
+
 /// Returns a copy of a scenario with the changes of `--set` applied.
-fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario, Problem> {
-    let mut json = serde_json::to_value(base).map_err(|error| error.to_string())?;
+fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
+    let mut json = serde_json::to_value(base)?;
     apply_settings(&mut json, settings)?;
-    let scenario = Scenario::from_value(json).map_err(|error| format!("--set: {error}"))?;
-    let sizes = scenario.cluster.quorum_in_force().map_err(|error| format!("--set: {error}"))?;
+    let scenario = Scenario::from_value(json).context("--set")?;
+    let sizes = scenario.cluster.quorum_in_force().context("--set")?;
     if [sizes.n(), sizes.r(), sizes.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
-        return Err("--set: give N, R and W with -n, -r and -w".to_owned());
+        bail!("--set: give N, R and W with -n, -r and -w");
     }
     Ok(scenario)
 }
 
 /// Returns the scenario whose settings are model checked: the store's defaults with the changes of `--set`.
-fn scenario_for_model_checking(
-    facts: &QuorumFacts,
-    arguments: &Quorum,
-) -> Result<Scenario, Problem> {
+fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario> {
     // N may exceed a scenario's limit on nodes. Clamping is harmless, because model checking supports far fewer replicas.
     let n = facts.n.min(MAX_NODES);
     let sizes = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
-    let mut base = sizes.scenario().map_err(|error| error.to_string())?;
+    let mut base = sizes.scenario()?;
     base.store = Settings::default();
     let default_nodes = base.cluster.nodes.max(2 * n);
     base.cluster.nodes = arguments.cluster.nodes.unwrap_or(default_nodes).min(MAX_NODES);
@@ -192,17 +196,15 @@ fn scenario_for_model_checking(
 }
 
 /// Returns the configuration to model check. The inner error explains why model checking does not support it.
-fn model_check_setting(
-    scenario: Scenario,
-    arguments: &Quorum,
-) -> Result<Result<ModelSetup, String>, Problem> {
-    let lab = Lab::open(scenario).map_err(|error| format!("--set: {error}"))?;
+fn model_check_setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup>> {
+    let lab = Lab::open(scenario).context("--set")?;
     Ok(ModelSetup::of_run(&lab)
-        .and_then(|setting| setting.with_faults(arguments.model_check.faults())))
+        .and_then(|setting| setting.with_faults(arguments.model_check.faults()))
+        .map_err(anyhow::Error::msg))
 }
 
 /// Returns the chance that a read right after the write is stale, for each assumption that the latencies allow.
-fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>, Problem> {
+fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
     let Quorum { latency, latency_options, .. } = arguments;
     if latency.is_empty() {
         for option in latency_options.given_flags() {
@@ -218,7 +220,7 @@ fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>, Pr
         let wars =
             Wars::new(facts.n, facts.r, facts.w, chosen_latencies.models.reads_to, model.legs)
                 .map_err(|error| {
-                    format!("--latency {}: {}", chosen_latencies.name, error.reason())
+                    anyhow!("--latency {}: {}", chosen_latencies.name, error.reason())
                 })?;
         Ok(p_stale_at_once(arguments.cluster.apply(wars)?, TRIALS))
     };

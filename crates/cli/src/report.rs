@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::{Result, bail};
 use clap::Args;
 use ringside_lab::twins::Twins;
 use ringside_lab::{Duration, Instant, Lab};
@@ -10,7 +11,6 @@ use ringside_planning::report::{ReportFormat, Subject, report};
 use crate::arguments::ChosenRun;
 use crate::identity::check_apart;
 use crate::input;
-use crate::problem::Problem;
 use crate::sink::Sink;
 use crate::terminal::print;
 use crate::values;
@@ -41,7 +41,7 @@ pub(crate) struct Report {
 }
 
 /// Runs one or two scenarios and writes a report about them.
-pub(crate) fn write(arguments: &Report) -> Result<(), Problem> {
+pub(crate) fn write(arguments: &Report) -> Result<()> {
     let Report { chosen, other, until, out, base, .. } = arguments;
     let format = out.as_deref().map_or(Ok(ReportFormat::Markdown), format)?;
     let (run, end) = chosen.open(*until)?;
@@ -94,7 +94,7 @@ fn of_two(runs: [Lab; 2], ends: [Instant; 2], base: Option<&str>, format: Report
 }
 
 /// Returns the format of a file by the ending of its name.
-fn format(path: &Path) -> Result<ReportFormat, Problem> {
+fn format(path: &Path) -> Result<ReportFormat> {
     if input::is_standard(path) {
         return Ok(ReportFormat::Markdown);
     }
@@ -102,6 +102,6 @@ fn format(path: &Path) -> Result<ReportFormat, Problem> {
     match ending.as_deref() {
         Some("md" | "markdown") => Ok(ReportFormat::Markdown),
         Some("html" | "htm") => Ok(ReportFormat::Html),
-        _ => Err(format!("--out {}: the name must end in .md or in .html", path.display())),
+        _ => bail!("--out {}: the name must end in .md or in .html", path.display()),
     }
 }

@@ -4,6 +4,7 @@ use std::io;
 use std::io::Write;
 use std::process::ExitCode;
 
+use anyhow::{Result, bail};
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::answers::Recorder;
 use ringside_lab::export::{Shiviz, Transcript, csv};
@@ -13,7 +14,6 @@ use crate::arguments::RunArguments;
 use crate::identity::check_apart;
 use crate::input;
 use crate::output;
-use crate::problem::Problem;
 use crate::sink::Sink;
 use crate::stop::{STOPPED, Stop};
 use crate::terminal::{note, warn};
@@ -22,7 +22,7 @@ use crate::terminal::{note, warn};
 const SLICE: u64 = 200_000;
 
 /// Runs a scenario or a link and prints a summary.
-pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
+pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode> {
     let (lab, until) = arguments.chosen.open(arguments.until)?;
     let wants_messages = arguments.journal.is_some() || arguments.shiviz.is_some();
     let interest = if wants_messages { Interest::Journal } else { Interest::Operations };
@@ -37,7 +37,7 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Problem> {
     // The standard output has room for one text.
     let is_taken = outputs.iter().find(|(_, path)| path.is_some_and(input::is_standard));
     if let (Some((option, _)), true) = (is_taken, arguments.json || arguments.link) {
-        return Err(format!("{option} -: --json or --link already writes to stdout"));
+        bail!("{option} -: --json or --link already writes to stdout");
     }
     let stop = Stop::on_signals()?;
     let mut journal = Sink::open("--journal", arguments.journal.as_deref())?;

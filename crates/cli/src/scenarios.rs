@@ -1,12 +1,12 @@
 //! `ringside scenarios`.
 
+use anyhow::{Context as _, Result};
 use ringside_lab::{BUILT_IN, BuiltIn};
 use ringside_teaching::gallery;
 use serde::Serialize;
 
 use crate::arguments::Scenarios;
 use crate::output::print_json;
-use crate::problem::Problem;
 use crate::source::suggest_scenario;
 use crate::terminal::print;
 
@@ -22,9 +22,8 @@ struct ScenarioRow {
 }
 
 impl ScenarioRow {
-    fn new(built_in: BuiltIn, group: &str, shows: Option<String>) -> Result<Self, Problem> {
-        let scenario =
-            built_in.scenario().map_err(|error| format!("{}: {error}", built_in.name))?;
+    fn new(built_in: BuiltIn, group: &str, shows: Option<String>) -> Result<Self> {
+        let scenario = built_in.scenario().context(built_in.name)?;
         let title = scenario.title;
         let description = scenario.description;
         Ok(Self { name: built_in.name, group: group.to_owned(), title, description, shows })
@@ -32,9 +31,9 @@ impl ScenarioRow {
 }
 
 /// Lists the built-in scenarios by group, or those of the gallery by theme, or prints one.
-pub(crate) fn list(arguments: &Scenarios) -> Result<(), Problem> {
+pub(crate) fn list(arguments: &Scenarios) -> Result<()> {
     if let Some(name) = &arguments.name {
-        let built_in = BuiltIn::find(name).ok_or_else(|| {
+        let built_in = BuiltIn::find(name).with_context(|| {
             format!(
                 "{name}: there is no built-in scenario with this name{}",
                 suggest_scenario(name)
@@ -42,8 +41,8 @@ pub(crate) fn list(arguments: &Scenarios) -> Result<(), Problem> {
         })?;
         return print(built_in.json().trim_end());
     }
-    let rows: Result<Vec<ScenarioRow>, Problem> = if arguments.gallery {
-        let themes = gallery::themes().map_err(|error| error.to_string())?;
+    let rows: Result<Vec<ScenarioRow>> = if arguments.gallery {
+        let themes = gallery::themes()?;
         let rows = themes.iter().flat_map(|theme| {
             let cards = theme.cards.iter().filter_map(|card| Some((card.built_in()?, &card.shows)));
             cards.map(|(built_in, shows)| {

@@ -4,8 +4,9 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
+use anyhow::{Result, anyhow};
+
 use crate::input;
-use crate::problem::Problem;
 
 /// The number of bytes that are collected before they are written.
 const BLOCK: usize = 1 << 16;
@@ -34,17 +35,14 @@ enum Target {
 
 impl<'a> Sink<'a> {
     /// Creates the file of an option, or returns `None` if the option is not given.
-    pub(crate) fn open(
-        option: &'static str,
-        path: Option<&'a Path>,
-    ) -> Result<Option<Self>, Problem> {
+    pub(crate) fn open(option: &'static str, path: Option<&'a Path>) -> Result<Option<Self>> {
         let Some(path) = path else { return Ok(None) };
         let target = if input::is_standard(path) {
             Target::Standard
         } else {
             Target::File(File::create(path).map_err(|error| match error.kind() {
-                ErrorKind::NotFound => problem(option, path, "there is no such folder"),
-                _ => problem(option, path, &input::reason(&error)),
+                ErrorKind::NotFound => file_error(option, path, "there is no such folder"),
+                _ => file_error(option, path, &input::reason(&error)),
             })?)
         };
         Ok(Some(Self { option, path, target, lines: Vec::new(), written: 0, problem: None }))
@@ -66,7 +64,7 @@ impl<'a> Sink<'a> {
     /// # Errors
     ///
     /// Those of [`Self::finish`].
-    pub(crate) fn finish_with(mut self, text: &str) -> Result<(), Problem> {
+    pub(crate) fn finish_with(mut self, text: &str) -> Result<()> {
         self.write(|lines| lines.write_all(text.as_bytes()));
         self.finish()
     }
@@ -109,17 +107,17 @@ impl<'a> Sink<'a> {
     /// # Errors
     ///
     /// The first error of the file. A reader that goes away early, as `head` does, is none.
-    pub(crate) fn finish(mut self) -> Result<(), Problem> {
+    pub(crate) fn finish(mut self) -> Result<()> {
         self.flush();
         match self.problem {
             Some(error) if error.kind() != ErrorKind::BrokenPipe => {
-                Err(problem(self.option, self.path, &input::reason(&error)))
+                Err(file_error(self.option, self.path, &input::reason(&error)))
             }
             _ => Ok(()),
         }
     }
 }
 
-fn problem(option: &str, path: &Path, reason: &str) -> Problem {
-    format!("{option} {}: {reason}", path.display())
+fn file_error(option: &str, path: &Path, reason: &str) -> anyhow::Error {
+    anyhow!("{option} {}: {reason}", path.display())
 }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use anyhow::{Context as _, Result, anyhow, bail};
 use ringside_lab::scenario::{duplicate_field_warnings, is_json_object, read_json};
 use ringside_lab::{BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, has_link};
 use ringside_teaching::example::{Script, TextbookHistory, looks_like_example};
@@ -10,7 +11,6 @@ use serde_json::Value;
 use crate::arguments::ChosenRun;
 use crate::changes::{self, Changes, apply_settings};
 use crate::input;
-use crate::problem::Problem;
 use crate::terminal::warn;
 use crate::warnings;
 use crate::workload::replace_workload;
@@ -33,10 +33,10 @@ pub(crate) struct Source<'a> {
 
 impl Source<'_> {
     /// Reads a built-in scenario, a file or the standard input; any other name must be a link.
-    pub(crate) fn read(name: &str, changes: &Changes) -> Result<Self, Problem> {
+    pub(crate) fn read(name: &str, changes: &Changes) -> Result<Self> {
         let name = name.trim();
         if name.is_empty() {
-            return Err("the name of the scenario is empty".to_owned());
+            bail!("the name of the scenario is empty");
         }
         let path = Path::new(name);
         let mut is_argument = false;
@@ -48,10 +48,10 @@ impl Source<'_> {
             is_argument = true;
             ("the link".to_owned(), name.to_owned())
         } else {
-            return Err(format!(
+            bail!(
                 "{name}: there is no file or built-in scenario with this name{}",
                 suggest_scenario(name)
-            ));
+            );
         };
         Ok(Self { name, text, is_argument, workload: None, settings: changes.settings() })
     }
@@ -66,7 +66,7 @@ impl Source<'_> {
     }
 
     /// Returns the scenario as JSON, with `--workload` and `--set` applied. The scenario is not validated yet.
-    pub(crate) fn scenario_json(&self) -> Result<Value, Problem> {
+    pub(crate) fn scenario_json(&self) -> Result<Value> {
         let is_json = matches!(self.text.trim_start().chars().next(), Some('{' | '[' | '/') | None);
         let mut scenario = match read_json(&self.text) {
             Ok(scenario) => scenario,
@@ -85,23 +85,26 @@ impl Source<'_> {
 
     /// Compiles the text as a typed example. Changes to the cluster, store, network and seed are applied first, because
     /// they affect the time at which each line runs.
-    fn typed_example(&self) -> Result<Value, Problem> {
+    fn typed_example(&self) -> Result<Value> {
         let name = &self.name;
         if TextbookHistory::looks_like_history(&self.text) {
-            return Err(format!("{name}: this is a history, not a run; use `ringside check`"));
+            bail!("{name}: this is a history, not a run; use `ringside check`");
         }
-        let script = Script::parse(&self.text).map_err(|error| {
+        let script = Script::parse(&self.text).with_context(|| {
             if looks_like_example(&self.text) {
-                format!("{name}: {error}")
+                name.clone()
             } else {
-                format!("{name}: this is not a scenario (a JSON object), a link or a typed example. Read as an example: {error}")
+                format!(
+                    "{name}: this is not a scenario (a JSON object), a link or a typed example. \
+                     Read as an example"
+                )
             }
         })?;
         let title = Path::new(name).file_stem().unwrap_or_default().to_string_lossy();
         let to_json_value = |scenario: &Scenario| {
             read_json(&scenario.to_json()).map_err(|error| self.locate_error(&error))
         };
-        let mut setup = script.setup(&title).map_err(|error| format!("{name}: {error}"))?;
+        let mut setup = script.setup(&title).with_context(|| name.clone())?;
         let affects_setup = |setting: &&String| {
             ["cluster", "store", "network", "seed"]
                 .iter()
@@ -113,14 +116,12 @@ impl Source<'_> {
             apply_settings(&mut json, &changes)?;
             setup = Scenario::from_value(json).map_err(|error| self.locate_error(&error))?;
         }
-        to_json_value(
-            &script.compile_on(setup).map_err(|error| format!("{name}: {error}"))?.scenario,
-        )
+        to_json_value(&script.compile_on(setup).with_context(|| name.clone())?.scenario)
     }
 
     /// Returns the validated scenario with all changes applied, and prints any warnings. From then on, all output uses
     /// the scenario's names.
-    pub(crate) fn validated_scenario(&self) -> Result<Scenario, Problem> {
+    pub(crate) fn validated_scenario(&self) -> Result<Scenario> {
         let scenario = Scenario::from_value(self.scenario_json()?)
             .map_err(|error| self.locate_error(&error))?;
         for warning in warnings::of_settings(&scenario, &self.settings) {
@@ -131,24 +132,21 @@ impl Source<'_> {
     }
 
     /// Opens a link, and returns its run and the time that it points to. Returns `None` if the text is not a link.
-    pub(crate) fn open_link(&self) -> Result<Option<(Lab, Instant)>, Problem> {
+    pub(crate) fn open_link(&self) -> Result<Option<(Lab, Instant)>> {
         let Some(link) = self.link() else { return Ok(None) };
         if !self.settings.is_empty() {
-            return Err(
-                "--set cannot change a link, because a link describes a complete run".to_owned()
-            );
+            bail!("--set cannot change a link, because a link describes a complete run");
         }
         if self.workload.is_some() {
-            return Err("--workload cannot change a link, because a link describes a complete run"
-                .to_owned());
+            bail!("--workload cannot change a link, because a link describes a complete run");
         }
-        let (lab, moment) = Lab::open_link(link).map_err(|error| error.to_string())?;
+        let (lab, moment) = Lab::open_link(link)?;
         lab.scenario().names.display();
         Ok(Some((lab, moment)))
     }
 
-    /// Formats a scenario error with its location: the file, the line and the field.
-    pub(crate) fn locate_error(&self, error: &ScenarioError) -> Problem {
+    /// Returns a scenario error with its location: the file, the line and the field.
+    pub(crate) fn locate_error(&self, error: &ScenarioError) -> anyhow::Error {
         let name = &self.name;
         let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
         // A field that came from `--set` has no line in the file.
@@ -159,30 +157,29 @@ impl Source<'_> {
         if let Some(valid_example) =
             overridden_path.and_then(|path| changes::proposal(path, &self.settings))
         {
-            format!("{name}: {error}. For example: {valid_example}")
+            anyhow!("{name}: {error}. For example: {valid_example}")
         } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {
-            format!("{name}: {error}")
+            anyhow!("{name}: {error}")
         } else {
-            format!("{name}: {}", error.with_line(&self.text))
+            anyhow!("{name}: {}", error.with_line(&self.text))
         }
     }
 }
 
 impl ChosenRun {
     /// Reads the text of the scenario or link.
-    pub(crate) fn source(&self) -> Result<Source<'_>, Problem> {
+    pub(crate) fn source(&self) -> Result<Source<'_>> {
         let source = Source::read(&self.scenario, &self.changes)?;
         Ok(Source { workload: self.workload.as_deref(), ..source })
     }
 
     /// Opens the run, and returns it with the time at which it should stop.
-    pub(crate) fn open(&self, until: Option<Duration>) -> Result<(Lab, Instant), Problem> {
+    pub(crate) fn open(&self, until: Option<Duration>) -> Result<(Lab, Instant)> {
         let source = self.source()?;
         let until = until.map(|until| Instant::ZERO + until);
         if let Some((lab, moment)) = source.open_link()? {
             if self.seed.is_some() {
-                return Err("--seed cannot change a link, because a link describes a complete run"
-                    .to_owned());
+                bail!("--seed cannot change a link, because a link describes a complete run");
             }
             return Ok((lab, until.unwrap_or(moment)));
         }

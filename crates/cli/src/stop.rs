@@ -3,10 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use anyhow::{Context as _, Result};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
-
-use crate::problem::Problem;
 
 /// The exit status of a run or a sweep that was stopped: that of a program that Ctrl-C ended.
 pub(crate) const STOPPED: u8 = 130;
@@ -18,14 +17,14 @@ pub(crate) struct Stop(Arc<AtomicBool>);
 impl Stop {
     /// Listens for Ctrl-C, and for the signal with which a batch engine ends a job. A second signal
     /// ends the program at once.
-    pub(crate) fn on_signals() -> Result<Self, Problem> {
+    pub(crate) fn on_signals() -> Result<Self> {
         let stop = Self::default();
         for signal in [SIGINT, SIGTERM] {
             // Actions run in the order of registration: at the first signal the shutdown still finds
             // the flag unset.
             flag::register_conditional_shutdown(signal, i32::from(STOPPED), Arc::clone(&stop.0))
                 .and_then(|_| flag::register(signal, Arc::clone(&stop.0)))
-                .map_err(|error| format!("cannot listen for Ctrl-C: {error}"))?;
+                .context("cannot listen for Ctrl-C")?;
         }
         Ok(stop)
     }

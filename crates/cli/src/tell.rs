@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use anyhow::{Result, bail};
 use clap::Args;
 use ringside_lab::answers::answers_of;
 use ringside_lab::format::capitalised;
@@ -14,7 +15,6 @@ use serde::Serialize;
 use crate::answers::printable;
 use crate::arguments::ChosenRun;
 use crate::output::print_json;
-use crate::problem::Problem;
 use crate::source::Source;
 use crate::terminal::{note, print_wrapped, warn};
 use crate::values;
@@ -65,7 +65,7 @@ struct StepOutput<'a> {
 }
 
 /// Runs a scenario and prints its story, with the time of each step.
-pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
+pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     let ChosenRun { scenario: name, seed, .. } = &arguments.chosen;
     let source = arguments.chosen.source()?;
     let (mut scenario, built_in) = if let Some((lab, _)) = source.open_link()? {
@@ -76,7 +76,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
     scenario.seed = seed.unwrap_or(scenario.seed);
     scenario.duration = arguments.until.unwrap_or(scenario.duration);
     if let (None, Some(built_in)) = (&scenario.story, built_in) {
-        scenario.story = Some(Arc::new(built_in.story().map_err(|error| error.to_string())?));
+        scenario.story = Some(Arc::new(built_in.story()?));
     }
     let timed_story = scenario.time_story().map_err(|error| source.locate_error(&error))?;
     let (Some(story), Some(timed_story)) = (&scenario.story, timed_story) else {
@@ -109,11 +109,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode, Problem> {
 }
 
 /// Prints the events of a scenario that has no story, and the answers to its requests.
-fn tell_events(
-    arguments: &Tell,
-    source: &Source<'_>,
-    scenario: &Scenario,
-) -> Result<ExitCode, Problem> {
+fn tell_events(arguments: &Tell, source: &Source<'_>, scenario: &Scenario) -> Result<ExitCode> {
     let mut captions: Vec<(Instant, String, Option<String>)> = Vec::new();
     for Event { at, command } in &scenario.events {
         if command.request().is_none()
@@ -132,11 +128,11 @@ fn tell_events(
     }
     captions.retain(|(at, ..)| at.since_start() <= scenario.duration);
     if captions.is_empty() {
-        return Err(format!(
+        bail!(
             "{}: the scenario has no `story` and no `events`; add one, or try `ringside tell \
              partition`",
             arguments.chosen.scenario
-        ));
+        );
     }
     captions.sort_by_key(|(at, ..)| *at);
     let steps = captions.iter().map(|(at, caption, key)| StepOutput {

@@ -5,10 +5,9 @@
 use std::io::{self, Write};
 
 use anstream::{AutoStream, ColorChoice};
+use anyhow::Result;
 use clap::builder::styling::{AnsiColor, Style};
 use textwrap::{Options, WordSplitter};
-
-use crate::problem::Problem;
 
 /// The widest line of help and of wrapped text, in columns.
 pub(crate) const WIDEST: usize = 100;
@@ -17,15 +16,15 @@ const GOOD: Style = AnsiColor::Green.on_default();
 const BAD: Style = AnsiColor::Red.on_default().bold();
 
 /// Prints a text as it is. A reader that closes the pipe early, as `head` does, is not an error.
-pub(crate) fn print(text: &str) -> Result<(), Problem> {
+pub(crate) fn print(text: &str) -> Result<()> {
     match writeln!(io::stdout(), "{text}") {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.to_string()),
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
         _ => Ok(()),
     }
 }
 
 /// Prints a text for people, and wraps its long lines if stdout is a terminal.
-pub(crate) fn print_wrapped(text: &str) -> Result<(), Problem> {
+pub(crate) fn print_wrapped(text: &str) -> Result<()> {
     match terminal_size::terminal_size_of(io::stdout()) {
         Some((width, _)) => print(&wrapped(text, WIDEST.min(width.0.into()))),
         None => print(text),

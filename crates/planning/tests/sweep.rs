@@ -191,7 +191,7 @@ proptest! {
         for shard in order {
             files[shard].push_str(torn.map_or("", |length| &lines[0][..length]));
             let read = joined.read(sweep, &files[shard]);
-            prop_assert_eq!(read, Ok(()));
+            prop_assert!(read.is_ok(), "{:?}", read);
         }
         prop_assert_eq!(joined.text(sweep), whole.text(sweep));
         let other = Sweep::from_header(sweep.header()).expect("it is a header");

@@ -11,6 +11,7 @@ mod witness;
 
 use std::process::ExitCode;
 
+use anyhow::{Context as _, Result, bail};
 use ringside_lab::checker::ordering::Model as Ordering;
 use ringside_lab::checker::{Datum, RecordedHistory, read_in_order};
 use ringside_lab::format::{first_few, shortened_message};
@@ -24,7 +25,6 @@ use size::HistorySize;
 
 use crate::input;
 use crate::output::print_json;
-use crate::problem::Problem;
 use crate::terminal::{print_wrapped, warn};
 
 /// The exit status if the history violates the consistency model.
@@ -56,16 +56,15 @@ struct CheckResult {
 
 /// Checks a history and prints the result.
 #[expect(clippy::disallowed_types, reason = "it measures how long the check took")]
-pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
+pub(crate) fn check(arguments: &Check) -> Result<ExitCode> {
     let path = input::find_in_folder(&arguments.file, &IN_FOLDER)?;
     let file = input::name(&path);
     let text = input::read(&path)?;
     let start = std::time::Instant::now();
-    let (record, initial, model) =
-        read(&text, arguments).map_err(|problem| format!("{file}: {problem}"))?;
+    let (record, initial, model) = read(&text, arguments).with_context(|| file.clone())?;
     let size = HistorySize::of(&record.history);
     if size.succeeded == 0 {
-        return Err(format!("{file}: {size}: there is nothing to check"));
+        bail!("{file}: {size}: there is nothing to check");
     }
     let (model, mut result) = match model {
         Model::Register => {
@@ -110,16 +109,17 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode, Problem> {
 }
 
 /// Reads a history in any format. Returns it with the value that its keys began with, and the model to check.
-fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model), Problem> {
+fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model)> {
     if !TextbookHistory::looks_like_history(text) {
-        let record =
-            read_in_order(text.as_bytes(), arguments.order()).map_err(|error| error.to_string())?;
+        let record = read_in_order(text.as_bytes(), arguments.order())?;
         return Ok((record, arguments.initial.clone(), arguments.model.unwrap_or(Model::Register)));
     }
-    let typed = TextbookHistory::parse(text).map_err(|error| error.to_string())?;
+    let typed = TextbookHistory::parse(text)?;
     let model = arguments.model.unwrap_or(Model::Sequential);
     if matches!(model, Model::Register | Model::Session) {
-        return Err("this model needs real time, which the history does not have; use --model sequential or --model causal".to_owned());
+        bail!(
+            "this model needs real time, which the history does not have; use --model sequential or --model causal"
+        );
     }
     let (own, remark) = typed.initial_value();
     if arguments.initial == Datum::Nil {
@@ -127,10 +127,7 @@ fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model)
         return Ok((typed.record, own, model));
     }
     if typed.initial.is_some() && own != arguments.initial {
-        return Err(format!(
-            "the history begins with {own}, but --initial says {}",
-            arguments.initial
-        ));
+        bail!("the history begins with {own}, but --initial says {}", arguments.initial);
     }
     Ok((typed.record, arguments.initial.clone(), model))
 }

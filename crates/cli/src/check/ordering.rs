@@ -1,5 +1,6 @@
 //! Whether a history is sequentially consistent, or causally consistent.
 
+use anyhow::{Result, bail};
 use ringside_lab::checker::ordering::{self, Cause, Explanation, Model, OrderingVerdict};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{Datum, OperationId, RecordedHistory};
@@ -8,7 +9,6 @@ use serde_json::{Value, json};
 
 use super::register::more;
 use super::{CheckResult, initial, verdict};
-use crate::problem::Problem;
 
 /// Checks a history against a model without real time.
 pub(super) fn check(
@@ -16,7 +16,7 @@ pub(super) fn check(
     initial: &Datum,
     model: Model,
     limits: SearchLimits,
-) -> Result<CheckResult, Problem> {
+) -> Result<CheckResult> {
     let history = &record.history;
     let result = ordering::check(history, initial, model, limits);
     let mut why = sentences(history, &result);
@@ -51,7 +51,7 @@ pub(super) fn check(
             (None, "unknown")
         }
         OrderingVerdict::Unsupported(cas) => {
-            return Err(format!("line {}: {}", record.line(*cas), why.join(" ")));
+            bail!("line {}: {}", record.line(*cas), why.join(" "));
         }
     };
     json["holds"] = verdict(holds);

@@ -16,8 +16,10 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
     let mut reason = String::new();
     for (guarantee, verdict) in &report.judgements {
         let name = guarantee.name();
+        let depends_on_write_order =
+            *verdict == GuaranteeVerdict::Holds && report.is_kept(*guarantee).is_none();
         let (word, witness) = match verdict {
-            GuaranteeVerdict::Holds if report.is_kept(*guarantee).is_none() => ("unknown", None),
+            GuaranteeVerdict::Holds if depends_on_write_order => ("unknown", None),
             GuaranteeVerdict::Holds => ("holds", None),
             GuaranteeVerdict::Broken(witness) => ("broken", Some(witness)),
             GuaranteeVerdict::Contested(witness) => ("contested", Some(witness)),
@@ -29,7 +31,7 @@ pub(super) fn check(record: &RecordedHistory, initial: &Datum) -> CheckResult {
             row["witness"] = to_json(record, &witness.key, &witness.operations, &witness.why);
             text.extend(lines(record, &witness.key, &witness.operations, &witness.why));
         }
-        if word == "unknown" && *verdict == GuaranteeVerdict::Holds {
+        if depends_on_write_order {
             row["why"] = "it depends on the order of the writes, which is unknown".into();
             text.push("  It depends on the order of the writes, which is unknown.".to_owned());
         }

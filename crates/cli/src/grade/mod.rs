@@ -2,10 +2,12 @@
 
 mod class_list;
 
+use std::fmt;
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use anyhow::{Result, bail};
 use clap::Args;
 use ringside_lab::format::moment;
 use ringside_teaching::lesson;
@@ -15,7 +17,6 @@ use serde_json::json;
 use crate::input;
 use crate::lesson::open;
 use crate::output::{print_json, spreadsheet_text};
-use crate::problem::Problem;
 use crate::terminal::{coloured, print, print_wrapped};
 
 /// The exit status if a link does not meet all criteria.
@@ -50,28 +51,43 @@ struct Submission {
     link: Option<String>,
 }
 
+/// The reason why a submission cannot be graded.
+enum Refusal {
+    NoLink,
+    Link(lesson::GradeError),
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoLink => f.write_str("there is no link"),
+            Self::Link(error) => error.fmt(f),
+        }
+    }
+}
+
 /// The grading of a link, or the reason why the link could not be graded.
-type GradeResult = Result<Grading, String>;
+type GradeResult = Result<Grading, Refusal>;
 
 /// Replays the run of each link, and grades it by the criteria of the lesson's challenge.
-pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
+pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
     let lesson = Arc::new(open(&arguments.lesson)?);
     if lesson.challenge.is_none() {
-        return Err(format!("{}: {}", arguments.lesson, lesson::GradeError::NoChallenge));
+        bail!("{}: {}", arguments.lesson, lesson::GradeError::NoChallenge);
     }
     let mut submissions = Vec::new();
     for link in &arguments.links {
         collect_submissions(link, &mut submissions)?;
     }
     if submissions.is_empty() {
-        return Err("there are no links to grade: give them as arguments or in a file".to_owned());
+        bail!("there are no links to grade: give them as arguments or in a file");
     }
     let results: Vec<(Submission, GradeResult)> = submissions
         .into_iter()
         .map(|submission| {
             let result = match &submission.link {
-                Some(link) => lesson::grade(&lesson, link).map_err(|refusal| refusal.to_string()),
-                None => Err("there is no link".to_owned()),
+                Some(link) => lesson::grade(&lesson, link).map_err(Refusal::Link),
+                None => Err(Refusal::NoLink),
             };
             (submission, result)
         })
@@ -83,7 +99,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
         print_json(&results.iter().map(json_row).collect::<Vec<_>>())?;
     } else if arguments.gradescope {
         let [(_, result)] = &results[..] else {
-            return Err("--gradescope grades one submission, so it takes one link".to_owned());
+            bail!("--gradescope grades one submission, so it takes one link");
         };
         print(&gradescope_json(&lesson, result)?)?;
     } else {
@@ -94,7 +110,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode, Problem> {
 }
 
 /// Adds the submissions of one command-line argument, which is either a link or a file of links.
-fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Result<(), Problem> {
+fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Result<()> {
     let path = Path::new(argument);
     let next_number = |submissions: &[Submission]| (submissions.len() + 1).to_string();
     let may_be_file = path.extension().is_some()
@@ -125,7 +141,7 @@ fn failure_reason(result: &GradeResult) -> Option<String> {
         Ok(grading) => grading.first_failure().map(|criterion| {
             format!("{}: not met at {}", criterion.description, moment(criterion.at))
         }),
-        Err(refusal) => Some(refusal.clone()),
+        Err(refusal) => Some(refusal.to_string()),
     }
 }
 
@@ -161,11 +177,9 @@ fn json_row((submission, result): &(Submission, GradeResult)) -> serde_json::Val
     json!({ "name": submission.name, "result": verdict(result), "reason": failure_reason(result), "score": score })
 }
 
-fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String, Problem> {
+fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
     let mut writer = csv::Writer::from_writer(Vec::new());
-    let mut write = |row: [&str; 4]| {
-        writer.write_record(row.map(spreadsheet_text)).map_err(|error| error.to_string())
-    };
+    let mut write = |row: [&str; 4]| writer.write_record(row.map(spreadsheet_text));
     write(["name", "result", "reason", "score"])?;
     for (submission, result) in results {
         let score =
@@ -177,12 +191,12 @@ fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String, Problem> {
             &score,
         ])?;
     }
-    let bytes = writer.into_inner().map_err(|error| error.to_string())?;
-    String::from_utf8(bytes).map_err(|error| error.to_string())
+    let bytes = writer.into_inner()?;
+    Ok(String::from_utf8(bytes)?)
 }
 
 /// Returns the content of Gradescope's results.json: one test for each criterion.
-fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String, Problem> {
+fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String> {
     let tests = match result {
         Ok(grading) => {
             let test = |criterion: &lesson::CriterionVerdict| {
@@ -197,7 +211,7 @@ fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String, Prob
             grading.verdicts.iter().map(test).collect()
         }
         Err(refusal) => vec![json!({
-            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refusal,
+            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refusal.to_string(),
         })],
     };
     let score = result.as_ref().ok().and_then(|grading| grading.score.as_deref());
@@ -207,5 +221,5 @@ fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String, Prob
         .collect::<Vec<_>>()
         .join("\n");
     let results = json!({ "output": output, "tests": tests });
-    serde_json::to_string_pretty(&results).map_err(|error| error.to_string())
+    Ok(serde_json::to_string_pretty(&results)?)
 }

@@ -1,5 +1,6 @@
 //! The teacher's guide to a lesson, as Markdown. Every statement about a run is computed from that run.
 
+use anyhow::{Context as _, Result};
 use ringside_lab::format::{count, moment, setting_changes};
 use ringside_lab::{BuiltIn, Command, Instant, Scenario};
 use ringside_planning::report;
@@ -8,7 +9,6 @@ use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
 use super::open;
 use super::roles::roles;
-use crate::problem::Problem;
 
 /// A question with the index of its correct choice, and the time at which the run shows that answer.
 pub(super) struct AnsweredQuestion<'a> {
@@ -18,8 +18,8 @@ pub(super) struct AnsweredQuestion<'a> {
 }
 
 /// Returns the Markdown page that lists how Ringside differs from a production store.
-pub(super) fn simplifications_page() -> Result<String, Problem> {
-    let rows = lesson::simplified().map_err(|error| error.to_string())?;
+pub(super) fn simplifications_page() -> Result<String> {
+    let rows = lesson::simplified()?;
     let rows = rows.iter().map(|row| format!("| {} | {} | {} |", row.about, row.here, row.there));
     let header_lines = [
         "# What is simplified here",
@@ -35,7 +35,7 @@ pub(super) fn simplifications_page() -> Result<String, Problem> {
 }
 
 /// Returns the teacher's guide to a lesson, as Markdown.
-pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
+pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     let text = &lesson.text;
     let mut lines = vec![
         format!("# {}", markdown_text(text.get("title"))),
@@ -55,7 +55,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String, Problem> {
                 open(name).map(|prerequisite| markdown_text(prerequisite.text.get("title")));
             title.map(|title| format!("[{title}]({name}.md)"))
         });
-        let prerequisites: Vec<String> = prerequisites.collect::<Result<_, _>>()?;
+        let prerequisites: Vec<String> = prerequisites.collect::<Result<_>>()?;
         lines.extend([String::new(), format!("It builds on {}.", prerequisites.join(" and "))]);
     }
     push_section(
@@ -106,19 +106,21 @@ fn push_section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Ite
 pub(super) fn answers<'a>(
     lesson: &Lesson,
     run: &'a LessonRun,
-) -> Result<Vec<AnsweredQuestion<'a>>, Problem> {
-    let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
-    let scenario = run.scenario(&lesson.text).map_err(problem)?;
-    let timed_story = scenario.time_story().map_err(problem)?.ok_or("the run has no story")?;
+) -> Result<Vec<AnsweredQuestion<'a>>> {
+    let lesson_name = || lesson.name.clone();
+    let scenario = run.scenario(&lesson.text).with_context(lesson_name)?;
+    let timed_story =
+        scenario.time_story().with_context(lesson_name)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
-        let answer = question.ask(scenario.clone(), &timed_story).map_err(problem)?.answer();
+        let answer =
+            question.ask(scenario.clone(), &timed_story).with_context(lesson_name)?.answer();
         let no_single_answer = || {
             format!(
                 "{}: the run does not make exactly one choice of {} correct",
                 lesson.name, question.id
             )
         };
-        let correct_index = answer.correct_index().ok_or_else(no_single_answer)?;
+        let correct_index = answer.correct_index().with_context(no_single_answer)?;
         Ok(AnsweredQuestion { question, correct_index, at: answer.findings[correct_index].at })
     };
     run.questions.iter().map(answer_question).collect()
@@ -153,11 +155,11 @@ fn built_in_title(name: &str) -> Option<String> {
 }
 
 /// Returns the section "Acting it out", with role cards for the lesson's first run. It is empty if there are no cards.
-fn role_play_section(lesson: &Lesson) -> Result<Vec<String>, Problem> {
+fn role_play_section(lesson: &Lesson) -> Result<Vec<String>> {
     let Some(run) = lesson.runs.first() else { return Ok(Vec::new()) };
-    let problem = |error: ringside_lab::ScenarioError| format!("{}: {error}", lesson.name);
-    let scenario = run.scenario(&lesson.text).map_err(problem)?;
-    let cards = roles(&scenario).map_err(problem)?;
+    let lesson_name = || lesson.name.clone();
+    let scenario = run.scenario(&lesson.text).with_context(lesson_name)?;
+    let cards = roles(&scenario).with_context(lesson_name)?;
     if cards.is_empty() {
         return Ok(Vec::new());
     }
@@ -182,10 +184,10 @@ fn role_play_section(lesson: &Lesson) -> Result<Vec<String>, Problem> {
     Ok(lines)
 }
 
-fn challenge_section(lesson: &Lesson) -> Result<Vec<String>, Problem> {
+fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     let text = &lesson.text;
     let Some(challenge) = &lesson.challenge else { return Ok(Vec::new()) };
-    let scenario = challenge.scenario().map_err(|error| format!("{}: {error}", lesson.name))?;
+    let scenario = challenge.scenario().with_context(|| lesson.name.clone())?;
     let mut lines = vec![
         String::new(),
         "## Challenge".to_owned(),

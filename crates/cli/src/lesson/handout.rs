@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use anyhow::Result;
 use ringside_lab::format::moment;
 use ringside_teaching::lesson::Lesson;
 
 use super::guide::answers;
-use crate::problem::Problem;
 
 /// The styles of the handout: plain, black on white, with room to write.
 const STYLES: &str = "body{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;color:#000;background:#fff}\
@@ -14,7 +14,7 @@ h1{font-size:1.5em}li{margin:.3em 0}.choices{list-style:'\\2610  '}.room{height:
 section{break-inside:avoid;margin-top:1.6em}.key{break-before:page}";
 
 /// Returns the handout as a web page in one file.
-pub(super) fn handout(lesson: &Lesson) -> Result<String, Problem> {
+pub(super) fn handout(lesson: &Lesson) -> Result<String> {
     let text = |key: &str| escaped(lesson.text.get(key));
     let mut questions = String::new();
     let mut key = String::new();

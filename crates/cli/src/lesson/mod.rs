@@ -7,16 +7,16 @@ mod roles;
 use std::path::Path;
 use std::process::ExitCode;
 
+use anyhow::{Context as _, Result, anyhow, bail};
 use clap::{Args, Subcommand};
+use ringside_lab::Duration;
 use ringside_lab::format::{count, measured_duration};
 use ringside_lab::scenario::duplicate_field_warnings;
-use ringside_lab::{Duration, ScenarioError};
 use ringside_teaching::lesson::{LESSONS, Lesson, built_in};
 use serde::Serialize;
 
 use crate::input;
 use crate::output::print_json;
-use crate::problem::Problem;
 use crate::terminal::{print, warn};
 
 /// The exit status if a checked lesson has flaws.
@@ -93,7 +93,7 @@ struct LessonRow {
 }
 
 /// Lists the built-in lessons.
-pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
+pub(crate) fn list(arguments: &Lessons) -> Result<()> {
     let row = |name: &&str| {
         let lesson = open(name)?;
         let title = lesson.text.get("title").to_owned();
@@ -106,7 +106,7 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
             after: lesson.after,
         })
     };
-    let rows: Vec<LessonRow> = LESSONS.iter().map(row).collect::<Result<_, Problem>>()?;
+    let rows: Vec<LessonRow> = LESSONS.iter().map(row).collect::<Result<_>>()?;
     if arguments.json {
         return print_json(&rows);
     }
@@ -123,7 +123,7 @@ pub(crate) fn list(arguments: &Lessons) -> Result<(), Problem> {
 }
 
 /// Runs a subcommand of `ringside lesson`.
-pub(crate) fn lesson(arguments: &LessonArguments) -> Result<ExitCode, Problem> {
+pub(crate) fn lesson(arguments: &LessonArguments) -> Result<ExitCode> {
     match &arguments.command {
         LessonCommand::Check(arguments) => return check(&arguments.name.lesson, arguments.json),
         LessonCommand::Guide(name) => print(guide::guide(&open(&name.lesson)?)?.trim_end())?,
@@ -135,34 +135,30 @@ pub(crate) fn lesson(arguments: &LessonArguments) -> Result<ExitCode, Problem> {
 }
 
 /// Opens a built-in lesson or a lesson file.
-pub(crate) fn open(name: &str) -> Result<Lesson, Problem> {
+pub(crate) fn open(name: &str) -> Result<Lesson> {
     if let Some(lesson) = built_in(name) {
-        return lesson.map_err(|error| format!("{name}: {error}"));
+        return lesson.with_context(|| name.to_owned());
     }
     let path = Path::new(name);
     if !input::is_standard(path) && !path.exists() {
-        return Err(format!(
+        bail!(
             "{name}: there is no file or built-in lesson with this name; `ringside lessons` lists \
              the built-in lessons"
-        ));
+        );
     }
     let text = input::read(path)?;
     let name = input::name(path);
-    let lesson = Lesson::parse(&text).map_err(|error| error_with_line(&name, &text, &error))?;
+    let lesson =
+        Lesson::parse(&text).map_err(|error| anyhow!("{name}: {}", error.with_line(&text)))?;
     for warning in duplicate_field_warnings(&text) {
         warn(&format!("{name}: {warning}"));
     }
     Ok(lesson)
 }
 
-/// Formats an error in a lesson file with the file's name and the line number.
-fn error_with_line(name: &str, text: &str, error: &ScenarioError) -> Problem {
-    format!("{name}: {}", error.with_line(text))
-}
-
-fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
+fn check(name: &str, json: bool) -> Result<ExitCode> {
     let lesson = open(name)?;
-    let report = lesson.examine().map_err(|error| format!("{name}: {error}"))?;
+    let report = lesson.examine().with_context(|| name.to_owned())?;
     let exit_code =
         if report.flaws.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FLAWED) };
     if json {
@@ -189,7 +185,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode, Problem> {
 }
 
 /// Lists the questions with their answers.
-fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>, Problem> {
+fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>> {
     let mut questions = Vec::new();
     for run in &lesson.runs {
         questions.extend(

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::mpsc;
 use std::thread;
 
+use anyhow::{Result, anyhow};
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::Reason;
 use ringside_lab::pbs;
@@ -18,7 +19,6 @@ use crate::arguments::{Coordinator, Predict};
 use crate::centres::Centres;
 use crate::latency;
 use crate::output::print_json;
-use crate::problem::Problem;
 use crate::terminal::print_wrapped;
 use crate::trials::Trials;
 
@@ -81,7 +81,7 @@ impl Results {
 }
 
 /// Predicts how stale reads will be and prints the prediction.
-pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
+pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     let coordinator = match arguments.coordinator {
         Coordinator::Apart => pbs::Coordinator::Apart,
         Coordinator::Replica => pbs::Coordinator::Replica,
@@ -97,22 +97,12 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
     let n = centres.n(arguments.n);
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let run_prediction = |legs: Legs, times_ms: &[f64]| {
-        let wars =
-            Wars::new(n, r, w, reads_to, centres.place_replicas(legs)).map_err(
-                |error| match error {
-                    WarsError::Size { field: 'n', .. } if n != arguments.n => {
-                        format!("--centres: {}", error.reason())
-                    }
-                    WarsError::Size { .. } => format!("--{}", error.reason()),
-                    WarsError::Leg { .. } | WarsError::Layout { .. } => {
-                        format!("--latency {latency}: {}", error.reason())
-                    }
-                },
-            )?;
+        let wars = Wars::new(n, r, w, reads_to, centres.place_replicas(legs))
+            .map_err(|error| model_error(&error, arguments, latency))?;
         let wars = centres.apply(wars).with_coordinator(coordinator);
         let wars = arguments.cluster.apply(wars)?;
         let prediction = Prediction::new(wars, times_ms, seed)
-            .map_err(|error| format!("--t: {}", error.reason()))?;
+            .map_err(|error| anyhow!("--t: {}", error.reason()))?;
         run_trials(prediction, arguments.trials, threads)
     };
     let models = &chosen_latencies.models.all;
@@ -152,6 +142,19 @@ pub(crate) fn predict(arguments: &Predict) -> Result<(), Problem> {
     if arguments.json { print_json(&summary) } else { print_wrapped(&table::table(&summary)) }
 }
 
+/// Explains why the model was refused, and names the option at fault. `latency` is the name of the latencies.
+fn model_error(error: &WarsError, arguments: &Predict, latency: &str) -> anyhow::Error {
+    let reason = error.reason();
+    let is_n_from_centres = arguments.centres.n(arguments.n) != arguments.n;
+    match error {
+        WarsError::Size { field: 'n', .. } if is_n_from_centres => anyhow!("--centres: {reason}"),
+        WarsError::Size { .. } => anyhow!("--{reason}"),
+        WarsError::Leg { .. } | WarsError::Layout { .. } => {
+            anyhow!("--latency {latency}: {reason}")
+        }
+    }
+}
+
 /// Returns the mean delay of each leg, as text.
 fn describe_mean_delays(legs: &Legs) -> String {
     let legs = [("w", &legs.w), ("a", &legs.a), ("r", &legs.r), ("s", &legs.s)];
@@ -168,7 +171,7 @@ pub(crate) fn run_trials<T: Trials>(
     empty_prediction: T,
     trials: u32,
     threads: NonZero<usize>,
-) -> Result<T, Problem> {
+) -> Result<T> {
     let batch_size = MIN_BATCH_SIZE.max(trials / MAX_BATCHES);
     let batch_count = trials.div_ceil(batch_size);
     let next_batch = AtomicU32::new(0);
@@ -200,8 +203,8 @@ pub(crate) fn run_trials<T: Trials>(
         bar.iter().for_each(ProgressBar::finish_and_clear);
         let mut total = empty_prediction;
         for worker in workers {
-            let prediction = worker.join().map_err(|_| "a prediction thread panicked")?;
-            total.merge(&prediction).map_err(|error| error.reason())?;
+            let prediction = worker.join().map_err(|_| anyhow!("a prediction thread panicked"))?;
+            total.merge(&prediction).map_err(|error| anyhow!(error.reason()))?;
         }
         Ok(total)
     })

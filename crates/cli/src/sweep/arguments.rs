@@ -5,6 +5,7 @@ use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
+use anyhow::{Result, bail};
 use clap::Args;
 use ringside_lab::Duration;
 use ringside_planning::sweep::{Axis, Shard};
@@ -121,17 +122,17 @@ impl Out {
 }
 
 impl FromStr for Out {
-    type Err = String;
+    type Err = anyhow::Error;
 
-    fn from_str(text: &str) -> Result<Self, String> {
+    fn from_str(text: &str) -> Result<Self> {
         let path = PathBuf::from(text);
         if path.is_dir() {
-            return Err("this is a folder".into());
+            bail!("this is a folder");
         }
         match path.extension().and_then(|ending| ending.to_str()) {
             Some("csv") => Ok(Self::Table(path)),
             Some("jsonl") => Ok(Self::ShardFile(path)),
-            _ => Err("the name must end in .csv for a table, or in .jsonl for a shard".into()),
+            _ => bail!("the name must end in .csv for a table, or in .jsonl for a shard"),
         }
     }
 }

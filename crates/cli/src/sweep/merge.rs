@@ -3,20 +3,20 @@
 use std::path::Path;
 use std::process::ExitCode;
 
+use anyhow::{Context as _, Result, bail};
 use ringside_planning::sweep::{FinishedCells, RowMode, Sweep};
 
 use super::arguments::{Merge, Out};
 use super::output::{self, SweepSummary};
 use super::shard_file::replace;
 use crate::input;
-use crate::problem::Problem;
 use crate::terminal::{print, warn};
 
 /// The number of missing runs that are named one by one.
 const NAMED: usize = 6;
 
 /// Joins the parts of a sweep.
-pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
+pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
     let mut parts: Vec<&Path> = arguments.parts.iter().map(AsRef::as_ref).collect();
     // The finished runs of an existing output file are kept.
     if let Some(Out::ShardFile(path)) = arguments.out.as_ref().filter(|out| out.path().exists()) {
@@ -32,16 +32,13 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
             text.push('\n');
         }
         if whole.is_none() {
-            let header =
-                text.trim_start().split_once('\n').map(|(line, _)| Sweep::from_header(line));
-            let header = header.unwrap_or_else(|| Err("this is not a sweep's shard file".into()));
-            let sweep = header.map_err(|reason| format!("{name}: line 1: {reason}"))?;
+            let sweep = read_header(&text).with_context(|| format!("{name}: line 1"))?;
             whole = Some((sweep, FinishedCells::default()));
         }
         let Some((sweep, cells)) = &mut whole else { continue };
-        cells.read(sweep, &text).map_err(|error| format!("{name}: {error}"))?;
+        cells.read(sweep, &text).context(name)?;
     }
-    let Some((sweep, cells)) = whole else { return Err("there are no shard files".into()) };
+    let Some((sweep, cells)) = whole else { bail!("there are no shard files") };
     output::report_programs(&cells.programs());
     let missing = describe_missing(&sweep, &cells);
     let mut summary = SweepSummary::new(&sweep, &cells, 0);
@@ -55,7 +52,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     }
     if let Some(missing) = &missing {
         if !arguments.partial {
-            return Err(format!("{missing}; add --partial to merge the finished runs anyway"));
+            bail!("{missing}; add --partial to merge the finished runs anyway");
         }
         warn(missing);
     }
@@ -67,6 +64,13 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode, Problem> {
     summary.rows = Some(&table);
     print(&if arguments.json { summary.json()? } else { output::people(&table) })?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Reads the sweep from the first line of a shard file.
+fn read_header(text: &str) -> Result<Sweep> {
+    let (line, _) =
+        text.trim_start().split_once('\n').context("this is not a sweep's shard file")?;
+    Ok(Sweep::from_header(line)?)
 }
 
 /// Returns a sentence that names the missing runs, or `None` if all are there.

@@ -11,11 +11,11 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::thread;
 
+use anyhow::{Result, anyhow, bail};
 use ringside_lab::{Instant, Scenario};
 use ringside_planning::sweep::{FinishedCells, PlanError, RowMode, Sweep as Planned, SweepPlan};
 
 use crate::identity::check_apart;
-use crate::problem::Problem;
 use crate::source::Source;
 use crate::stop::{STOPPED, Stop};
 use crate::terminal::{note, print, warn};
@@ -28,12 +28,12 @@ use output::SweepSummary;
 use shard_file::{ShardFile, replace};
 
 /// Runs a sweep, or one part of it, and prints the results.
-pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
+pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     if let (Some(shard), Some(Out::Table(path))) = (arguments.shard, &arguments.out) {
-        return Err(format!(
+        bail!(
             "--shard {shard} writes a shard file, not a table: --out {} must end in .jsonl",
             path.display()
-        ));
+        );
     }
     let sweep = plan(arguments)?;
     for skipped in sweep.skipped() {
@@ -77,11 +77,11 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode, Problem> {
 }
 
 /// Returns the sweep that the command line asks for.
-fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
+fn plan(arguments: &Sweep) -> Result<Planned> {
     let name = &arguments.scenario;
     let source = Source::read(name, &arguments.changes)?;
     if source.link().is_some() {
-        return Err("a sweep needs a scenario, but a link is a single run".to_owned());
+        bail!("a sweep needs a scenario, but a link is a single run");
     }
     if let Some(out) = &arguments.out {
         let shard_path = out.shard_path();
@@ -107,8 +107,8 @@ fn plan(arguments: &Sweep) -> Result<Planned, Problem> {
         skip_impossible: arguments.skip_impossible,
     };
     Planned::new(plan).map_err(|error| match error {
-        PlanError::Grid(_) | PlanError::Impossible { .. } => format!("--vary: {error}"),
-        PlanError::Seeds | PlanError::TooMany => format!("--seeds {}: {error}", arguments.seeds),
+        PlanError::Grid(_) | PlanError::Impossible { .. } => anyhow!("--vary: {error}"),
+        PlanError::Seeds | PlanError::TooMany => anyhow!("--seeds {}: {error}", arguments.seeds),
         PlanError::Scenario(error) => source.locate_error(&error),
     })
 }
@@ -122,7 +122,7 @@ fn finish(
     part: Option<ShardFile>,
     before: u64,
     is_finished: bool,
-) -> Result<(), Problem> {
+) -> Result<()> {
     let mut summary = SweepSummary::new(sweep, cells, cells.count() - before);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     let counts = format!("{} of {} runs", cells.count(), sweep.cells());

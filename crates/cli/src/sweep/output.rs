@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use anyhow::Result;
 use ringside_planning::sweep::{Field, FinishedCells, ImpossibleCombination, Sweep, SweepTable};
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
-use crate::problem::Problem;
 use crate::terminal::warn;
 
 /// The JSON object of a sweep.
@@ -52,8 +52,8 @@ impl<'a> SweepSummary<'a> {
         }
     }
 
-    pub(super) fn json(&self) -> Result<String, Problem> {
-        serde_json::to_string_pretty(self).map_err(|error| error.to_string())
+    pub(super) fn json(&self) -> Result<String> {
+        Ok(serde_json::to_string_pretty(self)?)
     }
 }
 
@@ -69,14 +69,14 @@ pub(super) fn report_programs(programs: &BTreeSet<String>) {
 }
 
 /// Returns a table as CSV (RFC 4180, except that lines end as in text files).
-pub(super) fn csv(table: &SweepTable) -> Result<Vec<u8>, Problem> {
+pub(super) fn csv(table: &SweepTable) -> Result<Vec<u8>> {
     let mut writer = csv::Writer::from_writer(Vec::new());
-    writer.write_record(&table.columns).map_err(|error| error.to_string())?;
+    writer.write_record(&table.columns)?;
     for row in &table.rows {
         let cells = row.iter().map(|field| spreadsheet_text(&field.to_string()));
-        writer.write_record(cells).map_err(|error| error.to_string())?;
+        writer.write_record(cells)?;
     }
-    writer.into_inner().map_err(|error| error.to_string())
+    Ok(writer.into_inner()?)
 }
 
 /// The format of a column for people.

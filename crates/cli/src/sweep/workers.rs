@@ -5,10 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 use std::thread;
 
+use anyhow::{Context as _, Result};
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_planning::sweep::{Cell, Sweep};
 
-use crate::problem::Problem;
 use crate::stop::Stop;
 
 /// Runs cells on `jobs` threads, and passes each to `keep` as it is finished. Returns early if a stop is
@@ -18,15 +18,15 @@ pub(super) fn run(
     cells: &[u64],
     jobs: NonZero<usize>,
     stop: &Stop,
-    keep: &mut dyn FnMut(u64, Cell) -> Result<(), Problem>,
-) -> Result<(), Problem> {
+    keep: &mut dyn FnMut(u64, Cell) -> Result<()>,
+) -> Result<()> {
     let next = AtomicUsize::new(0);
-    let work = |sender: &mpsc::Sender<Result<(u64, Cell), Problem>>| {
+    let work = |sender: &mpsc::Sender<Result<(u64, Cell)>>| {
         while let Some(&number) = cells.get(next.fetch_add(1, Ordering::Relaxed)) {
             let result = match sweep.run(number, &|| stop.is_requested()) {
                 Ok(Some(cell)) => Ok((number, cell)),
                 Ok(None) => return,
-                Err(error) => Err(format!("{}: {error}", sweep.describe_cell(number))),
+                Err(error) => Err(error).with_context(|| sweep.describe_cell(number)),
             };
             // The receiver is gone only if the program is ending.
             if sender.send(result).is_err() || stop.is_requested() {

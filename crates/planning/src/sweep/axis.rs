@@ -27,29 +27,59 @@ pub struct Axis {
 
 /// The reason why a text is not a valid axis.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0}")]
-pub struct AxisError(String);
+pub enum AxisError {
+    /// The text has no `=`.
+    #[error("write FIELD=VALUES, such as cluster.r=1..3 or network.loss=0,0.1")]
+    NoEqualsSign,
+    /// The field is the seed, which has its own option.
+    #[error(
+        "the seed cannot be varied here: use --seeds to run each combination with several seeds"
+    )]
+    Seed,
+    /// The field's name is empty.
+    #[error("the field name is missing before the =")]
+    NoField,
+    /// An item of the list is empty.
+    #[error("a value is missing: separate values with commas")]
+    EmptyItem,
+    /// There are more than 100,000 values.
+    #[error("more than {MAX_VALUES} values")]
+    TooMany,
+    /// This value appears twice.
+    #[error("{0} appears twice")]
+    Twice(String),
+    /// This item has `..`, but is not a range of whole numbers.
+    #[error(
+        "{0} is not a valid range: use whole numbers, such as 1..3 or 1..9..2, or list the values, \
+         such as 0,0.01,0.1"
+    )]
+    InvalidRange(String),
+    /// The step of this range is zero or negative.
+    #[error("{0}: the step must be at least 1")]
+    InvalidStep(String),
+    /// A range ends before it begins.
+    #[error("{item} is empty: {first} is above {last}")]
+    EmptyRange {
+        /// The range, as it was written.
+        item: String,
+        /// Its first number.
+        first: i64,
+        /// Its last number.
+        last: i64,
+    },
+}
 
 impl FromStr for Axis {
     type Err = AxisError;
 
     fn from_str(text: &str) -> Result<Self, AxisError> {
-        let error = |reason: String| Err(AxisError(reason));
-        let Some((field, items)) = text.split_once('=') else {
-            return error(
-                "write FIELD=VALUES, such as cluster.r=1..3 or network.loss=0,0.1".into(),
-            );
-        };
+        let (field, items) = text.split_once('=').ok_or(AxisError::NoEqualsSign)?;
         let field = field.trim().to_owned();
         if field == "seed" {
-            return error(
-                "the seed cannot be varied here: use --seeds to run each combination with several \
-                 seeds"
-                    .into(),
-            );
+            return Err(AxisError::Seed);
         }
         if field.is_empty() {
-            return error("the field name is missing before the =".into());
+            return Err(AxisError::NoField);
         }
         let mut values: Vec<String> = Vec::new();
         for item in split_items(items)? {
@@ -66,13 +96,13 @@ impl FromStr for Axis {
                 }
             }
             if values.len() > MAX_VALUES {
-                return error(format!("more than {MAX_VALUES} values"));
+                return Err(AxisError::TooMany);
             }
         }
         let mut sorted: Vec<&String> = values.iter().collect();
         sorted.sort();
         if let Some([duplicate, _]) = sorted.array_windows().find(|[one, next]| one == next) {
-            return error(format!("{duplicate} appears twice"));
+            return Err(AxisError::Twice((*duplicate).clone()));
         }
         Ok(Self { field, values })
     }
@@ -102,7 +132,7 @@ fn split_items(text: &str) -> Result<Vec<&str>, AxisError> {
     }
     items.push(text[start..].trim());
     if items.contains(&"") {
-        return Err(AxisError("a value is missing: separate values with commas".into()));
+        return Err(AxisError::EmptyItem);
     }
     Ok(items)
 }
@@ -118,19 +148,14 @@ fn parse_range(item: &str) -> Result<Option<(i64, i64, usize)>, AxisError> {
     let (first, last, step) = match numbers[..] {
         [Some(first), Some(last)] => (first, last, 1),
         [Some(first), Some(last), Some(step)] => (first, last, step),
-        _ => {
-            return Err(AxisError(format!(
-                "{item} is not a valid range: use whole numbers, such as 1..3 or 1..9..2, or list \
-                 the values, such as 0,0.01,0.1"
-            )));
-        }
+        _ => return Err(AxisError::InvalidRange(item.to_owned())),
     };
     let step = usize::try_from(step).ok().filter(|step| *step > 0);
     let Some(step) = step else {
-        return Err(AxisError(format!("{item}: the step must be at least 1")));
+        return Err(AxisError::InvalidStep(item.to_owned()));
     };
     if first > last {
-        return Err(AxisError(format!("{item} is empty: {first} is above {last}")));
+        return Err(AxisError::EmptyRange { item: item.to_owned(), first, last });
     }
     Ok(Some((first, last, step)))
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use ringside_store::Duration;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
 
 use super::axis::Axis;
@@ -85,7 +85,15 @@ pub struct ImpossibleCombination {
     /// The combination, such as `cluster.r=3 cluster.n=2`.
     pub combination: String,
     /// The invalid field, and the reason.
-    pub reason: String,
+    #[serde(serialize_with = "serialize_as_text")]
+    pub reason: ScenarioError,
+}
+
+fn serialize_as_text<S: Serializer>(
+    error: &ScenarioError,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(error)
 }
 
 /// The reason why a plan is invalid.
@@ -139,6 +147,23 @@ impl fmt::Display for PlanError {
 }
 
 impl std::error::Error for PlanError {}
+
+/// The reason why a line is not a valid header of a shard file.
+#[derive(Debug, thiserror::Error)]
+pub enum HeaderError {
+    /// The line does not name a format.
+    #[error("this is not a sweep's shard file: its first line is not a sweep header")]
+    NotAHeader,
+    /// The file has this format, which is not [`FORMAT`].
+    #[error("it has format {0}, but this program reads format {FORMAT}")]
+    OtherFormat(u64),
+    /// A field is missing, unknown or invalid.
+    #[error(transparent)]
+    Json(serde_json::Error),
+    /// The header describes an invalid plan.
+    #[error(transparent)]
+    Plan(PlanError),
+}
 
 impl SweepHeader {
     fn check_seeds(&self) -> Result<(), PlanError> {
@@ -198,26 +223,17 @@ impl Sweep {
     ///
     /// # Errors
     ///
-    /// The reason why the line is not a valid header, as a clause.
-    pub fn from_header(line: &str) -> Result<Self, String> {
+    /// Fails if the line is not a header of this format, or if its plan is invalid.
+    pub fn from_header(line: &str) -> Result<Self, HeaderError> {
         let format = serde_json::from_str::<Value>(line).ok();
         let format =
             format.as_ref().and_then(|json| json.get("sweep_format")).and_then(Value::as_u64);
-        match format {
-            None => {
-                return Err(
-                    "this is not a sweep's shard file: its first line is not a sweep header".into(),
-                );
-            }
-            Some(format) if format != u64::from(FORMAT) => {
-                return Err(format!(
-                    "it has format {format}, but this program reads format {FORMAT}"
-                ));
-            }
-            Some(_) => {}
+        let format = format.ok_or(HeaderError::NotAHeader)?;
+        if format != u64::from(FORMAT) {
+            return Err(HeaderError::OtherFormat(format));
         }
-        let header = serde_json::from_str(line).map_err(|error| error.to_string())?;
-        Self::from_parsed_header(header, line.to_owned()).map_err(|error| error.to_string())
+        let header = serde_json::from_str(line).map_err(HeaderError::Json)?;
+        Self::from_parsed_header(header, line.to_owned()).map_err(HeaderError::Plan)
     }
 
     fn from_parsed_header(header: SweepHeader, line: String) -> Result<Self, PlanError> {
@@ -240,9 +256,7 @@ impl Sweep {
                 }
                 Err(error) => {
                     let combination = sweep.grid.describe(combination);
-                    sweep
-                        .skipped
-                        .push(ImpossibleCombination { combination, reason: error.to_string() });
+                    sweep.skipped.push(ImpossibleCombination { combination, reason: error });
                 }
             }
         }

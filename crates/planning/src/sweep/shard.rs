@@ -7,7 +7,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::cell::Cell;
-use super::plan::{Sweep, SweepHeader};
+use super::plan::{HeaderError, Sweep, SweepHeader};
 
 /// One of several equal shares of a sweep's cells. For example, `2/4` is every fourth cell, starting with the second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -33,18 +33,35 @@ impl Shard {
     }
 }
 
-impl FromStr for Shard {
-    type Err = String;
+/// The reason why a text does not name a shard.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ShardError {
+    /// The text is not two numbers with a slash between them.
+    #[error("write the shard's number and the number of shards, such as 1/4")]
+    NotAFraction,
+    /// The number of shards is zero.
+    #[error("there must be at least one shard")]
+    NoShards,
+    /// The shard's number is zero, or above the number of shards.
+    #[error("the shards are 1/{count} to {count}/{count}")]
+    OutOfRange {
+        /// The number of shards.
+        count: u32,
+    },
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl FromStr for Shard {
+    type Err = ShardError;
+
+    fn from_str(text: &str) -> Result<Self, ShardError> {
         let numbers = text.split_once('/').and_then(|(number, count)| {
             Some((number.trim().parse().ok()?, count.trim().parse().ok()?))
         });
         match numbers {
-            None => Err("write the shard's number and the number of shards, such as 1/4".into()),
-            Some((_, 0)) => Err("there must be at least one shard".into()),
+            None => Err(ShardError::NotAFraction),
+            Some((_, 0)) => Err(ShardError::NoShards),
             Some((number, count)) if number == 0 || number > count => {
-                Err(format!("the shards are 1/{count} to {count}/{count}"))
+                Err(ShardError::OutOfRange { count })
             }
             Some((number, count)) => Ok(Self { number, count }),
         }
@@ -52,9 +69,9 @@ impl FromStr for Shard {
 }
 
 impl TryFrom<String> for Shard {
-    type Error = String;
+    type Error = ShardError;
 
-    fn try_from(text: String) -> Result<Self, String> {
+    fn try_from(text: String) -> Result<Self, ShardError> {
         text.parse()
     }
 }
@@ -90,13 +107,57 @@ pub struct FinishedCells {
 }
 
 /// The reason why a shard file cannot be read.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, thiserror::Error)]
 #[error("line {line}: {reason}")]
 pub struct ShardFileError {
     /// The invalid line, counted from 1.
     pub line: usize,
-    /// The reason, as a clause.
-    pub reason: String,
+    /// What is wrong with the line.
+    pub reason: ShardLineError,
+}
+
+/// The reason why a line of a shard file is invalid.
+#[derive(Debug, thiserror::Error)]
+pub enum ShardLineError {
+    /// The line must be a header, but is not a valid one.
+    #[error(transparent)]
+    Header(HeaderError),
+    /// The line is the header of a sweep with other runs.
+    #[error("it belongs to another sweep: {input} differs")]
+    OtherSweep {
+        /// The first input that differs; see [`Sweep::difference`].
+        input: &'static str,
+    },
+    /// The line is neither a cell nor a shard.
+    #[error(transparent)]
+    Json(serde_json::Error),
+    /// The sweep has no such cell.
+    #[error("combination {combination} with seed {seed} does not belong to this sweep")]
+    UnknownCell {
+        /// The number of the cell's combination.
+        combination: u32,
+        /// The cell's seed.
+        seed: u64,
+    },
+    /// The cell lacks its row's prediction, or has a prediction that belongs in another cell.
+    #[error("{cell}: its prediction is invalid")]
+    InvalidPrediction {
+        /// The cell, such as `cluster.r=1 seed 4`.
+        cell: String,
+    },
+    /// The cell is already known with different results.
+    #[error("{cell} appears twice, with different results{}", describe_versions(programs))]
+    ConflictingResults {
+        /// The cell, such as `cluster.r=1 seed 4`.
+        cell: String,
+        /// The versions of the program that made the known results and the new results.
+        programs: [String; 2],
+    },
+}
+
+/// Names the two versions of the program at the end of a message, if they differ.
+fn describe_versions([first, second]: &[String; 2]) -> String {
+    if first == second { String::new() } else { format!(", from ringside {first} and {second}") }
 }
 
 impl FinishedCells {
@@ -145,8 +206,8 @@ impl FinishedCells {
         header: &str,
         line: &str,
         new_cells: &mut Self,
-    ) -> Result<(), String> {
-        let cell = match serde_json::from_str(line).map_err(|error| error.to_string())? {
+    ) -> Result<(), ShardLineError> {
+        let cell = match serde_json::from_str(line).map_err(ShardLineError::Json)? {
             Line::Shard(shard) => {
                 new_cells.record_shard(shard);
                 return Ok(());
@@ -155,11 +216,11 @@ impl FinishedCells {
         };
         let combination = cell.combination;
         let seed = cell.seed;
-        let number = sweep.cell_number(combination, seed).ok_or_else(|| {
-            format!("combination {combination} with seed {seed} does not belong to this sweep")
-        })?;
+        let number = sweep
+            .cell_number(combination, seed)
+            .ok_or(ShardLineError::UnknownCell { combination, seed })?;
         if sweep.has_prediction(number) != cell.predicted.is_some() {
-            return Err(format!("{}: its prediction is invalid", sweep.describe_cell(number)));
+            return Err(ShardLineError::InvalidPrediction { cell: sweep.describe_cell(number) });
         }
         match self.find(number).or_else(|| new_cells.find(number)) {
             // Another version of the program may write the same results in another way.
@@ -168,18 +229,10 @@ impl FinishedCells {
             {
                 Ok(())
             }
-            Some((other_header, _)) => {
-                let versions = match [other_header, header].map(program_of) {
-                    [first, second] if first != second => {
-                        format!(", from ringside {first} and {second}")
-                    }
-                    _ => String::new(),
-                };
-                Err(format!(
-                    "{} appears twice, with different results{versions}",
-                    sweep.describe_cell(number)
-                ))
-            }
+            Some((other_header, _)) => Err(ShardLineError::ConflictingResults {
+                cell: sweep.describe_cell(number),
+                programs: [other_header, header].map(program_of),
+            }),
             None => {
                 let lines = new_cells.lines.entry(header.to_owned()).or_default();
                 lines.insert(number, line.to_owned());
@@ -198,9 +251,8 @@ impl FinishedCells {
     /// # Errors
     ///
     /// None in practice: a count would have to be above 2^63.
-    pub fn add(&mut self, sweep: &Sweep, number: u64, cell: Cell) -> Result<&str, String> {
-        let line = serde_json::to_string(&Line::Cell(Box::new(cell)));
-        let line = line.map_err(|error| error.to_string())?;
+    pub fn add(&mut self, sweep: &Sweep, number: u64, cell: Cell) -> serde_json::Result<&str> {
+        let line = serde_json::to_string(&Line::Cell(Box::new(cell)))?;
         let lines = self.lines.entry(sweep.header().to_owned()).or_default();
         Ok(lines.entry(number).insert_entry(line).into_mut())
     }
@@ -287,11 +339,11 @@ fn program_of(header: &str) -> String {
     serde_json::from_str::<SweepHeader>(header).map(|header| header.program).unwrap_or_default()
 }
 
-/// Checks that a line is the header of a sweep with the same runs, or returns the reason why not, as a clause.
-fn check_header(sweep: &Sweep, line: &str) -> Result<(), String> {
-    let other = Sweep::from_header(line)?;
+/// Checks that a line is the header of a sweep with the same runs.
+fn check_header(sweep: &Sweep, line: &str) -> Result<(), ShardLineError> {
+    let other = Sweep::from_header(line).map_err(ShardLineError::Header)?;
     match sweep.difference(&other) {
-        Some(input) => Err(format!("it belongs to another sweep: {input} differs")),
+        Some(input) => Err(ShardLineError::OtherSweep { input }),
         None => Ok(()),
     }
 }
