@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::client_text;
-use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult as Orders, Question};
+use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult, Question};
 use ringside_lab::story::Moment;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
 use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
@@ -182,11 +182,11 @@ fn find_by_model_checking(
                     inquiry.finish(),
                 )
             }
-            Err(reason) => (String::new(), Orders::Unsupported(reason)),
+            Err(error) => (String::new(), ModelCheckResult::Unsupported(error.to_string())),
         };
     let answer = match answer {
-        Orders::Never { scope, .. } if own_run_shows_anomaly(&mut lab, question) => {
-            Orders::Unsupported(format!(
+        ModelCheckResult::Never { scope, .. } if own_run_shows_anomaly(&mut lab, question) => {
+            ModelCheckResult::Unsupported(format!(
                 "No interleaving of {checked_operations} shows it, but the scenario\u{2019}s own run does. Model checking left out: {}.",
                 scope.left_out.join("; ")
             ))
@@ -200,8 +200,8 @@ fn find_by_model_checking(
                 &serde_json::json!({ "condition": condition.describe(), "operations": checked_operations, "orders": summary }),
             )?;
         }
-        Orders::Unsupported(_) => note(&answer.describe()),
-        Orders::Possible { run, .. } => {
+        ModelCheckResult::Unsupported(_) => note(&answer.describe()),
+        ModelCheckResult::Possible { run, .. } => {
             let step_descriptions = run.moves.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
                 run.start.iter().chain(step_descriptions).map(String::as_str).collect();
@@ -213,7 +213,7 @@ fn find_by_model_checking(
             ))?;
             explain_link();
         }
-        Orders::Never { scope, .. } => {
+        ModelCheckResult::Never { scope, .. } => {
             note(&format!(
                 "there is no interleaving of {checked_operations} in which {}. {}\nThis holds only within this scope:\n{}",
                 condition.describe(),
@@ -221,7 +221,7 @@ fn find_by_model_checking(
                 scope_lines(scope, |_| true).join("\n")
             ));
         }
-        Orders::Undecided { states, .. } => {
+        ModelCheckResult::Undecided { states, .. } => {
             let suggestion = if *states >= options.limits().states {
                 "To check more states, raise --states."
             } else {

@@ -200,7 +200,7 @@ fn model_check_setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<
     let lab = Lab::open(scenario).context("--set")?;
     Ok(ModelSetup::of_run(&lab)
         .and_then(|setting| setting.with_faults(arguments.model_check.faults()))
-        .map_err(anyhow::Error::msg))
+        .map_err(anyhow::Error::from))
 }
 
 /// Returns the chance that a read right after the write is stale, for each assumption that the latencies allow.

@@ -26,7 +26,7 @@ pub(super) struct Forecast {
 pub(super) enum ForecastError {
     /// The model cannot represent the run's parameters.
     #[error("{0}")]
-    Model(Box<dyn std::error::Error>),
+    Model(ringside_lab::staleness::ModelError),
     /// The times of the curve are invalid.
     #[error("{}", .0.reason())]
     Times(TimesError),
@@ -40,8 +40,7 @@ impl Forecast {
     ///
     /// The reason why the model can't have the run's parameters.
     pub(super) fn new(lab: &Lab, curve: &[CurvePoint]) -> Result<Self, ForecastError> {
-        let parameters =
-            lab.model_parameters().map_err(|error| ForecastError::Model(error.into()))?;
+        let parameters = lab.model_parameters().map_err(ForecastError::Model)?;
         let curve_times = CURVE_EXPONENTS.map(|step| libm::pow(10.0, f64::from(step) / 16.0));
         let measured_times = curve.iter().map(|point| point.mean_ms);
         let times_ms: Vec<f64> =

@@ -39,7 +39,7 @@ impl SweepPrediction {
     pub(super) fn run(lab: &Lab, trials: u32, stop: &dyn Fn() -> bool) -> Option<Self> {
         let model_parameters = match lab.model_parameters() {
             Ok(model_parameters) => model_parameters,
-            Err(reason) => return Some(Self { figures: None, caveats: vec![reason] }),
+            Err(error) => return Some(Self { figures: None, caveats: vec![error.to_string()] }),
         };
         let mut caveats = model_parameters.caveats;
         if lab.scenario().events.iter().any(|event| event.command.request().is_none()) {

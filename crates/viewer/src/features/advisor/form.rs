@@ -11,7 +11,9 @@ use ringside_lab::staleness::QuorumFigures;
 use ringside_lab::{Duration, Lab, ParseDurationError, Quorum, Scenario};
 use ringside_language::text;
 use ringside_planning::advisor::{Advice, AdviceRow, AdvisorSlo, AdvisorSloError, Deployment};
-use ringside_planning::latencies::{MeasuredLevel, MeasurementPoint, Models, Setting, Setup};
+use ringside_planning::latencies::{
+    MeasuredLevel, MeasuredLevelError, MeasurementPoint, Models, Setting, Setup,
+};
 use thiserror::Error;
 
 use crate::workers::WordedError;
@@ -170,7 +172,7 @@ impl AdvisorState {
         if is_empty { Ok(None) } else { self.duration(Field::RoundTrip).map(Some) }
     }
 
-    fn level(&self) -> Result<Option<MeasuredLevel>, <MeasuredLevel as std::str::FromStr>::Err> {
+    fn level(&self) -> Result<Option<MeasuredLevel>, MeasuredLevelError> {
         Some(self.text(Field::Level).trim())
             .filter(|text| !text.is_empty())
             .map(str::parse)
