@@ -58,7 +58,8 @@ pub use ringside_staleness::{pbs, slo};
 pub use ringside_store::version::{Actor, Dot, VersionVector};
 pub use ringside_store::{
     Detection, Duration, HeartbeatStats, Instant, Level, Levels, Names, NodeId, Operation,
-    PayloadSize, Placement, Quorum, RequestId, Response, Settings, Status, Token, crdt, settings,
+    ParseDurationError, PayloadSize, Placement, Quorum, RequestId, Response, Settings, Status,
+    Token, crdt, settings,
 };
 pub use run::{CommandError, LinkError, Refusal, clean_link, formats, has_link, url_fragment};
 pub use scenario::{

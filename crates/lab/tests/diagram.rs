@@ -48,7 +48,8 @@ fn put(lab: &mut Lab) {
 
 fn the_write(lab: &Lab, to: NodeId) -> Message {
     let diagram = Diagram::new(lab, None);
-    let is_it = |it: &&Message| it.kind == MessageKind::Write && it.to == Endpoint::Node(to);
+    let is_it =
+        |message: &&Message| message.kind == MessageKind::Write && message.to == Endpoint::Node(to);
     diagram.messages.iter().find(is_it).expect("a write was sent").clone()
 }
 
@@ -192,17 +193,18 @@ fn faults_of_chaos_are_in_the_diagram() {
 }
 
 fn check_fault_spans(lab: &Lab, diagram: &Diagram) {
-    let open =
-        |kind| diagram.fault_spans.iter().filter(move |it| it.kind == kind && it.to.is_none());
+    let open = |kind| {
+        diagram.fault_spans.iter().filter(move |span| span.kind == kind && span.to.is_none())
+    };
     let of = |kind| {
         let mut nodes: Vec<NodeId> = open(kind).flat_map(|span| span.nodes.clone()).collect();
         nodes.sort_unstable();
         nodes
     };
     let nodes = || lab.cluster().nodes();
-    let down: Vec<NodeId> = nodes().filter(|it| !it.up).map(|it| it.id).collect();
+    let down: Vec<NodeId> = nodes().filter(|node| !node.up).map(|node| node.id).collect();
     assert_eq!(of(FaultKind::Down), down, "at {}", lab.now());
-    let paused: Vec<NodeId> = nodes().filter(|it| it.paused).map(|it| it.id).collect();
+    let paused: Vec<NodeId> = nodes().filter(|node| node.paused).map(|node| node.id).collect();
     assert_eq!(of(FaultKind::Paused), paused, "at {}", lab.now());
     assert_eq!(open(FaultKind::Cut).count(), usize::from(!lab.cluster().cuts().is_empty()));
     assert_eq!(open(FaultKind::Clogged).count(), lab.cluster().clogs().len());
@@ -241,7 +243,7 @@ fn check_messages(lab: &Lab, diagram: &Diagram) {
 fn check_bars(diagram: &Diagram) {
     for (place, bar) in diagram.bars.iter().enumerate().filter(|(_, bar)| bar.row < 2) {
         let beside = diagram.bars[place + 1..].iter();
-        for later in beside.filter(|it| it.host == bar.host && it.row == bar.row) {
+        for later in beside.filter(|other| other.host == bar.host && other.row == bar.row) {
             assert!(bar.end.at().is_some_and(|end| end <= later.from), "{bar:?} {later:?}");
         }
     }
@@ -258,13 +260,13 @@ fn a_held_message_stands_still_until_its_release() {
     let held = the_write(&lab, B);
     assert!(held.is_held() && held.is_between(at(40), at(60)));
     let stops = path(&held, lab.now());
-    assert_eq!(stops.iter().map(|it| it.at).collect::<Vec<_>>(), [at(1), at(5), at(50)]);
+    assert_eq!(stops.iter().map(|stop| stop.at).collect::<Vec<_>>(), [at(1), at(5), at(50)]);
     assert!(stops[1..].iter().all(|point| (point.fraction - 0.4).abs() < 1e-9), "{stops:?}");
     lab.command(Command::Release(id)).expect("it is held");
     lab.advance_to(at(200));
     let message = the_write(&lab, B);
     assert_eq!(message.fate, Fate::Delivered(at(56)));
-    let times: Vec<Instant> = path(&message, lab.now()).iter().map(|it| it.at).collect();
+    let times: Vec<Instant> = path(&message, lab.now()).iter().map(|stop| stop.at).collect();
     assert_eq!(times, [at(1), at(5), at(50), at(56)]);
 }
 
@@ -280,7 +282,7 @@ fn a_clog_holds_messages_in_flight_and_later_ones() {
     lab.advance_to(at(60));
     let message = the_write(&lab, B);
     assert_eq!(message.fate, Fate::Delivered(at(38)));
-    let times: Vec<Instant> = path(&message, lab.now()).iter().map(|it| it.at).collect();
+    let times: Vec<Instant> = path(&message, lab.now()).iter().map(|stop| stop.at).collect();
     assert_eq!(times, [at(1), at(3), at(30), at(38)], "a message on the link stood still");
     let spans = Diagram::new(&lab, None).fault_spans;
     assert_eq!(
@@ -318,7 +320,8 @@ fn slow_and_lossy_links_are_fault_spans() {
     lab.command(Command::LossyLink { from: A, to: B, share: Some(0.5) }).expect("two nodes");
     lab.advance_to(at(40));
     let spans = Diagram::new(&lab, None).fault_spans;
-    let found: Vec<_> = spans.iter().map(|it| (it.kind, it.to, it.words.as_str())).collect();
+    let found: Vec<_> =
+        spans.iter().map(|span| (span.kind, span.to, span.words.as_str())).collect();
     let words = ["messages from A to B take 40ms longer", "50% of messages from A to B lost"];
     assert_eq!(
         found,
@@ -368,5 +371,9 @@ fn events_are_found_by_number_lane_and_message() {
     let past = journal.last().map_or(0, |last| last.number + 1);
     assert_eq!((diagram.find(past), diagram.find(0)), (None, None));
     let range = diagram.between(at(199_000), at(199_100));
-    assert!(diagram.events[range].iter().all(|it| it.at >= at(199_000) && it.at <= at(199_100)));
+    assert!(
+        diagram.events[range]
+            .iter()
+            .all(|event| event.at >= at(199_000) && event.at <= at(199_100))
+    );
 }

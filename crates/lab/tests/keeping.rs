@@ -60,7 +60,7 @@ fn every_step_comes_back_also_where_several_share_an_instant() {
         before = Some(timeline.now());
         let at = timeline.now();
         let written = timeline.lab().entries_written();
-        if written % 7 == 0 || written < 40 {
+        if written.is_multiple_of(7) || written < 40 {
             let mut again = reopen(&timeline.whole_link().expect("it is short"));
             again.restore(at, written);
             assert_eq!(again.lab().digest(), timeline.lab().digest(), "at entry {written}");

@@ -145,7 +145,7 @@ impl Model {
                 self.updates.remove(request);
             }
             EntryKind::Returned { request, outcome } => {
-                self.finish_operation(entry.number, *request, outcome)
+                self.finish_operation(entry.number, *request, outcome);
             }
             EntryKind::Intervention(
                 Intervention::Wipe(node) | Intervention::Remove { node, .. },

@@ -7,7 +7,7 @@
 //!
 //! A `Question` names one kind of anomaly, such as a stale read. An `Inquiry` is the model checker's search for it.
 
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Result, bail};
 use ringside_lab::model_checking::{
     Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question,
 };
@@ -239,7 +239,7 @@ fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_val
         let pause_us = pick(draws, &[10, 3_000, 30_000]);
         let start = lab.now() + Duration::from_us(10 + draws.below(pause_us));
         lab.advance_with(start, u64::MAX, &mut |entry| {
-            remove_if_returned(&mut open_requests, entry)
+            remove_if_returned(&mut open_requests, entry);
         });
         let node =
             if draws.below(2) == 0 { pick(draws, &replicas) } else { draw_node(draws, scenario) };

@@ -89,8 +89,8 @@ impl Predicted {
         if let Some([read, write]) = setup.levels {
             wars = wars.with_levels(read, write);
         }
-        let times_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
-        let mut prediction = Prediction::new(wars, &times_ms, 1).expect("possible times");
+        let waits_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
+        let mut prediction = Prediction::new(wars, &waits_ms, 1).expect("possible times");
         prediction.run(0..trials);
         Self { prediction }
     }

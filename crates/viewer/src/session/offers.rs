@@ -165,7 +165,7 @@ impl Session {
             Offer::Read => self.request(Verb::Get, None),
             Offer::ReadFrom(node) => self.request(Verb::Get, Some(node)),
             Offer::Merge if self.layout.view == ViewKind::Versions => {
-                self.post(VersionsMessage::Merge)
+                self.post(VersionsMessage::Merge);
             }
             Offer::Merge => self.merge(),
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),

@@ -100,7 +100,7 @@ impl Seek {
                         self.request = request;
                     }
                     SearchBack::ContinueBefore(number) => {
-                        self.goal = Goal::Behind(landmark, number)
+                        self.goal = Goal::Behind(landmark, number);
                     }
                     SearchBack::Nothing => self.missed_landmark = Some(landmark),
                 }

@@ -57,7 +57,7 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
-        runtime.send(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() })
+        runtime.send(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() });
     };
     html! {
         <div class="view-room">

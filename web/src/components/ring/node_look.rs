@@ -31,9 +31,9 @@ pub(super) fn appearance(
     let frame = &model.snapshot.frame;
     let behind = model.snapshot.overdue_keys[node.id.index()];
     let shows_keys = matches!(model.snapshot.ring.topic, Topic::Join(_)) && node.up;
-    let note = match (node_state(node), node.hints.first()) {
+    let status = match (node_state(node), node.hints.first()) {
         _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
-        (Some(note), _) => Some(note.to_owned()),
+        (Some(status), _) => Some(status.to_owned()),
         (_, Some((target, held))) => {
             Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
         }
@@ -46,7 +46,7 @@ pub(super) fn appearance(
     };
     let is_marked =
         model.selection.nodes.contains(&node.id) || model.selection.highlighted.contains(&node.id);
-    NodeAppearance { id: node.id, is_silent: !node.up || node.paused, is_marked, note }
+    NodeAppearance { id: node.id, is_silent: !node.up || node.paused, is_marked, note: status }
 }
 
 /// Describes the full state of a node.

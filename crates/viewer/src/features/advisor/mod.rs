@@ -171,7 +171,7 @@ impl Advisor {
         let uses_advisor_latencies = self.state(session).has_opened(&session.run.scenario);
         match differing_setting(session.lab().cluster().quorum(), advised_quorum) {
             Some(setting) if uses_advisor_latencies => {
-                session.twin = Some(CompareWith::Setting(setting))
+                session.twin = Some(CompareWith::Setting(setting));
             }
             _ => match Lab::open(scenario) {
                 Ok(lab) => {

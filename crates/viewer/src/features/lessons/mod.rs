@@ -93,7 +93,7 @@ pub enum ChallengeError {
 #[derive(Default)]
 pub struct Lessons {
     /// The lessons that were opened from files, and the built-in lessons that have been parsed so far.
-    loaded_lessons: Vec<Arc<Lesson>>,
+    loaded: Vec<Arc<Lesson>>,
     /// The state of the questions in the lesson's current run.
     quiz: Option<Quiz>,
     /// The grader that is still running, and whether to copy the run's link to the clipboard when it finishes.
@@ -108,11 +108,11 @@ impl Lessons {
     /// Returns the lesson of this name, from the opened files or the built-in lessons. A built-in lesson is parsed on
     /// first use, and cached.
     fn find(&mut self, name: &str) -> Option<Arc<Lesson>> {
-        if let Some(lesson) = self.loaded_lessons.iter().find(|lesson| lesson.name == name) {
+        if let Some(lesson) = self.loaded.iter().find(|lesson| lesson.name == name) {
             return Some(lesson.clone());
         }
         let lesson = Arc::new(built_in(name)?.ok()?);
-        self.loaded_lessons.push(lesson.clone());
+        self.loaded.push(lesson.clone());
         Some(lesson)
     }
 
@@ -126,8 +126,8 @@ impl Lessons {
         match Lesson::parse(text) {
             Ok(lesson) => {
                 let position = LessonPosition::goal(&lesson.name);
-                self.loaded_lessons.retain(|loaded| loaded.name != lesson.name);
-                self.loaded_lessons.push(Arc::new(lesson));
+                self.loaded.retain(|other| other.name != lesson.name);
+                self.loaded.push(Arc::new(lesson));
                 self.go_to(session, Some(position));
                 let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {
@@ -333,7 +333,7 @@ impl Feature for Lessons {
             LessonMessage::Next => self.next(session),
             LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
             LessonMessage::CountHands(choice, hands) => {
-                self.apply_to_quiz(Event::Count(choice, hands))
+                self.apply_to_quiz(Event::Count(choice, hands));
             }
             LessonMessage::TryFreely => self.try_freely(session),
             LessonMessage::CheckAndShare => self.grade_challenge(session, true),

@@ -97,10 +97,10 @@ impl Progress {
                 self.ask_if_due(step);
             }
             (Event::End | Event::Answered, Some(QuestionStage::Await)) => {
-                self.stage = Some(QuestionStage::Explain)
+                self.stage = Some(QuestionStage::Explain);
             }
             (Event::ShowChoices, Some(QuestionStage::Think)) => {
-                self.stage = Some(QuestionStage::Choose)
+                self.stage = Some(QuestionStage::Choose);
             }
             (Event::Pick(choice), Some(QuestionStage::Choose)) => self.picked_choice = Some(choice),
             (Event::Count(choice, hands), Some(QuestionStage::Choose)) => {

@@ -197,7 +197,7 @@ impl Feature for Staleness {
         }
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) => {
-                snapshot.view_sentence = Some(compare_sentence(&snapshot.frame))
+                snapshot.view_sentence = Some(compare_sentence(&snapshot.frame));
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
                 snapshot.view_sentence = curve_sentence(&snapshot.frame, &self.predictions);

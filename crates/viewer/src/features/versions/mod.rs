@@ -181,10 +181,10 @@ impl Feature for Versions {
                     let values: Vec<&str> =
                         siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
                     (!values.is_empty()).then(|| merge_values(values.into_iter()))
-                })
+                });
             }
             Message::Versions(VersionsMessage::Replace(value)) => {
-                self.replace_siblings(session, |_| value)
+                self.replace_siblings(session, |_| value);
             }
             Message::Versions(VersionsMessage::MakeConflict) => make_conflict(session),
             _ => unreachable!("the viewer routes each message to its feature"),
