@@ -1,8 +1,12 @@
 //! Reads the latencies of production clusters from the files that operators have.
 //!
-//! [`read`] detects the [`Format`] of a file from its content. [`Latencies::models`] derives the four one-way delays
-//! (legs) of the WARS model from its times, once for each assumption that the file allows. [`predict`] gives the range
-//! of the results.
+//! [`read`] detects the [`Format`] of a file from its content. Most files hold one or more *series*: named sets of
+//! measured times, such as `READ` and `UPDATE`. The user selects series with a *tag*, which is a series name or a part
+//! of that name.
+//!
+//! A PBS prediction needs the four one-way delays, or *legs*, of the WARS model: write, acknowledgement, read and
+//! answer. A measured round trip can be divided into legs in several ways, so [`Latencies::models`] returns one model
+//! for each way. [`predict`] gives the range of the results over these models.
 //!
 //! ```
 //! use ringside_planning::latencies::{self, Options, Setup};
@@ -63,14 +67,15 @@ use problem::LatencyProblem;
 /// The latencies in a file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Latencies {
-    /// A one-line summary of the file: the format, the unit and its source, the columns and series that were used, and
-    /// anything that was left out.
+    /// A one-line summary of the file: the format, the unit and how it was determined, the columns and series that were
+    /// used, and anything that was left out.
     pub summary: String,
-    /// The latencies.
+    /// The one-way delays or the measured times that the file holds.
     pub content: LatencyData,
     /// Notes on assumptions, and warnings that the file may have been misread.
     pub notes: Vec<Note>,
-    /// Whether the file comes from Cassandra or `ScyllaDB`, whose reads ask only as many replicas as their level needs.
+    /// Whether the file comes from Cassandra or `ScyllaDB`. Their reads ask only as many replicas as the consistency
+    /// level needs, so the models assume the same by default.
     is_cassandra: bool,
 }
 
@@ -79,7 +84,7 @@ pub struct Latencies {
 pub enum LatencyData {
     /// The delays of the four legs of WARS.
     Legs(pbs::Legs),
-    /// Measured times of operations, or of the replicas' own work.
+    /// Measured times of whole operations, or of a replica's local work without the network.
     Measured(Vec<Series>),
 }
 
@@ -92,7 +97,7 @@ pub struct Options {
     pub unit: Option<Unit>,
     /// The name of the series to read, or a substring that selects several series.
     pub tag: Option<String>,
-    /// The names or numbers of the columns of a table that have the times, separated by commas.
+    /// The table columns to read the times from, as names or numbers separated by commas.
     pub column: Option<String>,
     /// The beginning of the part to read, in seconds after the beginning of the file.
     pub from_s: Option<f64>,
@@ -100,16 +105,18 @@ pub struct Options {
     pub to_s: Option<f64>,
 }
 
-/// Reads the latencies in a file. If the content does not name the operation, the file's `name` is used.
+/// Reads the latencies in a file. If the content does not say whether the times are of reads or of writes, that is
+/// inferred from the file's `name`.
 ///
 /// # Errors
 ///
-/// Names the invalid line or field with the reason, or the setting that the user must provide.
+/// The error names the invalid line or field and gives the reason, or it names a setting that the user must provide.
 pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, LatencyFileError> {
     let text = text_of(bytes).map_err(LatencyProblem::NotText)?;
     let name = name.rsplit(['/', '\\']).next().unwrap_or(name);
     let format = options.format.map_or_else(|| Format::detect(&text, options), Ok)?;
     let mut latencies = format.read(name, &text, options)?;
+    // If an option does not apply to this file, tell the user that it was ignored.
     if (options.from_s.is_some() || options.to_s.is_some()) && !format.has_intervals() {
         latencies
             .notes
@@ -137,20 +144,23 @@ impl Latencies {
         Self { summary, content: LatencyData::Legs(legs), notes, is_cassandra: false }
     }
 
-    /// Adds the latencies of another file, such as the writes to the reads: YCSB has one file for each operation.
+    /// Adds the latencies of another file. For example, YCSB writes one file for reads and another file for writes.
     ///
     /// # Errors
     ///
-    /// Fails if either file has one-way delays, which are complete and cannot be combined.
+    /// Fails if either file has one-way delays. Such a file already defines all four legs, so nothing can be added.
     pub fn join(mut self, other: Self) -> Result<Self, LatencyFileError> {
         let (LatencyData::Measured(series), LatencyData::Measured(other_series)) =
             (&mut self.content, other.content)
         else {
             return Err(LatencyProblem::CombinedDelays.into());
         };
+        // `describe_uses` returns one text for each kind of operation, such as `reads: READ`. If joining the files
+        // changes the number of texts, the files' own summaries no longer say what is used, so a note is added below.
         let mut separate_uses = parse_log::describe_uses(series);
         separate_uses.extend(parse_log::describe_uses(&other_series));
         series.extend(other_series);
+        // If one file has `READ` and the other has `Intended-READ`, use only `READ`.
         series::prefer_plain_names(series);
         self.notes.extend(other.notes);
         let combined_uses = parse_log::describe_uses(series);

@@ -1,4 +1,7 @@
 //! Converts a file's latencies into the input of a prediction, given where and how they were measured.
+//!
+//! A prediction needs the four one-way delays, or legs: W, A, R and S. Most files have only the times of whole round
+//! trips, which can be divided into legs in several ways. Each way gives one [`Model`].
 
 use ringside_lab::format::percent;
 use ringside_language::text;
@@ -44,12 +47,14 @@ impl MeasurementPoint {
 pub struct Setup {
     /// The time of a round trip in the network.
     pub rtt: Option<Duration>,
-    /// Where the times were measured. If `None`, the names in the file decide between a replica and a coordinator.
+    /// Where the times were measured. If `None`, a series with a name such as `local read` is taken to be measured at a
+    /// replica, and any other series at a coordinator.
     pub measured_at: Option<MeasurementPoint>,
-    /// The consistency level of the measured operations. If `None`, each is treated as a round trip to one replica.
+    /// The consistency level of the measured operations. If `None`, each operation is treated as a round trip to a
+    /// single replica.
     pub level: Option<MeasuredLevel>,
-    /// The replicas that the store's reads ask. The default is a quorum for a Cassandra file, and all replicas
-    /// otherwise.
+    /// Whether the store sends a read to all replicas or only to a quorum. If `None`, a quorum is assumed for a
+    /// Cassandra file, and all replicas for any other file.
     pub reads_to: Option<ReadsTo>,
 }
 
@@ -58,7 +63,7 @@ pub struct Setup {
 pub struct Models {
     /// One model for each way of dividing a round trip into legs.
     pub all: Vec<Model>,
-    /// The replicas that a read asks.
+    /// Whether a read is sent to all replicas or only to a quorum.
     pub reads_to: ReadsTo,
     /// The assumptions that all models share.
     pub notes: Vec<Note>,
@@ -67,20 +72,22 @@ pub struct Models {
 /// The delays of the four legs under one assumption.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Model {
-    /// The assumption as a clause. Empty if the file gave one-way delays.
+    /// The assumption in words, such as `W takes as long as A, and R as long as S`. Empty if the file gave one-way
+    /// delays.
     pub assumption: String,
     /// The delays.
     pub legs: Legs,
-    /// The measurement that the delays were derived from, or `None` if they are exact.
+    /// The round trips that the legs were derived from, or `None` if the legs were given directly.
     pub(super) measured: Option<RoundTrips>,
 }
 
-/// The round-trip times of reads and of writes to a single replica.
+/// The measured times of reads and of writes. In a [`Model`], each time is a round trip to a single replica. While a
+/// model is being built, the times may still be those of whole operations, or of a replica's local work.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct RoundTrips {
     pub(super) reads: Distribution,
     pub(super) writes: Distribution,
-    /// The highest quantile that the file determines, from 0 to 1.
+    /// The highest quantile that the file gives a time for, from 0 to 1: 0.99 for a table that ends at p99.
     pub(super) max_known_quantile: f64,
 }
 
@@ -97,11 +104,12 @@ impl From<Legs> for Model {
 }
 
 impl Latencies {
-    /// Returns the four legs under every assumption that the latencies allow.
+    /// Returns one model for each way of dividing the measured times into the four legs.
     ///
     /// # Errors
     ///
-    /// Names the missing setting: the network's round-trip time, or a choice between several series.
+    /// The error names the setting that the user must provide: the network's round-trip time, or a choice between
+    /// several series.
     pub fn models(&self, setup: &Setup) -> Result<Models, LatencyFileError> {
         let default_reads_to = if self.is_cassandra { ReadsTo::Quorum } else { ReadsTo::All };
         let reads_to = setup.reads_to.unwrap_or(default_reads_to);
@@ -112,6 +120,7 @@ impl Latencies {
         let mut operations = RoundTrips::from_series(series, SeriesKind::Read, SeriesKind::Write)?;
         let mut local =
             RoundTrips::from_series(series, SeriesKind::LocalRead, SeriesKind::LocalWrite)?;
+        // If the user says where the times were measured, that overrides what the names of the series suggest.
         match setup.measured_at {
             Some(MeasurementPoint::Replica) => (operations, local) = (None, local.or(operations)),
             Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
@@ -157,13 +166,14 @@ impl Latencies {
 }
 
 impl RoundTrips {
-    /// Combines the series of the kinds `read` and `write`, or returns `None` if there are none. If only one kind was
-    /// measured, or only an unnamed series, it is used for both reads and writes.
+    /// Takes the read times from the series of `read_kind`, and the write times from the series of `write_kind`. If
+    /// only one of the two kinds was measured, its times are used for both. Returns `None` if neither was measured.
     fn from_series(
         series: &[Series],
         read: SeriesKind,
         write: SeriesKind,
     ) -> Result<Option<Self>, LatencyProblem> {
+        // If no series names its operation, the times count as reads of whole operations, but not as local work.
         let is_unnamed = read == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
         let reads = sum_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read })?;
@@ -222,6 +232,7 @@ impl RoundTrips {
                 .into(),
         );
         if reads_to == ReadsTo::Quorum {
+            // Each measured read was sent only to the replicas that it waited for, not to all replicas.
             reads = QuorumWait { asked: reads.needed, ..reads };
         }
         (self.reads, self.writes) =
@@ -230,7 +241,8 @@ impl RoundTrips {
     }
 }
 
-/// Adds up the series of one kind, such as inserts and updates.
+/// Merges all series of one kind into one distribution. For example, inserts and updates are both writes. Returns
+/// `None` if there is no series of that kind.
 fn sum_of_kind(
     series: &[Series],
     kind: SeriesKind,
@@ -240,6 +252,8 @@ fn sum_of_kind(
         [] => Ok(None),
         [only] => Ok(Some(only.distribution.clone())),
         _ => {
+            // The user must choose a series if the kind is unknown, because the series may be unrelated. The same holds
+            // if `sum` returns `None`, which means that a series has only percentiles and no counts.
             let sum = Distribution::sum(matching.iter().map(|series| &series.distribution))
                 .filter(|_| kind != SeriesKind::Unknown);
             sum.map(Some)
@@ -248,7 +262,7 @@ fn sum_of_kind(
     }
 }
 
-/// Returns a note if reads or writes are missing, so that the same times are used for both.
+/// If the file lacks reads or writes, returns a note that the same times are used for both.
 fn missing_kind_note(series: &[Series]) -> Option<String> {
     let has = |kinds: [SeriesKind; 2]| series.iter().any(|series| kinds.contains(&series.kind));
     let message = match (

@@ -1,4 +1,4 @@
-//! Percentiles of Cassandra, from `nodetool proxyhistograms` and `nodetool tablehistograms`.
+//! Reads Cassandra's latency percentiles from the output of `nodetool proxyhistograms` and `nodetool tablehistograms`.
 //!
 //! ```text
 //! proxy histograms
@@ -11,7 +11,8 @@
 //! ```
 //!
 //! Columns are found by name, because their order differs between versions. The latencies of `tablehistograms` are
-//! local to one node, and exclude the network. A table is read word by word, because email wraps its long lines.
+//! local to one node, and exclude the network. A table is read word by word and not line by line, because it may have
+//! been pasted from an email that wrapped its long lines.
 
 use ringside_language::count;
 use ringside_sorted::sort_by;
@@ -37,25 +38,30 @@ pub(super) fn is_header(line: &str) -> bool {
     words.next() == Some("Percentile") && line.contains("Latency") && words.all(is_known)
 }
 
-/// Splits a line into its host prefix, which a parallel shell such as pdsh adds, and the rest.
+/// Splits a line such as `node1: 50% ...` into the host and the rest. A parallel shell such as pdsh adds this prefix.
+/// The host is empty if the line has no prefix.
 fn split_host(line: &str) -> (&str, &str) {
     let split = line.split_once(": ").filter(|(host, _)| !host.trim_start().contains(' '));
     split.map_or(("", line), |(host, rest)| (host.trim_start(), rest))
 }
 
-/// One table of percentiles.
+/// One table of percentiles, with the state of the parser that is reading it.
 #[derive(Default)]
 struct NodetoolTable {
-    /// The title: `proxy`, or the names of a keyspace and a table. Duplicate titles are numbered.
+    /// The title: `proxy`, or the names of a keyspace and a Cassandra table. It begins with the host, if the lines have
+    /// one. Duplicate titles are numbered.
     title: String,
-    /// Whether commas separate its cells, as a spreadsheet saves it.
+    /// Whether commas separate the cells, as in a table that was saved from a spreadsheet.
     has_commas: bool,
+    /// The name of each column, with the percentiles that have been read for it.
     columns: Vec<(String, Percentiles)>,
-    /// The words read so far of the next column's name.
+    /// The first words of a column name whose last word has not been read yet, such as `CAS Read `.
     partial_name: String,
     unit: Option<Unit>,
-    /// The percentile of the current row as a share, and the number of its cells read so far.
+    /// The current row's percentile, from 0 to 1, and the number of values read from that row so far. `None` while the
+    /// header is being read.
     current_row: Option<(f64, usize)>,
+    /// Whether the table has ended, so that further text does not belong to it.
     is_complete: bool,
 }
 
@@ -66,6 +72,7 @@ pub(super) fn read(
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
     let tables = parse_tables(text)?;
+    // The user's tag, if there is one, selects tables by their titles.
     let selection =
         Selection::new(options.tag.as_deref(), tables.iter().map(|table| &*table.title))?;
     let tables: Vec<&NodetoolTable> =
@@ -73,12 +80,15 @@ pub(super) fn read(
     let mut series = Vec::new();
     let mut parse_log = ParseLog::default();
     for table in &tables {
+        // Only `tablehistograms` prints a column `SSTables`, and its latencies exclude the network.
         let is_local = table.columns.iter().any(|(name, _)| name == "SSTables");
         for (name, percentiles) in
             table.columns.iter().filter(|column| column.0.ends_with("Latency"))
         {
             let distribution_in =
                 |unit_ms| percentiles.distribution(name, unit_ms, CASSANDRA_BUCKET_RATIO);
+            // A column without measurements gives `None`. `unscaled` is only for the error about a missing unit, which
+            // shows the median.
             let Some(unscaled) = distribution_in(1.0)? else { continue };
             let kind =
                 SeriesKind::from_name(&format!("{}{name}", if is_local { "local " } else { "" }));
@@ -116,17 +126,19 @@ pub(super) fn read(
 fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
     let mut tables = Vec::<NodetoolTable>::new();
     let mut title = None;
+    // The last non-empty line of the current table. An incomplete table is reported at this line.
     let mut last_line = 1;
     let has_hosts = text.lines().any(|line| is_header(line) && !split_host(line).0.is_empty());
     let split = |line| if has_hosts { split_host(line) } else { ("", line) };
     let mut lines: Vec<(u32, (&str, &str))> = (1..).zip(text.lines().map(split)).collect();
-    // The lines of several hosts may be interleaved, so group them by host.
+    // The lines of several hosts may be interleaved. Drop the lines without a host, and group the others by host.
     lines.retain(|(_, (host, _))| !has_hosts || !host.is_empty());
     sort_by(&mut lines, |(_, (one, _)), (_, (other, _))| one.cmp(other));
     for (line_number, (host, line)) in lines {
         let mut words = line
             .split(|character: char| character.is_whitespace() || ",;\"".contains(character))
             .filter(|word| !word.is_empty());
+        // A title line has exactly two words, such as `proxy histograms`. The first word is the title.
         let new_title = words.next().filter(|_| words.eq(["histograms"]));
         if new_title.is_some() || is_header(line) {
             tables
@@ -195,10 +207,13 @@ impl NodetoolTable {
             Some((share, cell_count)) if cell_count < self.columns.len() => {
                 // Some system locales print a decimal comma.
                 let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row())?;
+                // Add the pair (percentile, value) to this column's `Percentiles`.
                 self.columns[cell_count].1.0.push((share, value));
                 self.current_row = Some((share, cell_count + 1));
+                // The row `Max`, whose share is 1, is the last row of a table.
                 self.is_complete = share >= 1.0 && cell_count + 1 == self.columns.len();
             }
+            // While `current_row` is `None`, the cells belong to the header.
             None if cell == "Percentile" => {}
             None if COLUMN_NAME_PREFIXES.contains(&cell) => {
                 self.partial_name = format!("{}{cell} ", self.partial_name);
@@ -210,9 +225,10 @@ impl NodetoolTable {
             None if cell.starts_with('(') || Unit::find(cell).is_some() => {
                 self.unit = self.unit.or_else(|| Unit::in_name(cell));
             }
+            // The header or the previous row has ended, so this cell should be the label of a row.
             _ => match percentiles::share(cell).or_else(fraction) {
                 Some(share) => self.current_row = Some((share, 0)),
-                // Other text follows a table whose last rows were cut off.
+                // A word that is not a label means that the table's last rows were cut off. End the table here.
                 None if self.current_row.is_some() && cell.starts_with(char::is_alphabetic) => {
                     self.is_complete = true;
                 }

@@ -1,4 +1,5 @@
-//! Tables with the time of one whole operation in each row, as an application or a script logs them.
+//! Reads tables in which each row has the time of one whole operation, as an application or a script logs them. Either
+//! a column names each row's operation (left), or each kind of operation has its own column (right).
 //!
 //! ```text
 //! operation,latency_ms        read_us;write_us
@@ -21,7 +22,7 @@ use super::{Format, Latencies, LatencyFileError, Options, Unit, columns, delay_t
 /// Words in the name of a latency column.
 const LATENCY_WORDS: [&str; 7] =
     ["latency", "latencies", "lat", "duration", "elapsed", "took", "rtt"];
-/// Headers of a column that counts the operations of its row.
+/// Headers of a column that says how many operations each row stands for. Such a column suggests a histogram.
 const COUNT_HEADERS: [&str; 11] = [
     "operations",
     "ops",
@@ -37,7 +38,8 @@ const COUNT_HEADERS: [&str; 11] = [
 ];
 /// The number of rows that are examined to infer the meanings of the columns.
 const SAMPLE_ROWS: usize = 200;
-/// The number of low bits that are dropped from a time's `f64` to get its bucket. A bucket is then at most 0.1% wide.
+/// Times are counted in buckets to save memory. A time's bucket is the bit pattern of its `f64` without this many low
+/// bits. That leaves the exponent and 10 bits of the mantissa, so a bucket's bounds differ by at most 0.1%.
 const DROPPED_BITS: u32 = 42;
 
 /// Whether these column names are the header of a table of operations.
@@ -46,7 +48,8 @@ pub(super) fn is_header(names: &[String]) -> bool {
         && !names.iter().any(|name| delay_table::is_summary(name))
 }
 
-/// Whether most rows of a table name a read or a write, and no column has one-way delays or summary statistics.
+/// Whether most rows of a table have a cell that names a read or a write, such as `GET`. Always false if a column has
+/// one-way delays or summary statistics, because the table then has another format.
 pub(super) fn rows_name_operations(sheet: &Sheet) -> bool {
     let Some(header) = sheet.header(|_| true) else { return false };
     let is_for_other_format =
@@ -59,6 +62,7 @@ pub(super) fn rows_name_operations(sheet: &Sheet) -> bool {
     !header.names.iter().any(is_for_other_format) && 2 * operation_rows.count() > rows.len()
 }
 
+/// Whether a column's name suggests latencies of whole operations, such as `duration`, `read_us` or `response time`.
 fn is_latency_header(name: &str) -> bool {
     let is_bare = series::split_words(name).count() == 1 || Unit::in_name(name).is_some();
     let mentions_operation = SeriesKind::from_name(name) != SeriesKind::Unknown
@@ -71,8 +75,11 @@ fn is_latency_header(name: &str) -> bool {
         && !name.eq_ignore_ascii_case("request")
 }
 
-/// Finds the latency columns: by their names, or else by their units, or else all numeric columns. Also returns the
-/// user's tag, unless it was used here to select columns.
+/// Finds the columns that hold latencies. Unless the user chose the columns, these are the columns with a name such as
+/// `latency`, or else the columns with a unit in their name, or else all numeric columns.
+///
+/// The user's tag (`options.tag`) is a name that selects either columns or operations. It is returned too, so that the
+/// caller can select operations with it. If it selected columns here, `None` is returned in its place.
 fn time_columns<'a>(
     names: &[String],
     rows: &[SheetRow],
@@ -87,7 +94,8 @@ fn time_columns<'a>(
     let numeric: Vec<usize> = (0..width).filter(has_numbers).collect();
     let mut candidates: Vec<usize> =
         (0..names.len()).filter(|column| is_latency_header(&names[*column])).collect();
-    // A column `elapsed` may be the time since the test began, so every column with a unit is a candidate too.
+    // Also consider every column with a unit if no name matched, or if only `elapsed` did. A column `elapsed` is weak
+    // evidence, because it may hold the time since the test began.
     if candidates.iter().all(|column| has_word(&names[*column], &["elapsed"])) {
         let has_unit = |column: &usize| Unit::in_name(&columns::name(names, *column)).is_some();
         candidates =
@@ -98,6 +106,7 @@ fn time_columns<'a>(
     }
     let headers: Vec<String> =
         candidates.iter().map(|column| columns::name(names, *column)).collect();
+    // If the tag matches some of these headers, keep only those columns. `take` marks the tag as used.
     if let Ok(selection) = Selection::new(tag, headers.iter().map(String::as_str))
         && tag.take().is_some()
     {
@@ -108,13 +117,15 @@ fn time_columns<'a>(
     let kinds = SortedSet::from_unsorted(
         candidates.iter().map(|column| SeriesKind::from_name(&columns::name(names, *column))),
     );
+    // Two columns for the same kind of operation are ambiguous, so the user must choose one.
     if kinds.len() < candidates.len() {
         return Err(columns::ambiguity(names, &candidates));
     }
     Ok((candidates, tag))
 }
 
-/// Fails if the rows may be the buckets of a histogram, or if the latency column may contain timestamps.
+/// Fails if another numeric column suggests that the rows are not single operations, but the buckets of a histogram or
+/// the points of a time series.
 fn check_rows(
     names: &[String],
     rows: &[SheetRow],
@@ -131,6 +142,8 @@ fn check_rows(
         |column: usize| values(column).is_sorted_by(|one, next| (next - one - 1.0).abs() < 1e-9);
     let is_count =
         |column: usize| COUNT_HEADERS.contains(&&*columns::name(names, column).to_lowercase());
+    // Another column is suspect if it holds counts, and not just row numbers. It is also suspect if it goes up and down
+    // while the latency column only rises, because the supposed latencies may then be bucket bounds or timestamps.
     let is_suspect = |column: usize| {
         (is_count(column) && !is_index(column))
             || (is_increasing(latency_column) && !values(column).is_sorted())
@@ -159,9 +172,11 @@ pub(super) fn read(
     let sample: Vec<SheetRow> = body().take(SAMPLE_ROWS).collect();
     let (latency_columns, tag) = time_columns(&names, &sample, options)?;
     let is_free = |column: usize| !latency_columns.contains(&column);
+    // With several latency columns, their headers name the operations, so no column is accepted here.
     let operation_column = columns::find_operation_column(&names, &sample, |column| {
         latency_columns.len() == 1 && is_free(column)
     });
+    // Columns such as `status` or `error`, which say whether an operation failed.
     let outcome_columns: Vec<usize> = (0..names.len())
         .filter(|column| is_free(*column) && columns::has_outcomes(&names[*column]))
         .collect();
@@ -170,6 +185,7 @@ pub(super) fn read(
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
     let units: Vec<Option<Unit>> = headers.iter().map(|name| Unit::in_name(name)).collect();
     let mut parse_log = ParseLog::default();
+    // For each operation's name, the number of times in each bucket; see `DROPPED_BITS`.
     let mut counts: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed = 0_u64;
     for row in body() {
@@ -207,6 +223,7 @@ pub(super) fn read(
     }
     parse_log.columns = headers;
     let series = series_from_counts(&counts, tag)?;
+    // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names(&series)?;
     let measurement_count: f64 =
         series.iter().filter_map(|series| series.distribution.count()).sum();
@@ -219,7 +236,8 @@ pub(super) fn read(
     )
 }
 
-/// Returns the series that a tag selects, given the number of times in each bucket.
+/// Builds one series (a named distribution of times) for each operation that `tag` selects. `counts` maps an
+/// operation's name to the number of times in each bucket.
 fn series_from_counts(
     counts: &BTreeMap<String, BTreeMap<u64, f64>>,
     tag: Option<&str>,
@@ -232,6 +250,7 @@ fn series_from_counts(
                     [bucket, bucket + 1].map(|bits| f64::from_bits(bits << DROPPED_BITS));
                 Bucket { from_ms, to_ms, weight }
             });
+            // `true` says that the weights are counts of operations.
             let distribution = Distribution::new(buckets.collect(), true)?;
             Some(Series { name: name.clone(), kind: SeriesKind::from_name(name), distribution })
         });

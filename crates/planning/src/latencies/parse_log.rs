@@ -12,14 +12,18 @@ use super::{Latencies, LatencyData, LatencyFileError, Options, Unit};
 /// The maximum number of names in each list of the summary.
 const MAX_LISTED_NAMES: usize = 6;
 
-/// The source from which a unit was determined.
+/// How the unit of a file's times was determined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum UnitSource {
+    /// The cells have their own units, as in `3ms`.
     Cells,
     Header,
+    /// A Prometheus metric states the unit.
     Metric,
+    /// The unit is the default of the tool that wrote the file.
     Format,
     User,
+    /// Nothing states the unit, so it is a guess.
     Assumed,
 }
 
@@ -28,17 +32,18 @@ pub(super) enum UnitSource {
 pub(super) struct ParseLog {
     /// The names of the latency columns.
     pub(super) columns: Vec<String>,
-    /// The labels over whose values several series were summed.
+    /// The Prometheus labels that were summed over, such as `instance` if the histograms of all nodes were added up.
     pub(super) summed_labels: Vec<String>,
     /// The columns, series and rows that were left out.
     pub(super) left_out: Vec<String>,
     units: Vec<(Unit, UnitSource)>,
-    /// Whether any time had no unit, and was read without scaling.
+    /// Whether any time had no unit from the file or from the user. Such a time was read as if it were in milliseconds.
     pub(super) lacks_unit: bool,
 }
 
 impl ParseLog {
-    /// Records that a unit was used, and returns it. The recorded source is `source`, unless the user gave this unit.
+    /// Records that `unit` was used, and returns it. If the user gave the same unit, the user is recorded as its source
+    /// in place of `source`.
     pub(super) fn record_unit(
         &mut self,
         record_unit: Unit,
@@ -52,7 +57,8 @@ impl ParseLog {
         record_unit
     }
 
-    /// Reads the time in a cell in milliseconds. `header_unit` is the unit that the header names.
+    /// Parses a cell as a time, converts it to milliseconds, and records which unit was used. A unit in the cell itself
+    /// takes precedence over `header_unit`, the unit in the column's header, and over the user's unit.
     pub(super) fn time_ms(
         &mut self,
         row: &SheetRow,
@@ -80,8 +86,11 @@ impl ParseLog {
         self.left_out.push(text!("column {name}", name = sheet::quoted(name)));
     }
 
-    /// Finishes reading, and returns the latencies with their summary. `format` names the format and the amount of
-    /// data. If there is a single series of unknown kind, its kind is inferred from the name of the `file`.
+    /// Finishes reading, and returns the latencies with their summary. A series is a named set of times, such as
+    /// `READ`.
+    ///
+    /// `format` begins the summary: it names the file's format and the amount of data. If there is only one series, and
+    /// its name does not say whether it has reads or writes, that is inferred from `file_name`.
     ///
     /// # Errors
     ///
@@ -103,12 +112,16 @@ impl ParseLog {
             _ => {}
         }
         if self.lacks_unit {
+            // Some times have no unit, so this call returns the error that asks the user for one. The error shows the
+            // median of the distribution.
             options.resolve_unit(
                 None,
                 series::used(&series).next().map(|series| &series.distribution),
             )?;
         }
+        // If there are both `READ` and `Intended-READ`, use only `READ`.
         series::prefer_plain_names(&mut series);
+        // List the unused series before everything else that was left out.
         self.left_out.splice(0..0, series::unused(&series));
         let mut uses = describe_uses(&series);
         if is_named_by_file {
@@ -123,7 +136,7 @@ impl ParseLog {
         })
     }
 
-    /// Returns the one-line summary. `uses` says which times were used for which operations.
+    /// Returns the one-line summary. `uses` has texts such as `reads: READ`; see [`describe_uses`].
     pub(super) fn summary(&self, format: &str, uses: Vec<String>) -> String {
         let units = self
             .units
@@ -171,7 +184,8 @@ impl UnitSource {
     }
 }
 
-/// Describes which series are used for each kind of operation.
+/// Returns one text for each kind of operation that has data. The text names the series that are used for that kind,
+/// such as `writes: INSERT, UPDATE, summed`.
 pub(super) fn describe_uses(series: &[Series]) -> Vec<String> {
     let kinds = [
         SeriesKind::Read,

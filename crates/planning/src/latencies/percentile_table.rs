@@ -1,5 +1,6 @@
-//! Tables of percentiles, exported from dashboards or typed by hand. A *long* table (left) has a row for each
-//! percentile, and a *wide* table (right) has a column for each.
+//! Reads tables of percentiles, exported from dashboards or typed by hand. A *long* table (left) has a row for each
+//! percentile, and a *wide* table (right) has a column for each. A *series* is all percentiles of one measurement, so
+//! both examples have two series: reads and writes.
 //!
 //! ```text
 //! percentile;read ms;write ms        operation,p50 (ms),p99 (ms)
@@ -46,7 +47,8 @@ struct LatencyCell<'a> {
     column: usize,
     /// The cell's percentile, from 0 to 1.
     share: f64,
-    /// The part of the column's header that distinguishes its series from other columns.
+    /// The text that the column contributes to the name of the cell's series. In a long table, this is the column's
+    /// whole header. In a wide table, it is the header without the percentile and the unit: `read` for `read_p99_ms`.
     heading: String,
 }
 
@@ -57,13 +59,15 @@ struct CellGroup<'a> {
     cells: Vec<&'a LatencyCell<'a>>,
 }
 
-/// Whether a table is certainly a table of percentiles.
+/// Whether a table is certainly a table of percentiles: either its header says so, or several rows begin with a label
+/// such as `p99`.
 pub(super) fn fits(sheet: &Sheet) -> bool {
     let labelled = sheet.rows().take(20).filter(|row| percentiles::share(row.cell(0)).is_some());
     sheet.header(is_header).is_some() || labelled.count() > 1
 }
 
-/// Whether the first column of a table without a header looks like common percentiles, such as 50, 95 and 99.
+/// Whether a table without a header may be a table of percentiles. Its first column must ascend, and must contain at
+/// least two common percentiles, such as 50 and 99, or 0.5 and 0.99.
 pub(super) fn may_fit(sheet: &Sheet) -> bool {
     let first_number = |row: SheetRow| {
         percentiles::number(row.cell(0)).filter(|_| row.non_empty_cells().count() > 1)
@@ -84,12 +88,15 @@ fn is_header(names: &[String]) -> bool {
     is_wide(names) || find_percentile_column(names).is_some()
 }
 
+/// Finds the column that lists a long table's percentiles. Its header has a word such as `percentile`, but does not
+/// name one particular percentile, as `99th percentile` does.
 fn find_percentile_column(names: &[String]) -> Option<usize> {
     let is_label =
         |name: &String| has_word(name, &PERCENTILE_HEADERS) && percentile_in_name(name).is_none();
     names.iter().position(is_label).filter(|_| names.len() > 1)
 }
 
+/// Whether at least two headers name a percentile other than the minimum and the maximum.
 fn is_wide(names: &[String]) -> bool {
     names
         .iter()
@@ -99,12 +106,13 @@ fn is_wide(names: &[String]) -> bool {
         > 1
 }
 
-/// Parses a column name such as `read_p99_ms`. Returns its percentile as a share, and the words that remain after
-/// removing the percentile, the unit and fillers such as `latency`.
+/// Parses a column name such as `read_p99_ms` into `(0.99, "read")`. The text is what remains without the percentile,
+/// the unit and filler words such as `latency`. Returns `None` if the name has no percentile.
 fn percentile_in_name(name: &str) -> Option<(f64, String)> {
     let mut words: Vec<String> = Vec::new();
     for word in name.split([' ', '_', '-', '(', ')', '[', ']']).filter(|word| !word.is_empty()) {
-        // Names that cannot contain a decimal point use forms such as `p99_5` or `99_9th`.
+        // Some names cannot contain a decimal point, and write `p99_5` or `99_9th`. Join such words into `p99.5` or
+        // `99.9th`.
         let is_integer =
             |last: &&mut String| last.trim_start_matches(['p', 'P']).parse::<u8>().is_ok();
         match words.last_mut().filter(is_integer) {
@@ -134,6 +142,7 @@ pub(super) fn read(
     let (names, header_rows) =
         header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
     let rows: Vec<SheetRow> = sheet.rows().skip(header_rows).collect();
+    // `None` means a wide table. If no header names a long table's percentile column, it is the first column.
     let percentile_column = (!is_wide(&names)).then(|| find_percentile_column(&names).unwrap_or(0));
     let mut cells = match percentile_column {
         Some(percentile_column) => long_cells(&names, &rows, percentile_column)?,
@@ -148,6 +157,8 @@ pub(super) fn read(
     }
     let latency_columns = SortedSet::from_unsorted(cells.iter().map(|cell| cell.column));
     let name_columns = NameColumns::new(&names, &rows, &numeric_columns, &cells);
+    // If a long table names its operations in a column, one latency column is expected. If there are several, the user
+    // must choose a column or give a tag, which selects series by name.
     if name_columns.operation.is_some()
         && percentile_column.is_some()
         && latency_columns.len() > 1
@@ -177,6 +188,7 @@ pub(super) fn read(
                 parse_log.time_ms(row, *column, decimal_mark, stated_unit, options)?,
             ));
         }
+        // The times are already in milliseconds (a unit of 1.0), and are taken as exact (a bucket ratio of 1.0).
         let distribution = percentiles.distribution(name, 1.0, 1.0)?;
         series.extend(distribution.map(|distribution| Series {
             name: name.clone(),
@@ -195,6 +207,7 @@ pub(super) fn read(
             parse_log.leave_out_column(name);
         }
     }
+    // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names(&series)?;
     parse_log.into_latencies(Format::Percentiles.name(), file, series, options)
 }
@@ -229,6 +242,8 @@ impl NameColumns {
         let mut text_columns = (0..names.len()).filter(|column| is_text(*column));
         let operation_column =
             columns::find_operation_column(names, rows, is_text).or_else(|| text_columns.next());
+        // If an operation has the same percentile twice in one column, its name does not identify a series. The other
+        // text columns then become qualifiers.
         let mut seen = SortedSet::new();
         let key = |cell: &LatencyCell<'_>| {
             (
@@ -248,7 +263,8 @@ impl NameColumns {
         [self.operation, self.unit].contains(&Some(column)) || self.qualifiers.contains(&column)
     }
 
-    /// Groups cells by their series, in the order in which the series first appear.
+    /// Groups cells by their series, in the order in which the series first appear. `has_one_latency_column` says
+    /// whether all the cells are in the same column.
     fn group<'a>(
         &self,
         cells: &'a [LatencyCell<'a>],
@@ -276,6 +292,8 @@ impl NameColumns {
         is_only_column: bool,
     ) -> (String, SeriesKind) {
         let operation = self.operation.map_or("", |column| cell.row.cell(column));
+        // Leave the heading out of the name if it adds nothing: the row names the operation, and the only latency
+        // column has a neutral heading such as `latency`.
         let needs_heading = operation.is_empty()
             || !is_only_column
             || SeriesKind::from_name(&cell.heading) != SeriesKind::Unknown;
@@ -292,7 +310,8 @@ impl NameColumns {
         (name, kind.unwrap_or_else(|| SeriesKind::from_name(operation)))
     }
 
-    /// Returns a row's unit, from the unit column or else from the end of the operation's name.
+    /// Returns the unit of a row's times. It comes from the unit column, or else from an operation's name such as
+    /// `read (ms)`.
     fn unit(&self, row: &SheetRow) -> Option<Unit> {
         let stated = self.unit.and_then(|column| Unit::find(&row.cell(column).to_lowercase()));
         let operation = self.operation.map(|column| row.cell(column));
@@ -306,6 +325,7 @@ fn long_cells<'a>(
     rows: &'a [SheetRow],
     percentile_column: usize,
 ) -> Result<Vec<LatencyCell<'a>>, LatencyFileError> {
+    // If any label is above 1, bare numbers are percentages such as 99. Otherwise they are shares such as 0.99.
     let is_percent = rows.iter().any(|row| {
         percentiles::number(row.cell(percentile_column)).is_some_and(|number| number > 1.0)
     });

@@ -1,4 +1,7 @@
 //! Everything that can be wrong with a latency file, and the wording of each problem.
+//!
+//! A file holds *series*, which are named sets of times such as `READ`. The user selects series with a *tag*, which is
+//! a series name or a part of that name.
 
 use ringside_lab::format::{first_few, list, rounded};
 use ringside_language::{Label, count, text};
@@ -12,19 +15,22 @@ use crate::file::NotText;
 /// The maximum number of columns or series that a message lists.
 const MAX_LISTED_NAMES: usize = 12;
 
-/// The reason why a file cannot be read, or cannot be used for a prediction. Cells and names are as the file has them.
+/// The reason why a file cannot be read, or cannot be used for a prediction. The fields that hold a cell or a name have
+/// the file's original text.
 #[derive(Debug, PartialEq, Error)]
 pub(super) enum LatencyProblem {
     // Any format.
     #[error("{0}")]
     NotText(NotText),
-    /// The file is a tool's summary. The label says which file to use instead.
+    /// The file is a benchmark tool's summary, which lacks the data for a prediction. The `Label` is a translatable
+    /// message that says which file to use instead.
     #[error("{}", .0.text())]
     ToolSummary(Label),
     #[error("{}", text!("it matches several formats: {names}", names = format_names(.0)))]
     SeveralFormats(Vec<Format>),
     #[error("{}", text!("it contains no measurements"))]
     NoMeasurements,
+    /// The file states one unit, and the user gave a different unit.
     #[error("{}", text!(
         "its times are in {stated}, not in {given}",
         stated = stated.name(),
@@ -37,7 +43,7 @@ pub(super) enum LatencyProblem {
     ))]
     NoUnit { median: f64 },
 
-    // The choice of series.
+    // Selecting series by a tag.
     #[error("{}", text!("it contains no tags"))]
     NoTags,
     #[error("{}", text!(
@@ -212,7 +218,7 @@ pub(super) enum LatencyProblem {
     #[error("{histogram}: {error}")]
     Buckets { histogram: String, error: BucketError },
 
-    // The step from a file's times to the four legs.
+    // Converting a file's times into the four one-way delays (legs) that a prediction needs.
     #[error("{}", text!("one-way delays cannot be combined with another file"))]
     CombinedDelays,
     #[error("{}", text!(
@@ -230,7 +236,8 @@ pub(super) enum LatencyProblem {
     RoundTripTooLong { rtt: Duration, median_ms: f64 },
 }
 
-/// The reason why the classic buckets of a Prometheus histogram do not fit together.
+/// The reason why the buckets of a classic Prometheus histogram, which has one `le` sample per bucket, are
+/// inconsistent.
 #[derive(Debug, PartialEq, Error)]
 pub(super) enum BucketError {
     #[error("{}", text!("the bucket le=\"+Inf\" is missing"))]
@@ -245,13 +252,13 @@ pub(super) enum BucketError {
 }
 
 impl LatencyProblem {
-    /// Returns the error for this problem in a line, counted from 1.
+    /// Converts the problem into an error whose message begins with the line number. Lines are counted from 1.
     pub(super) fn at_line(self, line: u32) -> LatencyFileError {
         let error = LatencyFileError::from(self);
         LatencyFileError { reason: text!("line {line}: {error}"), ..error }
     }
 
-    /// Returns the setting that resolves the problem, if the file itself is valid.
+    /// Returns the setting that the user can provide to resolve the problem, or `None` if no missing setting caused it.
     const fn setting(&self) -> Option<Setting> {
         match self {
             Self::SeveralFormats(_) => Some(Setting::Format),
@@ -265,7 +272,8 @@ impl LatencyProblem {
         }
     }
 
-    /// Lists the values of that setting, if they depend on the file.
+    /// Lists the values that the user can choose from for [`Self::setting`], such as the file's column names. The list
+    /// is empty if the file suggests no values.
     fn into_choices(self) -> Vec<String> {
         match self {
             Self::SeveralFormats(formats) => {

@@ -1,24 +1,29 @@
-//! Computes ranges for predicted figures. A file leaves two things unknown: where each time lies within its bucket, and
-//! the times above its highest percentile.
+//! Computes a lower and an upper bound for each predicted figure.
 //!
-//! An operation takes as long as one of its round trips. So its latency lies between two predictions: one with all
-//! round trips at the lower end of their buckets, and one with them at the upper end. If the second prediction depends
-//! on a time that was not measured, the figure is reported as not measured.
+//! A latency file gives its times as histogram buckets or percentiles. That leaves two things unknown: where each time
+//! lies within its bucket, and how slow the *unmeasured* times above the highest percentile are. A prediction draws its
+//! four one-way delays (`Legs`) from *samples*, which are estimates of the true times. To get bounds, several
+//! predictions are run with different samples.
 //!
-//! Freshness is not monotonic in this way, because a slower read is more likely to be fresh. It is predicted with the
-//! unmeasured writes as fast and as slow as they can be, and with all delays shorter and longer by the width of a
-//! bucket.
+//! Slower round trips to the replicas never make an operation faster. So its latency lies between two predictions: one
+//! with every round trip at the lower end of its bucket, and one with every round trip at the upper end. If the second
+//! result depends on an unmeasured time, the latency has no upper bound.
+//!
+//! That method does not work for freshness, because a slower write makes a fresh read less likely, but a slower read
+//! makes it more likely. So freshness is predicted once with the unmeasured writes as fast as possible, and once with
+//! them as slow as possible. The bounds are then widened, as if all delays were shorter or longer by the relative width
+//! of a bucket.
 
 use ringside_staleness::pbs::{Delay, Legs, Quantile};
 
 use super::distribution::{Distribution, UNMEASURED_MS};
 use super::model::{Model, RoundTrips};
 
-/// The quantiles whose bucket widths determine the range of a share of fresh reads.
+/// The quantiles at which the relative width of the buckets is measured, for the bounds on freshness.
 const REFERENCE_QUANTILES: [f64; 3] = [0.5, 0.95, 0.99];
 /// A time after which every read is fresh, in milliseconds: eleven days.
 const FOREVER_MS: f64 = 1e9;
-/// The sampling error, in standard deviations, that is allowed for when a quantile falls on a bucket's bound.
+/// The sampling error that is tolerated in a predicted quantile, in standard deviations; see [`ModelRanges::time`].
 const DEVIATIONS: f64 = 3.0;
 
 /// The kinds of time that are predicted.
@@ -30,14 +35,15 @@ pub(crate) enum TimeKind {
     Write,
 }
 
-/// The results of the trials with one set of legs.
+/// The results of one prediction, which runs many random trials with one set of legs.
 pub(crate) trait TrialResults {
     fn trials(&self) -> u32;
 
-    /// Returns the lower and upper bound of the chance of a fresh read at one of [`Ranges::times_ms`].
+    /// Returns the lower and upper bound of the chance that a read `t_ms` after a write is fresh. `t_ms` must be one of
+    /// the times that [`Ranges::times_to_predict_ms`] returns.
     fn fresh(&self, t_ms: f64) -> Option<[f64; 2]>;
 
-    /// Returns a quantile of a time.
+    /// Returns a quantile of one kind of time, such as p99 of the read latency.
     fn time(&self, time: TimeKind, quantile: f64) -> Option<Quantile>;
 }
 
@@ -45,19 +51,21 @@ pub(crate) trait TrialResults {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct TimeRange {
     pub(crate) low: f64,
-    /// `None` if it depends on times that were not measured.
+    /// `None` if the upper bound depends on times that were not measured.
     pub(crate) high: Option<f64>,
 }
 
-/// The lower and upper bound of a share.
+/// The lower and upper bound of a share, such as the share of reads that are fresh.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct ShareRange {
+    /// The bounds that hold no matter how slow the unmeasured writes are.
     pub(crate) overall: [f64; 2],
     /// The bounds if no write is slower than the highest measured percentile.
     pub(crate) measured: [f64; 2],
 }
 
-/// The set of predictions that is needed to compute the ranges of several models.
+/// The predictions that must be run to compute the ranges of several models. A model is one way of dividing the
+/// measured round trips into legs.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Ranges {
     /// The distinct sets of legs to run a prediction for.
@@ -65,17 +73,21 @@ pub(crate) struct Ranges {
     pub(crate) models: Vec<ModelRanges>,
 }
 
-/// The inputs for one model's ranges. Each prediction is identified by its index in [`Ranges::legs`].
+/// The inputs for one model's ranges. A prediction is identified by its index in [`Ranges::legs`]. The `results` that
+/// the methods take must be in the same order.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ModelRanges {
     /// The predictions in which the unmeasured writes are as fast as possible, and as slow as possible.
     tail_legs: [usize; 2],
-    /// The predictions with all round trips at their buckets' lower bounds, and upper bounds. `None` for exact delays.
+    /// The predictions with all round trips at the lower ends of their buckets, and at the upper ends. `None` if the
+    /// file gave one-way delays, which need no such bounds.
     round_trip_legs: Option<[usize; 2]>,
+    /// The highest quantile that the file gives a time for, from 0 to 1.
     max_known_quantile: f64,
-    /// The minimum and maximum ratio of a true time to its sample, over reads and writes.
+    /// The minimum and maximum of `true time / sample`, over reads and writes. For example, a sample of 10 ms from a
+    /// bucket of 9 to 12 ms gives `[0.9, 1.2]`.
     ratios: [f64; 2],
-    /// The same ratios for the slowest measured writes.
+    /// The same ratios for slow writes only: at p99, or at the highest measured quantile if that is lower.
     slow_write_ratios: [f64; 2],
 }
 
@@ -123,8 +135,8 @@ impl Ranges {
         })
     }
 
-    /// Returns all times at which the chance of a fresh read must be predicted in order to get its ranges at
-    /// `times_ms`.
+    /// Given the times after a write at which the caller wants a range of freshness, returns all times at which
+    /// freshness must be predicted. These are `times_ms` and their [`ModelRanges::equivalent_times`].
     pub(crate) fn times_ms(&self, times_ms: &[f64]) -> Vec<f64> {
         let scaled = self
             .models
@@ -137,7 +149,8 @@ impl Ranges {
     }
 }
 
-/// Returns legs whose round trips take the given times. They are valid for predicting latency, but not freshness.
+/// Returns legs whose round trips take the given times. Each round trip is put entirely on one of its two legs, so the
+/// result is valid for predicting latency, but not freshness.
 pub(super) fn legs_from_round_trips(reads_ms: Vec<f64>, writes_ms: Vec<f64>) -> Legs {
     Legs {
         w: Delay::Table(writes_ms),
@@ -152,6 +165,7 @@ fn legs_with_extreme_tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
     else {
         return [legs.clone(), legs.clone()];
     };
+    // `table` has equally likely delays in ascending order, so the unmeasured writes are its last entries.
     let measured_count = table.len() - (share * table.len() as f64).round() as usize;
     let last_ms = table[measured_count.saturating_sub(1)];
     [last_ms, longest_ms.max(last_ms)].map(|ms| {
@@ -161,7 +175,8 @@ fn legs_with_extreme_tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
     })
 }
 
-/// Returns the minimum and maximum ratio of a true time to its sample, over the given quantiles.
+/// Returns the minimum and maximum of `true time / sample` over the given quantiles. The true time may be anywhere in
+/// the bucket of its quantile.
 fn error_ratios(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
     let samples = distribution.samples();
     quantiles.iter().fold([1.0; 2], |[min, max], &quantile| {
@@ -176,15 +191,16 @@ fn error_ratios(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
 }
 
 impl ModelRanges {
-    /// Returns the earliest and the latest predicted time that may correspond to the true time `ms`. If all true delays
-    /// are longer than their samples by a ratio, a read at `ms` is as fresh as a predicted read at `ms / ratio`.
+    /// Returns the earliest and the latest time in a prediction that may correspond to `ms` after a write in the real
+    /// cluster. For example, if the true delays are twice their samples, a real read after 10 ms is as likely to be
+    /// fresh as a predicted read after 5 ms.
     fn equivalent_times(&self, ms: f64) -> [f64; 2] {
         let [min, max] = self.ratios;
-        // A time of zero stays zero, even if the ratio is zero.
+        // `min` may be zero. The cap then avoids an infinite time, and the test of `ms` avoids 0 / 0.
         [ms / max, if ms > 0.0 { (ms / min).min(FOREVER_MS.max(ms)) } else { ms }]
     }
 
-    /// Returns the chance of a fresh read at a time after the write.
+    /// Returns the range of the chance that a read `t_ms` after a write is fresh.
     pub(crate) fn fresh(&self, results: &[impl TrialResults], t_ms: f64) -> Option<ShareRange> {
         let [earliest, latest] = self.equivalent_times(t_ms);
         self.over_both_tails(|index| {
@@ -192,8 +208,8 @@ impl ModelRanges {
         })
     }
 
-    /// Returns the range of a share that increases with the delays. `share(index, ratio)` is its value in the
-    /// prediction at `index` if all delays are scaled by `ratio`.
+    /// Returns the range of a share that grows with the delays, such as the share of stale reads. `share(index, ratio)`
+    /// must return that share for the prediction `index`, with all delays multiplied by `ratio`.
     pub(crate) fn increasing_share(
         &self,
         share: impl Fn(usize, f64) -> Option<f64>,
@@ -203,13 +219,14 @@ impl ModelRanges {
         })
     }
 
+    /// Calls `bounds` with the index of each prediction in `tail_legs`, and combines the two results.
     fn over_both_tails(&self, bounds: impl Fn(usize) -> Option<[f64; 2]>) -> Option<ShareRange> {
         let measured = bounds(self.tail_legs[0])?;
         let slow = bounds(self.tail_legs[1])?;
         Some(ShareRange { overall: range_union(measured, slow), measured })
     }
 
-    /// Returns the range of a quantile of a time.
+    /// Returns the range of a quantile of one kind of time, such as p99 of the read latency.
     pub(crate) fn time(
         &self,
         results: &[impl TrialResults],
@@ -223,19 +240,24 @@ impl ModelRanges {
                 high: Some(exact.high_ms.unwrap_or(exact.value_ms)),
             });
         };
-        // If the quantile falls on a bucket's bound, sampling error decides on which side the result lands.
+        // If the quantile is near the edge of a bucket, sampling error can move a result into the neighbouring bucket,
+        // which would widen the range by that whole bucket. To prevent this, `low` is read at a slightly higher
+        // quantile, and `high` at a slightly lower quantile. The two may then cross, so they are ordered at the end.
         let trials = f64::from(results[lower_index].trials());
         let slack = DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
         let value_at = |index: usize, offset: f64| {
             Some(results[index].time(time, quantile + offset)?.value_ms)
         };
         let (indices, [min_ratio, max_ratio]) = match time {
+            // The high quantiles of visibility depend on the slow writes.
             TimeKind::Visibility if quantile > 0.5 => (self.tail_legs, self.slow_write_ratios),
             TimeKind::Visibility => (self.tail_legs, self.ratios),
             TimeKind::Read | TimeKind::Write => ([lower_index, upper_index], [1.0; 2]),
         };
         let low = value_at(indices[0], slack)?;
         let high = value_at(indices[1], -slack)?;
+        // `UNMEASURED_MS` is a huge placeholder for an unbounded time. If `high` is of that magnitude, or the quantile
+        // was not measured, there is no upper bound.
         Some(if quantile > self.max_known_quantile + 1e-9 || high > UNMEASURED_MS / 2.0 {
             TimeRange { low: value_at(indices[0], -slack)? * min_ratio, high: None }
         } else {
@@ -255,7 +277,7 @@ impl TimeRange {
 }
 
 impl ShareRange {
-    /// Returns the smallest ranges that contain both sets of ranges.
+    /// Returns the union of the two `overall` ranges, and the union of the two `measured` ranges.
     pub(crate) fn union(self, other: Self) -> Self {
         Self {
             overall: range_union(self.overall, other.overall),

@@ -1,4 +1,5 @@
-//! Named series of measured times, and the kind of operation that each describes.
+//! A series is a named set of measured times in a latency file, such as `READ` or `write_ms`. This module infers from
+//! the name which kind of operation the series measures.
 
 use ringside_sorted::SortedSet;
 
@@ -24,7 +25,8 @@ const WRITE_WORDS: [&str; 12] = [
     "putitem",
     "writelatency",
 ];
-/// Words that name a special or failed operation, or a total.
+/// Words that mark a series as something other than ordinary reads or writes: a special or failed operation, or a
+/// total.
 const OTHER_OPERATION_WORDS: [&str; 21] = [
     "cas",
     "lwt",
@@ -48,15 +50,16 @@ const OTHER_OPERATION_WORDS: [&str; 21] = [
     "timeout",
     "timeouts",
 ];
-/// Words that name a write only if they are the whole name.
+/// Words that name a write only if they are the whole name: `SET` is a write, but `result set` is not.
 const STANDALONE_WRITE_WORDS: [&str; 2] = ["set", "sets"];
-/// Words in the name of a metric that measures a node's local work.
+/// Words in the name of a metric that measures a node's local work. The order matters, because
+/// [`SeriesKind::from_name`] uses only the first two.
 const LOCAL_WORDS: [&str; 8] =
     ["local", "replica", "table", "keyspace", "family", "columnfamily", "cf", "vnode"];
-/// The last words of consistency levels.
+/// The last words of the names of consistency levels, such as `quorum` in `LOCAL_QUORUM`.
 const LEVEL_WORDS: [&str; 7] = ["one", "two", "three", "quorum", "all", "any", "serial"];
-/// Words that are ignored in the name of an operation. `st` and `raw` mark service times in cassandra-stress and
-/// scylla-bench.
+/// Words that are ignored in the name of an operation. cassandra-stress marks service times (latencies without queueing
+/// at the client) with `st`, and scylla-bench marks them with `raw`.
 pub(super) const FILLERS: [&str; 12] = [
     "latency",
     "latencies",
@@ -75,7 +78,7 @@ pub(super) const FILLERS: [&str; 12] = [
 /// The times of one kind of operation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Series {
-    /// The name in the file, which is also the tag that selects the series.
+    /// The name in the file. The user can give this name as the *tag*, the option that selects a series.
     pub name: String,
     /// The kind of operation that was measured.
     pub kind: SeriesKind,
@@ -99,8 +102,8 @@ pub enum SeriesKind {
 }
 
 impl SeriesKind {
-    /// Infers the kind from the name of an operation, a tag or a column. The name means a replica's local work only if
-    /// it begins with `local` or `replica`.
+    /// Infers the kind from the name of an operation, a series or a column. The kind is `LocalRead` or `LocalWrite`
+    /// only if the name begins with `local` or `replica`.
     pub(super) fn from_name(name: &str) -> Self {
         let words = significant_words(name);
         if matches!(&words[..], [word] if STANDALONE_WRITE_WORDS.contains(&&**word))
@@ -115,13 +118,16 @@ impl SeriesKind {
         )
     }
 
-    /// Infers the kind from a metric's name, joined with the values of the labels that name its operation.
+    /// Infers the kind of a Prometheus metric. `name` is the metric's name, followed by the values of labels such as
+    /// `operation`.
     pub(super) fn from_metric(name: &str) -> Self {
         let words = significant_words(name);
         let has = |names: &[&str]| words.iter().any(|word| names.contains(&&**word));
         Self::from_words("", &words, has(&LOCAL_WORDS) && !has(&["coordinator"]))
     }
 
+    /// Infers the kind from a name's significant words. `name` is used only to rule out rates such as `reads/s`, and an
+    /// empty `name` skips that check.
     fn from_words(name: &str, words: &[String], is_local: bool) -> Self {
         let has = |names: &[&str]| words.iter().any(|word| names.contains(&&**word));
         match (
@@ -144,6 +150,7 @@ fn significant_words(name: &str) -> Vec<String> {
     let mut significant: Vec<String> = Vec::new();
     for word in split_words(name).map(str::to_lowercase) {
         if LEVEL_WORDS.contains(&&*word) {
+            // In `LOCAL_QUORUM` and `EACH_QUORUM`, the previous word is part of the level too.
             significant.pop_if(|previous| previous == "local" || previous == "each");
         } else if !FILLERS.contains(&&*word) && Unit::find(&word).is_none() {
             significant.push(word);
@@ -152,13 +159,13 @@ fn significant_words(name: &str) -> Vec<String> {
     significant
 }
 
-/// Whether a name means just "read" or "write", such as `GET`, `READ-st` or `read LOCAL_ONE (ms)`.
+/// Whether a name is *plain*: it means just "read" or "write", such as `GET`, `READ-st` or `read LOCAL_ONE (ms)`.
 pub(super) fn is_plain_name(name: &str) -> bool {
     significant_words(name).len() == 1 && SeriesKind::from_name(name) != SeriesKind::Unknown
 }
 
-/// If a kind of operation has a series with a plain name, marks its other series as unknown. For example, `READ` is
-/// preferred to `Intended-READ` or `read_input`.
+/// If a kind of operation has a series with a plain name, changes the other series of that kind to `Unknown`, so that
+/// predictions do not use them. For example, `READ` is preferred to `Intended-READ` or `read_input`.
 pub(super) fn prefer_plain_names(series: &mut [Series]) {
     let plain = series.iter().filter(|series| is_plain_name(&series.name));
     let kinds = SortedSet::from_unsorted(plain.map(|series| series.kind));
@@ -170,8 +177,11 @@ pub(super) fn prefer_plain_names(series: &mut [Series]) {
     }
 }
 
-/// Fails with a request for a tag if the names are ambiguous: only one kind of operation is recognised, no name is
-/// plain, and another series could also hold operations.
+/// Fails, and asks the user for a tag, if the names do not make clear which series to use. For example, with `get_user`
+/// and `save_user`, only the reads are recognised, and `save_user` might hold the writes.
+///
+/// The names are unclear if exactly one kind is recognised, no recognised name is plain, and some unrecognised name has
+/// none of the [`OTHER_OPERATION_WORDS`].
 pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyProblem> {
     let named = || series.iter().filter(|series| series.kind != SeriesKind::Unknown);
     let kinds = SortedSet::from_unsorted(named().map(|series| series.kind));

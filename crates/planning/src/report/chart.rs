@@ -1,7 +1,7 @@
-//! The charts of reports, as SVG.
+//! Draws the charts of a report as SVG. A report shows one run, or compares two.
 //!
-//! The colours for a light background are attributes, which every SVG renderer reads. The colours for a dark background
-//! are in a stylesheet for screens, so print stays light.
+//! The colours for a light background are SVG attributes, which every renderer supports. A stylesheet overrides them
+//! for a dark background. The stylesheet applies only to screens, so a printed chart keeps the light colours.
 
 use std::fmt::Write as _;
 
@@ -9,13 +9,13 @@ use ringside_lab::plot::{Line, Plot, PointSeries, Stroke};
 
 use super::escape::markup;
 
-/// The strokes of the first and the second run of a report.
+/// The line styles of a report's first and second run. The style also identifies the run when a colour is chosen.
 pub(super) const STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
 
 /// A plot with its title and description.
 #[derive(Debug)]
 pub(super) struct Chart {
-    /// The title, which also names the values.
+    /// The title, which says what is plotted.
     pub(super) title: String,
     /// A description in a sentence or two, for readers who cannot see the chart.
     pub(super) description: String,
@@ -26,7 +26,7 @@ pub(super) struct Chart {
 const SIZE: (f64, f64) = (680.0, 300.0);
 /// The area between the axes: left, top, right and bottom.
 const PLOT_AREA: [f64; 4] = [62.0, 30.0, 660.0, 226.0];
-/// The approximate width of a letter.
+/// The approximate width of a letter in SVG units, for spacing the legend's entries.
 const LETTER_WIDTH: f64 = 6.4;
 
 /// A colour: the suffix of its CSS classes, its value on a light background, and its value on a dark background.
@@ -36,15 +36,17 @@ struct Colour(&'static str, &'static str, &'static str);
 const BACKGROUND: Colour = Colour("ground", "#ffffff", "#14181e");
 const TEXT: Colour = Colour("text", "#1c2127", "#e6e8eb");
 const GRID: Colour = Colour("rule", "#dcd8ce", "#3a434e");
-/// The colours of the runs, which are distinct with any kind of colour vision.
+/// The colours of the first and the second run. Colour-blind readers can tell them apart too.
 const RUN_COLOURS: [Colour; 2] =
     [Colour("run-1", "#0072b2", "#62bdf3"), Colour("run-2", "#c95400", "#ff9248")];
 
 impl Colour {
+    /// Returns the SVG attributes that fill a shape with this colour.
     fn fill(self) -> String {
         format!("class=\"fill-{}\" fill=\"{}\"", self.0, self.1)
     }
 
+    /// Returns the SVG attributes that draw a line in this colour.
     fn stroke(self) -> String {
         format!("class=\"line-{}\" stroke=\"{}\" fill=\"none\"", self.0, self.1)
     }
@@ -74,6 +76,7 @@ pub(super) fn standalone(chart: &Chart) -> String {
     draw(chart, 1, &attributes, &format!("<style>{}</style>", dark_styles()))
 }
 
+/// Returns the `<svg>` element. `attributes` are added to its opening tag, and `style` is a `<style>` element or empty.
 fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
     let (width, height) = SIZE;
     let mut svg = format!(
@@ -139,6 +142,7 @@ fn run_style(stroke: Stroke) -> (Colour, &'static str) {
 
 fn draw_line(svg: &mut String, plot: &Plot, line: &Line) {
     let mut path = String::new();
+    // The next SVG path command: `M` begins a new piece of the line after a gap, and `L` continues the line.
     let mut command = 'M';
     for (x_value, value) in &line.values {
         let Some(value) = value else {
@@ -146,7 +150,8 @@ fn draw_line(svg: &mut String, plot: &Plot, line: &Line) {
             continue;
         };
         let (x, y) = position(plot, *x_value, *value);
-        // A zero-length segment with round caps makes a single value between two gaps visible.
+        // `h0` adds a segment of length zero, which round line caps draw as a dot. Without it, a single value between
+        // two gaps would be invisible.
         let dot = if command == 'M' { "h0" } else { "" };
         _ = write!(path, "{command}{x:.1} {y:.1}{dot}");
         command = 'L';
@@ -156,6 +161,7 @@ fn draw_line(svg: &mut String, plot: &Plot, line: &Line) {
     _ = write!(svg, "<path d=\"{path}\" {}{dashes} {line_style}/>", colour.stroke());
 }
 
+/// Draws each point as a marker, with a vertical bar for its confidence interval.
 fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }: &PointSeries) {
     let (colour, _) = run_style(*stroke);
     let mut intervals = String::new();
@@ -200,6 +206,7 @@ fn draw_legend(svg: &mut String, plot: &Plot) {
                 draw_marker(svg, stroke, (x + 11.0, y));
             }
             draw_text(svg, x + 29.0, y + 4.0, "start", name);
+            // Move past the symbol, the name, and a gap before the next entry.
             x += 29.0 + LETTER_WIDTH * name.chars().count() as f64 + 18.0;
         }
     }

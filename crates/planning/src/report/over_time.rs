@@ -1,7 +1,8 @@
-//! The section with the charts over virtual time.
+//! The report's section "Over time", which charts staleness, hints and the repair backlog against virtual time.
 //!
-//! A run has up to 600 windows. They are merged into intervals of equal length, so that the lines are smooth and two
-//! runs can be compared. Merging is exact: counts are added, and ages and levels keep their maximum.
+//! A run's measurements are recorded in up to 600 consecutive time *windows*. This module merges the windows into
+//! *intervals* whose length is the same for all runs, so that the lines are smooth and two runs can be compared. For
+//! the share of stale reads, the counts of an interval's windows are added. The other quantities take their maximum.
 
 use ringside_staleness::Window;
 
@@ -17,20 +18,21 @@ const MAX_POINTS: f64 = 75.0;
 /// The maximum number of rows in the table.
 const MAX_ROWS: f64 = 12.0;
 
-/// The minimum length of an interval. This is the length of the shortest window, so no interval is empty.
+/// The minimum length of an interval. A window lasts at least one second, so shorter intervals would often be empty.
 const MIN_INTERVAL_MS: f64 = 1e3;
 
-/// The end time in milliseconds and the value of each interval of a run.
+/// For each interval of a run: its end time in milliseconds, and its value, or `None` if nothing was measured.
 type IntervalValues = Vec<(f64, Option<f64>)>;
 
 /// A quantity over time.
 struct Quantity {
+    /// The title of the chart.
     title: &'static str,
     /// The name in the table.
     name: &'static str,
-    /// Returns the value over consecutive windows, or `None` if nothing was measured.
+    /// Returns the value for the windows of one interval, or `None` if nothing was measured.
     value: fn(&[Window]) -> Option<f64>,
-    /// Creates the vertical axis for a maximum value.
+    /// Creates the vertical axis, given the largest value to show.
     axis: fn(f64) -> Axis,
     format: fn(f64) -> String,
 }
@@ -65,6 +67,7 @@ const QUANTITIES: [Quantity; 4] = [
     Quantity {
         title: "Repair backlog over time",
         name: "repair backlog",
+        // `debt` is the size of the repair backlog.
         value: |windows| highest(windows, |window| Some(window.debt as f64)),
         axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
         format: |count| thousands(count as u64),
@@ -75,8 +78,8 @@ fn highest(windows: &[Window], value: fn(&Window) -> Option<f64>) -> Option<f64>
     windows.iter().filter_map(value).reduce(f64::max)
 }
 
-/// Returns the section with a chart for each quantity, and a table of the same data. Quantities that are always zero
-/// are named in a sentence instead of a chart.
+/// Returns the section with a chart for each quantity, and a table of the same data. A quantity that is always zero
+/// gets no chart, and is only mentioned in a sentence.
 pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let windows_by_run: Vec<Vec<Window>> = runs.iter().map(|run| run.lab.series()).collect();
     let end_ms = windows_by_run.iter().flatten().map(|window| window.to_ms).fold(0.0, f64::max);
@@ -124,6 +127,7 @@ fn chart(
     windows_by_run: &[Vec<Window>],
     end_ms: f64,
 ) -> Option<Chart> {
+    // `round_step` rounds up to 1, 2 or 5 times a power of ten.
     let interval_ms = round_step(end_ms / MAX_POINTS).max(MIN_INTERVAL_MS);
     let mut lines = Vec::new();
     let mut description = Vec::new();
@@ -131,6 +135,7 @@ fn chart(
     for ((run, windows), stroke) in runs.iter().zip(windows_by_run).zip(STROKES) {
         let values = interval_values(windows, interval_ms, quantity.value);
         let points = values.iter().filter_map(|(end_ms, value)| Some((*end_ms, (*value)?)));
+        // The end time and the value of the interval with the highest value.
         let peak =
             points.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });
         description.push(format!(

@@ -1,4 +1,5 @@
-//! The sections about the runs' settings, and about the events in their clusters.
+//! The report's sections "Settings" and "Events". They list each run's settings, and events such as crashes and
+//! partitions. If the report compares two runs, they also list how the two scenarios differ.
 
 use ringside_sim::EntryKind;
 use ringside_store::Levels;
@@ -21,7 +22,8 @@ const MAX_FIELDS: usize = 40;
 const MAX_EVENTS: usize = 25;
 /// A value with more characters than this is truncated.
 const MAX_VALUE_LENGTH: usize = 120;
-/// The fields of a scenario that do not affect the run, or are in the table of the settings.
+/// The scenario fields that are not listed as differences. They either do not affect the run, or already appear in the
+/// settings table.
 const IGNORED_FIELDS: [&str; 4] = ["format", "title", "description", "seed"];
 
 /// Returns the sections about the settings and the events.
@@ -34,6 +36,7 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     if let [first, second] = runs {
         blocks.extend(scenario_differences(first.lab, second.lab));
     }
+    // `note` says how many events were left out, if a run has more than `MAX_EVENTS`.
     let events = table_of_items(runs, &["at", "event"], MAX_EVENTS, event_rows);
     if let Some((table, note)) = events {
         blocks.extend([Block::Heading("Events"), Block::Table(table)]);
@@ -42,6 +45,8 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     blocks
 }
 
+/// Returns a table with one row for each setting and one column for each run. A row is left out if its setting is off
+/// or absent in every run.
 fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     type SettingRow = (&'static str, fn(&Lab) -> String);
     const FIRST_ROWS: [SettingRow; 4] = [
@@ -60,11 +65,14 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     let lab_row = |(name, value): SettingRow| {
         (name, runs.iter().map(|run| value(run.lab)).collect::<Vec<String>>())
     };
+    // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair. These
+    // settings go between `FIRST_ROWS` and `LAST_ROWS`.
     let settings: Vec<Vec<TwinSetting>> =
         runs.iter().map(|run| TwinSetting::all_current(run.lab)).collect();
     let mut names: Vec<&'static str> = Vec::new();
     for setting in settings.iter().flatten() {
-        // The delays have their own rows, because they may not match a preset.
+        // `TwinSetting::Latency` can only name a preset, but a run may have custom delays. So it is skipped here, and
+        // `LAST_ROWS` describes the delays.
         if !matches!(setting, TwinSetting::Latency(_)) && !names.contains(&setting.title()) {
             names.push(setting.title());
         }
@@ -94,6 +102,7 @@ fn levels_cell(lab: &Lab) -> String {
     if levels == Levels::default() { empty_cell() } else { describe_levels(levels) }
 }
 
+/// Describes a mean delay. A heavy-tailed distribution may have no finite mean.
 fn describe_mean(ms: Option<f64>) -> String {
     match ms.filter(|ms| ms.is_finite()) {
         Some(ms) => format!("{} on average", measured_duration(duration(ms))),
@@ -101,6 +110,7 @@ fn describe_mean(ms: Option<f64>) -> String {
     }
 }
 
+/// Describes the delays of the four legs: a write, its acknowledgement, a read and its answer.
 fn describe_legs(legs: &Legs) -> String {
     match legs {
         Legs::Preset(preset) => format!("{preset}. {}", legs.describe()),
@@ -158,7 +168,8 @@ fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
     blocks
 }
 
-/// Adds the fields in which two JSON values differ, each with its path and its values.
+/// Compares two JSON values recursively. For each field that differs, adds a row with the field's dotted path, its
+/// value in `one`, and its value in `other`.
 fn collect_differences(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<String>>) {
     let (Value::Object(one), Value::Object(other)) = (one, other) else {
         if one != other {
@@ -187,7 +198,8 @@ fn format_value(value: &Value) -> String {
     }
 }
 
-/// Lists the interventions in a run, such as crashes and partitions. Client requests are not included.
+/// Returns a row with the time and a description for each intervention in a run, such as a crash or a partition. Client
+/// requests are not included.
 fn event_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
     let event = |entry: &ringside_sim::Entry| match &entry.kind {
         EntryKind::Intervention(intervention) => {

@@ -1,4 +1,7 @@
-//! The section about staleness, which compares the PBS prediction with the measurements.
+//! The report's section about staleness, which compares the PBS prediction with the measurements.
+//!
+//! A run's *curve* is its measured share of fresh reads as a function of the time since the last write. Each point of
+//! the curve covers the reads that began in one range of that time. A run's `forecast` is its PBS prediction.
 
 use ringside_staleness::pbs::{PredictionReport, Quantile, Share};
 
@@ -11,7 +14,8 @@ use ringside_lab::format::{configured_duration, duration, measured_duration, per
 use ringside_lab::plot::{Line, Plot, Point, PointSeries};
 use ringside_lab::staleness::{CurvePoint, OperationReport};
 
-/// The bounds of the table's rows, as milliseconds after a write.
+/// The table groups reads by the time since the last write. These are the times at which its rows begin, in
+/// milliseconds. The last row has no end.
 const EDGES_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
 /// The minimum number of reads for a point in the chart. With fewer, its confidence interval would fill the chart.
 const MIN_READS_PER_POINT: u64 = 30;
@@ -73,6 +77,7 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
         }
     }
     rows.push(row("fresh at any time after it", runs, |run| freshness_cells(run, &run.curve)));
+    // `t_visibility_ms` holds the times after a write from which 99% and 99.9% of the reads are fresh, in that order.
     for (index, name) in ["99%", "99.9%"].into_iter().enumerate() {
         rows.push(row(&format!("{name} are fresh after"), runs, |run| {
             let t_visibility = |forecast: &Forecast| {
@@ -95,11 +100,12 @@ fn row(
     std::iter::once(name.to_owned()).chain(runs.iter().flat_map(cells)).collect()
 }
 
+/// Returns the text that `cell` makes from the run's prediction, or an empty cell if there is no prediction or no text.
 fn predicted_cell(run: &ReportedRun<'_>, cell: impl Fn(&Forecast) -> Option<String>) -> String {
     run.forecast.as_ref().ok().and_then(cell).unwrap_or_else(|| EMPTY_CELL.to_owned())
 }
 
-/// Returns the predicted and the measured share of fresh reads among some points of the curve.
+/// Returns two cells: the predicted and the measured share of fresh reads, over all reads that `points` cover.
 fn freshness_cells(run: &ReportedRun<'_>, points: &[CurvePoint]) -> [String; 2] {
     let measured = measured_share(points)
         .map(|(fresh, reads)| format!("{} of {}", format_share(fresh), thousands(reads)));
@@ -109,14 +115,15 @@ fn freshness_cells(run: &ReportedRun<'_>, points: &[CurvePoint]) -> [String; 2] 
     ]
 }
 
-/// Returns the measured share of fresh reads among some points, with the number of reads, or `None` without reads.
+/// Returns the measured share of fresh reads over all reads that `points` cover, and the number of those reads. Returns
+/// `None` if there are no reads.
 fn measured_share(points: &[CurvePoint]) -> Option<(Share, u64)> {
     let reads: u64 = points.iter().map(|point| point.reads).sum();
     let fresh_reads = |point: &CurvePoint| (point.fresh.value * point.reads as f64).round() as u64;
     (reads > 0).then(|| (Share::of(points.iter().map(fresh_reads).sum::<u64>(), reads), reads))
 }
 
-/// Returns the rows of a latency: median, 99% and 99.9%.
+/// Returns three rows for the latency of reads or of writes: the median, p99 and p99.9.
 fn latency_rows(
     name: &str,
     runs: &[ReportedRun<'_>],
@@ -152,6 +159,8 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
             measured_duration(duration(one_way_ms))
         ));
     }
+    // `by_quorum` has an entry for each (N, R, W) that the run has used. `by_quorum_since` is the time at which any
+    // other setting last changed.
     if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
         notes.push(
             "The settings changed during the run. Predictions and shares of fresh reads are for the \
@@ -170,6 +179,7 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
     let end_ms = runs.iter().map(curve_end_ms).fold(10.0, f64::max);
     let mut lines = Vec::new();
     let mut measured = Vec::new();
+    // The vertical axis reaches down to the lowest share, or to 90% if all shares are higher.
     let mut min_share = 0.9;
     let mut description = Vec::new();
     for (run, stroke) in runs.iter().zip(STROKES) {
@@ -178,6 +188,7 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
             _ => format!("{}, {label}", run.name),
         };
         if let Ok(Forecast { figures, .. }) = &run.forecast {
+            // `p_consistent` is the predicted curve: the chance of a fresh read at each time, in ascending order.
             let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= end_ms);
             let line = shown.map(|point| (point.t_ms, Some(point.share.value)));
             min_share = figures
@@ -234,8 +245,8 @@ fn describe_curve(run: &ReportedRun<'_>) -> String {
     format!("{}: {}.", run.name, parts.join("; "))
 }
 
-/// Returns the end of the curve of a run in milliseconds: soon after nearly all reads are predicted to be fresh, and
-/// not before nine tenths of the measured reads have begun. It is ten seconds at most.
+/// Returns how far the time axis must reach for a run, in milliseconds. The axis covers 1.5 times the predicted time
+/// until 99.9% of the reads are fresh, and also 90% of the measured reads. The result is at most ten seconds.
 fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
     let t_visibility =
         run.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
@@ -249,8 +260,9 @@ fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
     predicted_end_ms.max(p90_point.map_or(0.0, |point| point.to_ms)).min(10_000.0)
 }
 
-/// Returns the time in milliseconds up to which the time axis is nearly linear. It is a quarter of the time that the
-/// predicted share of stale reads takes to halve.
+/// Returns the knee of the time axis in milliseconds. The axis is nearly linear below the knee, and logarithmic above
+/// it. The knee is a quarter of the time in which the predicted share of stale reads halves, in the run where that time
+/// is shortest.
 fn knee_ms(runs: &[ReportedRun<'_>]) -> f64 {
     let knee = |run: &ReportedRun<'_>| {
         let points = &run.forecast.as_ref().ok()?.figures.p_consistent;

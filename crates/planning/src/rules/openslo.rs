@@ -1,4 +1,8 @@
-//! SLOs, indicators and alert policies in the `OpenSLO` format.
+//! Exports a scenario's SLOs in the `OpenSLO` format, with their service level indicators (SLIs) and alert policies.
+//!
+//! A *target* is one goal of the SLO, such as "p95 of staleness age is at most 500 ms". It is exported as an allowed
+//! share of *bad events*, here 5% of reads that are more than 500 ms stale. Each target is written for Ringside's own
+//! `ringside_*` metrics (`template_targets`), and for the closest metrics of a real store (`proxy_targets`).
 
 use ringside_staleness::slo::Lasting;
 
@@ -9,16 +13,16 @@ use super::sli::{EventCount, Sli};
 use super::yaml::{Yaml, comment};
 use ringside_lab::format::capitalised;
 
-/// The only notification target. It is a placeholder that users replace with their own.
+/// The name of the recipient of all alerts. It is a placeholder that users replace with their own recipient.
 const NOTIFICATION_TARGET: &str = "on-call";
 
 /// The maximum length of an object's title, in characters.
 const MAX_TITLE_LENGTH: usize = 63;
 
-/// A minute, the shortest duration that the format has.
+/// One minute, which is the shortest duration that `OpenSLO` can express.
 const MINUTE_MS: u64 = 60_000;
 
-/// Writes all objects, each as a separate YAML document.
+/// Returns the text of the file, in which each `OpenSLO` object is a separate YAML document.
 pub(super) fn write(plan: &RulesPlan) -> String {
     let mut text = comment(
         0,
@@ -61,7 +65,7 @@ pub(super) fn write(plan: &RulesPlan) -> String {
     text
 }
 
-/// Returns an object with its specification. A title that is too long is shortened.
+/// Returns an `OpenSLO` object of the given `kind`, with `spec` as its body. A title that is too long is shortened.
 fn object(kind: &str, name: &str, title: &str, spec: Vec<(&'static str, Yaml)>) -> Yaml {
     let mut title = title.to_owned();
     if let Some((end, _)) = title.char_indices().nth(MAX_TITLE_LENGTH) {
@@ -89,7 +93,8 @@ fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
         Yaml::Map(vec![("metricSource", Yaml::Map(source))])
     };
     let ratio = vec![
-        // The sum acts as a counter: a write moves from the pending gauge to the histogram when it converges.
+        // The convergence SLI adds a gauge of pending writes to a histogram of converged writes. It is still declared a
+        // counter, because a write that leaves the gauge enters the histogram.
         ("counter", Yaml::Plain("true".to_owned())),
         ("bad", metric(&sli.bad)),
         ("total", metric(&sli.events)),
@@ -106,7 +111,9 @@ fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
     )
 }
 
-/// Returns the SLO object for a target, plus one object for each alert limit that needs a different SLI.
+/// Returns the SLO objects for a target. An SLO object has only one SLI, but an alert may need a different SLI than its
+/// target: it may count reads over 2 s stale, while the target counts reads over 500 ms stale. Each such SLI gets an
+/// additional SLO object.
 fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
     let slis = distinct_slis(
         [&target.sli].into_iter().chain(target.conditions.iter().map(|condition| &condition.sli)),
@@ -116,6 +123,7 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
             target.conditions.iter().filter(|condition| condition.sli == *sli).collect();
         let mut id = target.id(plan);
         let mut title = target.title.clone();
+        // Only an SLI over a real store's metrics has a `proxy_caveat`.
         if sli.proxy_caveat.is_some() {
             title = format!("{title} ({})", plan.store.name());
         }
@@ -156,13 +164,17 @@ fn policy_name(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     join_names(&plan.name, &format!("{}-{}", target.id(plan), severity_label(condition.severity)))
 }
 
-/// Returns the policy of an alert, with its condition as a burn rate.
+/// Returns the policy of an alert. Its threshold is a burn rate: the share of bad events that raises the alert, divided
+/// by the share that the target allows.
 fn alert_policy_object(
     plan: &RulesPlan,
     target: &ExportedTarget,
     condition: &AlertCondition,
 ) -> Yaml {
     let severity = severity_label(condition.severity);
+    // `AtOnce` tests the whole SLO window. The window is divided into equal parts, such as an hour into minutes. The
+    // other conditions look back over one part, and must hold for `ms`. `compressed_ms` shortens `ms` if the export
+    // uses a compressed timescale.
     let (lookback_ms, after_ms) = match condition.lasting {
         Lasting::AtOnce => (plan.window_ms(), None),
         Lasting::Within { ms } | Lasting::Running { ms } => {

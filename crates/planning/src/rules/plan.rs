@@ -1,4 +1,9 @@
-//! The content that all formats share: a scenario's SLOs as shares of bad events, with their alert conditions.
+//! Converts a scenario's SLO into the form that all export formats share.
+//!
+//! A *target* is one goal of the SLO, such as "p95 of staleness age is at most 500 ms". It is exported as an allowed
+//! share of *bad events*, here 5% of reads that are more than 500 ms stale. An [`Sli`] (service level indicator) says
+//! how to count the bad events and all events. A target has two alerts: a warning, and a more severe alert that pages
+//! someone.
 
 use ringside_staleness::slo::{AlertRule, Indicator, Lasting, Severity, SloTarget, WindowParts};
 
@@ -15,14 +20,17 @@ use ringside_staleness::slo::Timescale;
 pub(super) struct RulesPlan {
     /// The title of the scenario, on one line.
     pub(super) title: String,
-    /// The name of the scenario's rules.
+    /// The title as an identifier in lower case with dashes, for use in the names and labels of rules.
     pub(super) name: String,
-    /// The division of the SLO window into equal parts. The rules are evaluated once per part.
+    /// The division of the SLO's sliding window into equal parts, such as an hour into 60 minutes. The rules are
+    /// evaluated once per part.
     pub(super) window_parts: WindowParts,
     pub(super) store: Store,
-    /// The targets over the `ringside_*` metrics, which are a template for instrumenting a store.
+    /// The targets in terms of the `ringside_*` metrics. No real store has these metrics, so they are a template for
+    /// adding such metrics to a store.
     pub(super) template_targets: Vec<ExportedTarget>,
-    /// The targets over the store's closest metrics. Targets for which the store has no metric are left out.
+    /// The targets in terms of the metrics of `store` that come closest. A target is left out if the store has no
+    /// metric for it.
     pub(super) proxy_targets: Vec<ExportedTarget>,
 }
 
@@ -33,13 +41,13 @@ pub(super) struct ExportedTarget {
     pub(super) name: String,
     /// The target as text: `Staleness age, p95: at most 500 ms`.
     pub(super) title: String,
-    /// The indicator. An event is bad if it exceeds the target.
+    /// The indicator, in which an event is bad if it exceeds the target's limit.
     pub(super) sli: Sli,
     /// The share of bad events that the target allows.
     pub(super) allowed_share: f64,
     /// The conditions of its alerts.
     pub(super) conditions: Vec<AlertCondition>,
-    /// The things to check when an alert is raised, in a sentence, or `None` if the runbook is empty.
+    /// A sentence that lists what to check first when an alert is raised, or `None` if the target lists nothing.
     pub(super) check_first: Option<String>,
 }
 
@@ -47,20 +55,27 @@ pub(super) struct ExportedTarget {
 #[derive(Clone, Debug)]
 pub(super) struct AlertCondition {
     pub(super) severity: Severity,
-    /// The indicator. An event is bad if it exceeds the alert rule's limit.
+    /// The indicator, in which an event is bad if it exceeds the alert's limit. That limit may differ from the
+    /// target's.
     pub(super) sli: Sli,
     /// The largest share of bad events that raises no alert.
     pub(super) allowed_share: f64,
+    /// How long the share must be too high: once over the whole window (`AtOnce`), for a total time within the window
+    /// (`Within`), or for a time without interruption (`Running`).
     pub(super) lasting: Lasting,
-    /// The minimum number of events that a window needs before it is evaluated as a whole.
+    /// For `Lasting::AtOnce`: the alert is raised only if the window has at least this many events.
     pub(super) min_events: u64,
-    /// The number of window parts that must exceed the limit to raise the alert; see [`WindowParts::are_enough`].
+    /// For `Lasting::Within` and `Lasting::Running`: the number of window parts that must exceed `allowed_share` to
+    /// raise the alert; see [`WindowParts::are_enough`].
     pub(super) parts_needed: u64,
 }
 
 impl RulesPlan {
-    /// Plans the rules for a scenario. Call it inside `in_english`, because the names are derived from translatable
-    /// texts.
+    /// Plans the rules for a scenario. With `Timescale::Compressed`, the SLO's durations are divided by `COMPRESSION`,
+    /// so that an hour becomes a minute.
+    ///
+    /// Call this inside `ringside_language::in_english`. The names of the rules are derived from translatable texts,
+    /// and must not depend on the user's language.
     pub(super) fn new(scenario: &Scenario, store: Store, timescale: Timescale) -> Self {
         let compression = match timescale {
             Timescale::Full => 1.0,
@@ -110,7 +125,8 @@ impl RulesPlan {
         duration(self.window_ms())
     }
 
-    /// Returns a duration of the SLO after compression, in milliseconds.
+    /// Converts one of the SLO's durations to the plan's timescale, in milliseconds. It is unchanged on the full
+    /// timescale.
     pub(super) fn compressed_ms(&self, ms: f64) -> u64 {
         (ms / self.window_parts.compression).round() as u64
     }
@@ -131,8 +147,10 @@ impl RulesPlan {
 }
 
 impl ExportedTarget {
-    /// Returns a name that is unique across both forms: `staleness-age-p95`, `riak-staleness-age-p95`.
+    /// Returns a name that is unique among both the template targets and the proxy targets: `staleness-age-p95` or
+    /// `riak-staleness-age-p95`.
     pub(super) fn id(&self, plan: &RulesPlan) -> String {
+        // Only the SLI of a proxy target has a `proxy_caveat`.
         match self.sli.proxy_caveat {
             Some(_) => format!("{}-{}", plan.store.id(), self.name),
             None => self.name.clone(),
@@ -155,14 +173,16 @@ impl ExportedTarget {
             allowed_share: allowed_share(indicator, rule.above),
             lasting: rule.lasting,
             min_events: indicator.events_min(),
-            // If even a whole window is not enough, the rule needs one more part.
+            // A condition such as "for more than a whole window" needs one more part than the window has. `AtOnce` also
+            // gets that value, but does not use it.
             parts_needed: (1..=window_parts.count)
                 .find(|number| window_parts.are_enough(*number, rule.lasting))
                 .unwrap_or(window_parts.count + 1),
         };
         let warning = condition(slo_target.warning, Severity::Warning);
         let page = condition(slo_target.page, Severity::Page);
-        // If a store does not measure ages, both severities may have the same condition.
+        // A real store's metrics ignore the time limits, so the warning and the paging alert may end up with the same
+        // condition. In that case, only the paging alert is kept.
         let is_same = warning.sli == page.sli
             && warning.allowed_share.total_cmp(&page.allowed_share).is_eq()
             && warning.lasting == page.lasting;
@@ -199,8 +219,8 @@ pub(super) fn distinct_slis<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a 
     distinct
 }
 
-/// Returns the histogram bucket limits that a scenario's alerts need, in milliseconds: first for staleness age, then
-/// for convergence time.
+/// Returns the bucket bounds that two histograms need for a scenario's alerts, in milliseconds. The first list is for
+/// the histogram of staleness age, and the second is for the histogram of convergence time.
 pub(super) fn bucket_limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
     let mut limits = [Vec::new(), Vec::new()];
     for slo_target in &scenario.slo.objectives {

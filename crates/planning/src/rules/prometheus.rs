@@ -1,4 +1,8 @@
-//! Recording and alert rules for Prometheus.
+//! Exports a scenario's SLO as recording rules and alert rules for Prometheus.
+//!
+//! A *target* is one goal of the SLO. Its indicator ([`Sli`]) is the share of *bad events*, such as stale reads, among
+//! all events. The SLO's sliding *window* is divided into equal *parts*, such as an hour into 60 minutes. Recording
+//! rules count the events in each part, and alert rules compare the share of bad events with a limit.
 
 use ringside_staleness::slo::{Lasting, Severity};
 
@@ -8,7 +12,8 @@ use super::sli::{EventCount, Sli};
 use super::store::{SCYLLA_READS, SCYLLA_REPAIRS};
 use super::yaml::{Yaml, comment};
 
-/// The metrics that a store has to export for the rules of the first group.
+/// The lines of the file's opening comment that describe the `ringside_*` metrics. A store must export these metrics
+/// before the first group of rules can work.
 const TEMPLATE_METRICS: [&str; 11] = [
     "  ringside_reads_total            counter: reads that met their quorum",
     "  ringside_reads_stale_total      counter: those that missed an acknowledged write",
@@ -23,7 +28,7 @@ const TEMPLATE_METRICS: [&str; 11] = [
     "                                  lacks, by age",
 ];
 
-/// An alert as Prometheus raises it.
+/// The name, labels and annotations of an alert. The alert rule and its generated test share them.
 #[derive(Clone, Debug)]
 pub(super) struct Alert {
     pub(super) name: String,
@@ -31,7 +36,8 @@ pub(super) struct Alert {
     pub(super) annotations: Yaml,
 }
 
-/// Writes the rules of both forms, each as a group.
+/// Returns the text of the rules file. It has one group of rules for the `ringside_*` metrics, and one group for the
+/// closest metrics that a real store exports.
 pub(super) fn write(plan: &RulesPlan) -> String {
     let window = plan.window_text();
     let part = plan.part_text();
@@ -89,12 +95,15 @@ fn group(plan: &RulesPlan, name: &str, targets: &[ExportedTarget]) -> Yaml {
     ])
 }
 
-/// The names of an indicator's recorded series: the bad events and all events in each part of the window, and the
-/// current values of their gauges, if they have any.
+/// The `PromQL` selectors of the series that [`recording_rules`] records for an indicator.
 struct RecordedSeries {
+    /// The number of bad events in each part of the window.
     bad: String,
+    /// The number of all events in each part of the window.
     events: String,
+    /// The bad events that are still in progress, such as overdue writes. `None` if the indicator has no gauge.
     bad_gauge: Option<String>,
+    /// All events that are still in progress. `None` if the indicator has no gauge.
     events_gauge: Option<String>,
 }
 
@@ -127,14 +136,16 @@ impl RecordedSeries {
 /// Returns the rules that record the events of an indicator in each part of the window.
 fn recording_rules(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
     let part = plan.part_text();
-    // `increase` only estimates: it misses changes between two of its ranges, and extrapolates. Detecting one stale
-    // read in a thousand needs exact counts.
+    // Prometheus's `increase` only estimates: it extrapolates, and misses changes between consecutive ranges. Detecting
+    // one stale read in a thousand needs exact counts, so subtract the counter's value of one part ago.
     let exact_increase = |metric: &str| {
         let difference = format!("clamp_min(\n  {metric}\n  - {metric} offset {part}, 0)");
         if metric != SCYLLA_REPAIRS {
             return format!("sum({difference})");
         }
-        // A counter that has just appeared has grown from zero, unless its node was not scraped before.
+        // Scylla's repair counter is absent until the first repair, so there may be no earlier value to subtract. Its
+        // whole value then counts as the increase. That is only right if the node was already being scraped one part
+        // ago, which the presence of its read counter shows.
         let new_counter = format!("({metric}\n  and on (instance) {SCYLLA_READS} offset {part})");
         format!("sum({difference}\nor {new_counter})")
     };
@@ -171,14 +182,15 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     let series = RecordedSeries::new(plan, &condition.sli);
     let limit = decimal(condition.allowed_share);
     let Alert { name, labels, annotations } = alert(plan, target, condition);
-    // Prometheus 2 includes the start of a range, and Prometheus 3 does not. A range that is half a part shorter than
-    // the window has the same number of samples in both.
+    // A range as long as the window would hold one more sample in Prometheus 2 than in Prometheus 3, because only
+    // version 2 includes the start of a range. Shortening the range by half a part gives the same samples in both.
     let window = duration(plan.window_ms() - plan.part_ms() / 2);
     let over_window = |series: &str| format!("sum_over_time({series}[{window}])");
     let part_exceeds =
         |threshold: &str| format!("{}\n> {threshold}", series.bad_share_query(ToOwned::to_owned));
     let mut rules = Vec::new();
     let (expression, held_for) = match condition.lasting {
+        // `AtOnce` tests the share of bad events over the whole window.
         Lasting::AtOnce if condition.min_events > 0 => {
             let share = series.bad_share_query(over_window);
             let events = over_window(&series.events);
@@ -186,11 +198,13 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
         }
         Lasting::AtOnce => (format!("{}\n> {limit}", series.bad_share_query(over_window)), None),
         Lasting::Running { .. } => {
-            // An alert is raised when its condition has held for this time after it was first met.
+            // Enough consecutive parts must exceed the limit. Prometheus starts the `for` timer at the end of the first
+            // such part, so the timer covers only the remaining parts.
             let held_for = (condition.parts_needed - 1) * plan.part_ms();
             (part_exceeds(&limit), (held_for > 0).then(|| duration(held_for)))
         }
         Lasting::Within { .. } => {
+            // Enough parts anywhere in the window must exceed the limit. Record 1 or 0 for each part, and sum these.
             rules.push(Yaml::Map(vec![
                 ("record", Yaml::text("ringside:is_above_limit:bool")),
                 ("expr", Yaml::Block(part_exceeds(&format!("bool {limit}")))),
@@ -213,13 +227,14 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     rules
 }
 
-/// Returns the alert of a condition as Prometheus raises it.
+/// Returns the name, labels and annotations of the alert for a condition.
 pub(super) fn alert(
     plan: &RulesPlan,
     target: &ExportedTarget,
     condition: &AlertCondition,
 ) -> Alert {
     let severity = severity_label(condition.severity);
+    // Only an indicator over a real store's metrics has a `proxy_caveat`.
     let source = if condition.sli.proxy_caveat.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];
     annotations

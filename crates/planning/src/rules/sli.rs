@@ -1,11 +1,12 @@
-//! Indicators as shares of bad events.
+//! Service level indicators (SLIs), each expressed as the share of bad events among all events, such as stale reads
+//! among all reads. This module also builds the Prometheus queries that count those events.
 
 use ringside_lab::format::indicator_value;
 use ringside_staleness::slo::Indicator;
 
 use super::names::{self, bucket_matcher};
 
-/// A number of events, as sums and differences of metrics.
+/// A formula for a number of events, which adds and subtracts Prometheus metrics.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct EventCount {
     /// The counters, each with its sign.
@@ -14,7 +15,7 @@ pub(super) struct EventCount {
     pub(super) gauges: Vec<(Sign, String)>,
 }
 
-/// The sign of a metric in a [`EventCount`].
+/// Whether a metric is added or subtracted in an [`EventCount`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sign {
     Plus,
@@ -37,7 +38,8 @@ impl EventCount {
         count
     }
 
-    /// Adds the writes that have not converged and are older than `above_ms`, or all of them if it is `None`.
+    /// Adds the pending writes, which are acknowledged but have not reached all replicas yet. If `above_ms` is given,
+    /// only the writes older than that are added.
     fn with_pending(mut self, above_ms: Option<f64>) -> Self {
         let pending = |bucket: &str| format!("{PENDING_METRIC}{{{bucket}}}");
         self.gauges.push((Sign::Plus, pending("le=\"+Inf\"")));
@@ -45,8 +47,8 @@ impl EventCount {
         self
     }
 
-    /// Returns the count as a query, with each counter wrapped by `wrap_counter`. The query has no result if any metric
-    /// is missing.
+    /// Returns the formula as a `PromQL` query. `wrap_counter` turns a counter's name into its term, such as
+    /// `sum(name)`. The query has no result if any metric is missing.
     pub(super) fn promql(&self, wrap_counter: impl Fn(&str) -> String) -> String {
         let counters = self.counters.iter().map(|(sign, metric)| (*sign, wrap_counter(metric)));
         sum(counters.chain(self.gauge_terms()))
@@ -62,7 +64,8 @@ impl EventCount {
     }
 }
 
-/// Writes a sum with one term on each line.
+/// Joins terms into a `PromQL` sum, with one term on each line. The first term's sign is not written, so it must be
+/// `Plus`.
 fn sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
     let mut text = String::new();
     for (sign, term) in terms {
@@ -76,30 +79,32 @@ fn sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
     text
 }
 
-/// The gauge histogram of the writes that have not converged, by age.
+/// The metric that counts the currently pending writes by age. Its buckets are gauges, because they can also fall.
 const PENDING_METRIC: &str = "ringside_writes_pending_age_seconds_bucket";
 
-/// A service level indicator as a share of bad events. That is how a quantile becomes an error budget: p95 of
-/// staleness age is above 500 ms exactly if more than 5% of the reads are more than 500 ms stale.
+/// A service level indicator as a share of bad events. A quantile can be expressed in this way too: p95 of staleness
+/// age is above 500 ms exactly if more than 5% of the reads are more than 500 ms stale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Sli {
-    /// A name that is unique across all stores: `reads-stale-for-500-ms`.
+    /// A name such as `reads-stale-for-500-ms`. An SLI over a real store's metrics begins with the store's name.
     pub(super) name: String,
-    /// The events, as the subject of a sentence: `reads`.
+    /// The noun for the events in descriptions: `reads`.
     pub(super) subject: &'static str,
-    /// The rest of the sentence, which says what makes an event bad: `were more than 500 ms stale`.
+    /// The words after `subject` that say what makes an event bad: `were more than 500 ms stale`.
     pub(super) bad_predicate: String,
     /// The bad events.
     pub(super) bad: EventCount,
     /// All events.
     pub(super) events: EventCount,
-    /// If a store's metric only approximates the indicator, an explanation of what it misses. `None` for the
-    /// `ringside_*` metrics.
+    /// A real store's metrics are only a proxy for the indicator, and this text explains what they miss. `None` for the
+    /// `ringside_*` metrics, which measure the indicator exactly.
     pub(super) proxy_caveat: Option<&'static str>,
 }
 
 impl Sli {
-    /// Creates the SLI over the `ringside_*` metrics, in which an event is bad if it exceeds `limit`.
+    /// Creates the SLI over the `ringside_*` metrics, which are a template for what a store should export. For
+    /// staleness age and convergence, an event is bad if it exceeds `limit` milliseconds. The other indicators ignore
+    /// `limit`.
     pub(super) fn from_template(indicator: Indicator, limit: f64) -> Self {
         let (name, subject, bad_predicate, bad, events) = match indicator {
             Indicator::StaleReadRate => (
@@ -142,7 +147,7 @@ impl Sli {
         Self { name, subject, bad_predicate, bad, events, proxy_caveat: None }
     }
 
-    /// Describes a budget: `At most 5% of the reads were more than 500 ms stale.`
+    /// Describes the allowed share of bad events: `At most 5% of the reads were more than 500 ms stale.`
     pub(super) fn describe_budget(&self, allowed_share: f64) -> String {
         let percent = names::decimal(allowed_share * 100.0);
         format!("At most {percent}% of the {} {}.", self.subject, self.bad_predicate)
@@ -154,8 +159,8 @@ impl Sli {
     }
 }
 
-/// Returns the allowed share of bad events: one minus the indicator's quantile, or `limit` itself if the indicator is a
-/// rate.
+/// Returns the allowed share of bad events. For a quantile such as p95, this is 0.05, whatever `limit` is. For a rate,
+/// such as the rate of stale reads, it is `limit` itself.
 pub(super) fn allowed_share(indicator: Indicator, limit: f64) -> f64 {
     match indicator {
         Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile } => {

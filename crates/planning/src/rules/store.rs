@@ -1,16 +1,19 @@
-//! Production stores, and their metrics that come closest to the indicators.
+//! The production stores that monitoring rules can be exported for.
+//!
+//! An SLO's indicators, such as the rate of stale reads, are not measured by any of these stores. So this module picks
+//! a *proxy* for each indicator: the store's existing metrics that come closest.
 
 use ringside_language::text;
 use ringside_staleness::slo::Indicator;
 
 use super::sli::{EventCount, Sli};
 
-/// The counter of `ScyllaDB`'s read repairs. It is absent until it is above zero.
+/// The counter of `ScyllaDB`'s read repairs. `ScyllaDB` does not export it until the first repair.
 pub(super) const SCYLLA_REPAIRS: &str = "scylla_storage_proxy_coordinator_foreground_read_repairs";
 /// The counter of `ScyllaDB`'s reads.
 pub(super) const SCYLLA_READS: &str = "scylla_storage_proxy_coordinator_read_latency_count";
 
-/// A production store. No such store measures staleness, so its rules use the closest metrics that it has.
+/// A production store that monitoring rules can be exported for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Store {
     /// Apache Cassandra, with the metric names from the JMX exporter's example configuration.
@@ -22,13 +25,19 @@ pub enum Store {
     Riak,
 }
 
-/// The store's metrics that best approximate an indicator. The fields correspond to the fields of [`Sli`].
+/// The store's metrics that best approximate an indicator, as a share of bad events among all events. They are
+/// converted into an [`Sli`] (service level indicator).
 struct ProxyMetrics {
     name: &'static str,
+    /// The noun for the events in descriptions: `reads`.
     subject: &'static str,
+    /// The words after `subject` that say what makes an event bad: `repaired a replica`.
     bad_predicate: &'static str,
+    /// The counters whose sum is the number of bad events.
     bad: &'static [&'static str],
+    /// The counters whose sum is the number of all events.
     events: &'static [&'static str],
+    /// An explanation for the user of how these metrics differ from the indicator.
     caveat: &'static str,
 }
 
@@ -103,6 +112,7 @@ impl Store {
         })
     }
 
+    /// Returns the proxy for both the rate of stale reads and their age.
     const fn stale_reads(self) -> ProxyMetrics {
         match self {
             Self::Cassandra => ProxyMetrics {
@@ -141,6 +151,7 @@ impl Store {
         }
     }
 
+    /// Returns the proxy for convergence time, which is how long a write takes to reach all replicas.
     const fn late_writes(self) -> ProxyMetrics {
         match self {
             Self::Cassandra => ProxyMetrics {

@@ -1,4 +1,4 @@
-//! Generates a `promtool test rules` test for the exported alert rules from a run.
+//! Turns a simulated run into a unit test for the exported alert rules, in the format of `promtool test rules`.
 
 use ringside_language::in_english;
 use ringside_staleness::slo::{AlertRule, Lasting, Severity, Slo, WindowParts};
@@ -15,15 +15,15 @@ use ringside_lab::Scenario;
 use ringside_lab::staleness::{AlertMetrics, COMPRESSION, SECOND_US};
 use ringside_staleness::slo::Timescale;
 
-/// The minimum number of equal steps that are abbreviated as `start+stepxcount`.
+/// [`promtool_values`] abbreviates values that change by the same amount at least this many times in a row.
 const MIN_EQUAL_STEPS: usize = 4;
 
 /// A test of a scenario's Prometheus rules. It contains the metrics of a run, and expects each alert exactly when
 /// Ringside's own SLO monitor raised it.
 ///
-/// The run is replayed from its beginning. One second of the run corresponds to one part of the SLO window. So one
-/// minute of the run fills a one-hour window, as with the app's compressed SLO windows. In the test, each second of the
-/// run is stretched to the length of a part.
+/// Prometheus evaluates the rules once per *part* of the SLO's sliding window, such as once a minute for a one-hour
+/// window. The run is replayed from its beginning, and each of its seconds becomes one part in the test. So one minute
+/// of the run fills a one-hour window.
 ///
 /// ```
 /// use ringside_planning::rules::{RulesTest, Store};
@@ -33,21 +33,24 @@ const MIN_EQUAL_STEPS: usize = 4;
 /// let lab = Lab::open(BuiltIn::find("partition").unwrap().scenario().unwrap()).unwrap();
 /// let until = Instant::from_us(15_000_000);
 /// let mut test = RulesTest::new(&lab, until, Store::Cassandra, Timescale::Full);
-/// while !test.go_on(10_000) {}
+/// while !test.advance(10_000) {}
 /// assert!(test.alerts_raised() > 0);
 /// assert!(test.text("rules.yml").contains("alertname: RingsideStaleReadRatePage"));
 /// ```
 #[derive(Clone, Debug)]
 pub struct RulesTest {
+    /// The replay of the run.
     lab: Lab,
     plan: RulesPlan,
     /// The histogram bucket limits for staleness age, and for convergence time.
     bucket_limits_ms: [Vec<f64>; 2],
     /// The length of the run in whole seconds.
     seconds: u64,
-    /// The values of each series, at time zero and at the end of each second.
+    /// One entry for time zero, and one for the end of each replayed second. An entry has the value of every series, in
+    /// the order of `series_names`.
     samples: Vec<Vec<u64>>,
-    /// Whether each condition's alert was active at the end of each second.
+    /// One entry for the end of each second, beginning with the first second. An entry says whether each alert was
+    /// active, in the order of `conditions`.
     active_alerts: Vec<Vec<bool>>,
 }
 
@@ -59,7 +62,8 @@ impl RulesTest {
         let plan = in_english(|| RulesPlan::new(scenario, store, timescale));
         let limits_ms = bucket_limits_ms(scenario);
         let slo = with_one_second_parts(&scenario.slo, plan.window_parts);
-        // The SLO does not affect the run, and the rescaled SLO is as valid as the original.
+        // Replacing the SLO does not change what happens in the run. The restart should not fail, because the rescaled
+        // SLO is as valid as the original. `Interest::Operations` saves time by not observing individual messages.
         let replay = lab.restart_with_scenario(Scenario { slo, ..scenario.clone() });
         let mut replay =
             replay.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
@@ -78,8 +82,8 @@ impl RulesTest {
         test
     }
 
-    /// Continues the replay for about `max_entries` journal entries, and at most one second. Returns whether the test is
-    /// complete.
+    /// Continues the replay for about `max_entries` journal entries, and for at most one second of virtual time.
+    /// Returns whether the test is complete.
     pub fn advance(&mut self, max_entries: u64) -> bool {
         let sampled_seconds = self.samples.len() as u64 - 1;
         let end = Instant::from_us(sampled_seconds.saturating_add(1).min(self.seconds) * SECOND_US);
@@ -89,12 +93,14 @@ impl RulesTest {
             if !self.lab.advance(last_instant, max_entries) {
                 return false;
             }
+            // The monitor evaluates a second only after it has ended. So these are the alerts of the previous second.
             if sampled_seconds > 0 {
                 self.record_alerts();
             }
             self.samples.push(self.sample(end));
             return false;
         }
+        // All seconds are sampled. Advance to the very end, so that the monitor also evaluates the last second.
         if (self.active_alerts.len() as u64) < self.seconds {
             if !self.lab.advance(end, max_entries) {
                 return false;
@@ -195,8 +201,8 @@ impl RulesTest {
         })
     }
 
-    /// Returns a test case that checks at how many evaluations an alert was active. This catches errors between the
-    /// changes.
+    /// Returns a test case that checks the total number of evaluations at which an alert was active. This catches
+    /// errors at the times that `expected_changes` does not check.
     fn expected_total(&self, condition: usize, alert: &Alert) -> Yaml {
         let total = self.active_alerts.iter().filter(|active| active[condition]).count();
         let sample = Yaml::Map(vec![
@@ -220,6 +226,8 @@ impl RulesTest {
         duration(second * self.plan.part_ms())
     }
 
+    /// Lists the condition of every alert in the test, with its SLO target. Only the rules over the `ringside_*`
+    /// metrics (`template_targets`) are tested, because a run does not produce the metrics of a real store.
     fn conditions(&self) -> impl Iterator<Item = (&ExportedTarget, &AlertCondition)> {
         let targets = self.plan.template_targets.iter();
         targets
@@ -262,6 +270,7 @@ impl RulesTest {
             sample.extend(&buckets.within);
             sample.push(buckets.count);
         }
+        // A pending write is acknowledged, but not yet on all replicas. Its buckets use the limits for convergence.
         let pending =
             self.bucket_limits_ms[1].iter().map(|limit| self.lab.pending_within(*limit, end));
         sample.extend(pending);
@@ -269,10 +278,11 @@ impl RulesTest {
         sample
     }
 
-    /// Records which alerts are active at the end of the last second that the SLO monitor has evaluated.
+    /// Appends an entry to `active_alerts`, for the latest second that the SLO monitor has evaluated.
     fn record_alerts(&mut self) {
         let slo_status = self.lab.slo_status(Timescale::Compressed);
         let is_active = |target_index: usize, severity: Severity| {
+            // An alert is active if it has no end time. `objective` is the index of its SLO target.
             slo_status.alerts.iter().any(|alert| {
                 alert.until_ms.is_none()
                     && alert.objective == target_index
@@ -290,8 +300,9 @@ impl RulesTest {
     }
 }
 
-/// Rescales an SLO so that each part of its window lasts one second on the compressed timescale. An SLO with a one-hour
-/// window is unchanged.
+/// Rescales an SLO's durations for the replay, so that the monitor evaluates one part of the window in each second. On
+/// the compressed timescale, the monitor divides all durations by `COMPRESSION`, so they are multiplied by it here. An
+/// SLO with a one-hour window is unchanged.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
     let scaled = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
     let rule = |rule: AlertRule| AlertRule {

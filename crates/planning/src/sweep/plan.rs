@@ -1,4 +1,11 @@
-//! Plans of sweeps, checked before anything runs.
+//! Plans of sweeps, which are checked before anything runs.
+//!
+//! A sweep runs one scenario with many settings and seeds. A *combination* is one value for each varied field of the
+//! scenario, and the *grid* is all combinations. A combination is *impossible* if it makes the scenario invalid, as R >
+//! N does. Each possible combination is a *row* of the results. A *cell* is one run: a combination with one seed.
+//!
+//! The cells can be divided into *shards* that run separately. A *shard file* has a header line with the plan, followed
+//! by a line for each finished cell.
 
 use std::fmt;
 
@@ -25,23 +32,23 @@ const MAX_CELLS: u64 = 1_000_000;
 pub struct SweepPlan {
     /// The version of the program that runs the sweep. Shard files record it.
     pub program: String,
-    /// The scenario in its JSON form. Its varied fields need not be valid.
+    /// The scenario in its JSON form. The varied fields may be invalid here, because each combination overwrites them.
     pub scenario: Value,
-    /// The varied fields.
+    /// The varied fields, each with its values.
     pub vary: Vec<Axis>,
-    /// The number of seeds of each combination.
+    /// The number of seeds that each combination is run with.
     pub seeds: u32,
     /// The first of the consecutive seeds, or `None` to start at the scenario's seed.
     pub first_seed: Option<u64>,
     /// The duration of each run, or `None` to use the scenario's duration.
     pub until: Option<Duration>,
-    /// The number of trials of a prediction.
+    /// The number of random trials in each combination's PBS prediction.
     pub trials: u32,
     /// Whether impossible combinations are left out. Otherwise, any impossible combination makes the plan invalid.
     pub skip_impossible: bool,
 }
 
-/// A checked sweep, whose combinations are either possible or left out.
+/// A sweep whose plan has been checked. Any impossible combinations have been set aside.
 #[derive(Clone, Debug)]
 pub struct Sweep {
     pub(super) header: SweepHeader,
@@ -52,7 +59,8 @@ pub struct Sweep {
     skipped: Vec<ImpossibleCombination>,
 }
 
-/// The line of a shard file that precedes the cells of one program version. It has every input that the runs depend on.
+/// The header line of a shard file. It records every input that the runs depend on, mostly as in [`SweepPlan`]. If
+/// another version of the program continues the file, that version adds its own header before its cells.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SweepHeader {
@@ -112,7 +120,7 @@ pub enum PlanError {
     },
     /// No field is varied, and the scenario is invalid.
     Scenario(ScenarioError),
-    /// There are no seeds, or the last seed would exceed the largest number.
+    /// There are no seeds, or the last seed would exceed `u64::MAX`.
     Seeds,
     /// There are more than 1,000,000 cells.
     TooMany,
@@ -154,7 +162,7 @@ pub enum HeaderError {
     /// The line does not name a format.
     #[error("this is not a sweep's shard file: its first line is not a sweep header")]
     NotAHeader,
-    /// The file has this format, which is not [`FORMAT`].
+    /// The file has the given format version, which differs from [`FORMAT`].
     #[error("it has format {0}, but this program reads format {FORMAT}")]
     OtherFormat(u64),
     /// A field is missing, unknown or invalid.
@@ -201,6 +209,7 @@ impl Sweep {
             trials,
             skip_impossible,
         };
+        // The header line is filled in below, once the first seed is known.
         let mut sweep = Self::from_parsed_header(header, String::new())?;
         if first_seed.is_none() {
             let first_scenario = sweep.rows.first().map(|row| sweep.scenario(row.combination));
@@ -208,7 +217,7 @@ impl Sweep {
                 first_scenario.and_then(Result::ok).map_or(0, |scenario| scenario.seed);
         }
         sweep.header.check_seeds()?;
-        // Every field of a header has a JSON form.
+        // Serialising cannot fail, because every field of a header has a JSON form.
         sweep.header_line = serde_json::to_string(&sweep.header).unwrap_or_default();
         Ok(sweep)
     }
@@ -236,6 +245,7 @@ impl Sweep {
         Self::from_parsed_header(header, line.to_owned()).map_err(HeaderError::Plan)
     }
 
+    /// Builds and checks the scenario of every combination. `header_line` is `header` in its serialised form.
     fn from_parsed_header(header: SweepHeader, line: String) -> Result<Self, PlanError> {
         let grid = Grid::new(header.vary.clone()).map_err(PlanError::Grid)?;
         let combination_count = grid.combinations();
@@ -245,6 +255,7 @@ impl Sweep {
         for combination in 0..combination_count {
             match sweep.scenario(combination) {
                 Ok(Scenario { title, cluster, .. }) => {
+                    // A consistency level such as QUORUM overrides the scenario's R or W.
                     let sizes = cluster.quorum_in_force();
                     let quorum = sizes.map_or([cluster.n, cluster.r, cluster.w], |quorum| {
                         [quorum.n(), quorum.r(), quorum.w()]
@@ -290,8 +301,8 @@ impl Sweep {
         &self.header.program
     }
 
-    /// Returns the name of the first input that makes the runs of two sweeps differ, or `None` if all runs are the
-    /// same.
+    /// Compares two sweeps. Returns the name of the first input that makes their runs differ, such as `--seeds`, or
+    /// `None` if all runs are the same.
     ///
     /// The program's version, the scenario's title and description, and the formatting of its JSON are ignored.
     pub fn difference(&self, other: &Self) -> Option<&'static str> {
@@ -315,10 +326,12 @@ impl Sweep {
         if (&ours.scenario, ours.until) == (&theirs.scenario, theirs.until) {
             return None;
         }
+        // The scenarios or the durations are written differently, but may still give the same runs.
         self.rows.iter().find_map(|row| self.difference_in(other, row.combination))
     }
 
-    /// Returns the name of the input that makes the runs of one combination differ, if they do.
+    /// Compares the runs of one combination in two sweeps. Returns the name of the input that makes them differ, or
+    /// `None` if they are the same.
     fn difference_in(&self, other: &Self, combination: u32) -> Option<&'static str> {
         let mut ours = self.scenario(combination).ok()?;
         let theirs = other.scenario(combination).ok()?;
@@ -378,8 +391,9 @@ impl Sweep {
         (seed_index < seeds).then_some(row as u64 * seeds + seed_index)
     }
 
-    /// Whether a cell includes the prediction for its row. Exactly one cell in each row does. Its seed varies from row
-    /// to row, so that predictions are spread over the shards.
+    /// Whether a cell also computes the PBS prediction for its row. The prediction does not depend on the seed, so only
+    /// one cell in each row computes it. That is the first cell in the first row, the second cell in the second row,
+    /// and so on cyclically, which spreads the work over the shards.
     pub(super) fn has_prediction(&self, cell: u64) -> bool {
         let seeds = u64::from(self.header.seeds);
         cell % seeds == (cell / seeds) % seeds

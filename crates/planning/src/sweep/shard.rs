@@ -1,4 +1,11 @@
-//! Shard files: the finished cells of one shard of a sweep, line by line.
+//! Reads and writes shard files, which hold the results of a sweep.
+//!
+//! A sweep runs a scenario with many combinations of settings and many seeds. A *cell* is one of these runs, and the
+//! cells are numbered from zero. A *shard* is a subset of the cells that one process runs.
+//!
+//! A shard file has one JSON value per line. It begins with a *header*, which records the sweep's inputs and the
+//! version of the program. Each later line is a finished cell, a shard that was assigned to the file, or another
+//! header.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -25,10 +32,10 @@ impl Shard {
         cell % u64::from(self.count) == u64::from(self.number) - 1
     }
 
-    /// Returns the shard that contains a cell, out of the same number of shards.
+    /// Returns the shard that contains `cell`, if the sweep is divided into `self.count` shards.
     #[must_use]
     pub fn shard_of(self, cell: u64) -> Self {
-        // The remainder fits, because the divisor has 32 bits.
+        // The cast loses nothing, because the remainder is less than `count`, which is a `u32`.
         Self { number: (cell % u64::from(self.count)) as u32 + 1, count: self.count }
     }
 }
@@ -101,8 +108,10 @@ enum Line {
 /// The finished cells of one sweep, each stored as its line in a shard file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FinishedCells {
-    /// The lines by cell number, grouped by the header of the program version that ran them.
+    /// Maps a header line to the cells that followed it, as lines by cell number. There are several headers if
+    /// different versions of the program ran the cells.
     lines: BTreeMap<String, BTreeMap<u64, String>>,
+    /// The shards that were assigned to the processes that ran the cells. They may be unfinished.
     shards: Vec<Shard>,
 }
 
@@ -119,13 +128,13 @@ pub struct ShardFileError {
 /// The reason why a line of a shard file is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum ShardLineError {
-    /// The line must be a header, but is not a valid one.
+    /// A header is expected at this line, but the line is not a valid header.
     #[error(transparent)]
     Header(HeaderError),
-    /// The line is the header of a sweep with other runs.
+    /// The line is the header of a different sweep, whose runs are not the same as this sweep's.
     #[error("it belongs to another sweep: {input} differs")]
     OtherSweep {
-        /// The first input that differs; see [`Sweep::difference`].
+        /// The first input that differs; see [`Sweep::differing_input`].
         input: &'static str,
     },
     /// The line is neither a cell nor a shard.
@@ -139,7 +148,8 @@ pub enum ShardLineError {
         /// The cell's seed.
         seed: u64,
     },
-    /// The cell lacks its row's prediction, or has a prediction that belongs in another cell.
+    /// Exactly one cell of each combination holds that combination's PBS prediction. This cell lacks the prediction
+    /// although it should hold it, or the reverse.
     #[error("{cell}: its prediction is invalid")]
     InvalidPrediction {
         /// The cell, such as `cluster.r=1 seed 4`.
@@ -155,7 +165,7 @@ pub enum ShardLineError {
     },
 }
 
-/// Names the two versions of the program at the end of a message, if they differ.
+/// Returns a suffix for an error message that names both versions of the program, or nothing if they are the same.
 fn describe_versions([first, second]: &[String; 2]) -> String {
     if first == second { String::new() } else { format!(", from ringside {first} and {second}") }
 }
@@ -174,6 +184,7 @@ impl FinishedCells {
     pub fn read(&mut self, sweep: &Sweep, text: &str) -> Result<(), ShardFileError> {
         let mut new_cells = Self::default();
         let complete_lines = text.rfind('\n').map_or("", |end| &text[..end]);
+        // The most recent header line. It is empty until the first header has been read.
         let mut header = "";
         for (index, line) in complete_lines.lines().map(str::trim).enumerate() {
             let error = |reason| ShardFileError { line: index + 1, reason };
@@ -184,6 +195,8 @@ impl FinishedCells {
                 self.read_line(sweep, header, line, &mut new_cells).map_err(error)?;
                 continue;
             }
+            // This line must be a header. Checking a header is slow, so skip the check for a header that is already
+            // known.
             let is_known = [&*self, &new_cells].iter().any(|cells| cells.lines.contains_key(line));
             if line != sweep.header() && !is_known {
                 check_header(sweep, line).map_err(error)?;
@@ -223,7 +236,8 @@ impl FinishedCells {
             return Err(ShardLineError::InvalidPrediction { cell: sweep.describe_cell(number) });
         }
         match self.find(number).or_else(|| new_cells.find(number)) {
-            // Another version of the program may write the same results in another way.
+            // A repeated cell is accepted if its results are the same. The parsed cells are compared too, because
+            // another version of the program may format the same results differently.
             Some((_, known_line))
                 if known_line == line || parse_cell(known_line).as_ref() == Some(&*cell) =>
             {
@@ -250,15 +264,15 @@ impl FinishedCells {
     ///
     /// # Errors
     ///
-    /// None in practice: a count would have to be above 2^63.
+    /// Fails only if the cell cannot be serialised, which does not happen in practice.
     pub fn add(&mut self, sweep: &Sweep, number: u64, cell: Cell) -> serde_json::Result<&str> {
         let line = serde_json::to_string(&Line::Cell(Box::new(cell)))?;
         let lines = self.lines.entry(sweep.header().to_owned()).or_default();
         Ok(lines.entry(number).insert_entry(line).into_mut())
     }
 
-    /// Records that a shard was assigned. Returns its line for the shard file, without a line feed, or `None` if the
-    /// shard was already recorded.
+    /// Records that a shard was assigned to a process. Returns the shard's line for the shard file, without a line
+    /// feed, or `None` if the shard was already recorded.
     pub fn record_shard(&mut self, shard: Shard) -> Option<String> {
         if self.shards.contains(&shard) {
             return None;
@@ -319,6 +333,7 @@ impl FinishedCells {
         if lines.is_empty() {
             lines.push(sweep.header().to_owned());
         }
+        // The shard lines go directly after the first header.
         lines.splice(1..1, shards);
         lines.push(String::new());
         lines.join("\n")

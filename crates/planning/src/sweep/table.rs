@@ -1,4 +1,8 @@
-//! The table of a sweep: one row per combination, or one per cell.
+//! Builds the table of a sweep's results.
+//!
+//! A sweep runs a scenario with every *combination* of values of some varied settings, and with several seeds. A
+//! [`Cell`] is one such run, not a cell of the table: the table's entries are called [`Field`]s. The table has one row
+//! for each combination, or one row for each run.
 
 use std::fmt;
 
@@ -15,15 +19,15 @@ use super::shard::FinishedCells;
 /// The names of the columns, and rows with one field per column.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SweepTable {
-    /// The number of columns of varied fields, which come first.
+    /// The number of leading columns that hold the varied settings. The other columns hold the seed and the results.
     pub varied_count: usize,
     /// The names of the columns.
     pub columns: Vec<String>,
-    /// The rows, in the order of the grid.
+    /// The rows, in the order in which the sweep numbers its combinations.
     pub rows: Vec<Vec<Field>>,
 }
 
-/// A field of a table.
+/// One entry of a table.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Field {
     /// No value: nothing was measured or predicted.
@@ -34,7 +38,8 @@ pub enum Field {
     Number(f64),
     /// A text.
     Text(String),
-    /// The value of a varied field, as given to `--vary`.
+    /// The value of a varied setting, as given to `--vary`. If the text is valid JSON, such as `3`, it is serialised as
+    /// that value and not as a string.
     Setting(String),
 }
 
@@ -72,7 +77,7 @@ impl From<u64> for Field {
 
 impl From<Option<f64>> for Field {
     fn from(number: Option<f64>) -> Self {
-        // The text has six significant digits, and parses back to the rounded number.
+        // Round to six significant digits by formatting the number and parsing it again.
         let rounded = number.and_then(|number| format!("{number:.5e}").parse().ok());
         rounded.filter(|number: &f64| number.is_finite()).map_or(Self::None, Self::Number)
     }
@@ -112,8 +117,10 @@ impl SweepTable {
 /// The combined results of the runs in one row of the table.
 #[derive(Default)]
 struct CombinedRuns {
+    /// The number of runs, each of which has its own seed.
     seeds: u32,
     virtual_us: u64,
+    /// The counters and histograms of all these runs, added up.
     tallies: Tallies,
 }
 
@@ -147,11 +154,14 @@ impl Sweep {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
+        // `self.rows()` lists the combinations. The cells of one combination have consecutive numbers.
         for (index, row) in self.rows().iter().enumerate() {
             let first_cell = index as u64 * seeds;
             let finished: Vec<Cell> =
                 (first_cell..first_cell + seeds).filter_map(|number| cells.get(number)).collect();
+            // Only one cell of each combination holds the PBS prediction.
             let predicted = finished.iter().find_map(|cell| cell.predicted.as_ref());
+            // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
             let runs: Vec<(Option<u64>, CombinedRuns)> = match mode {
                 RowMode::EachSeed => {
                     finished.iter().map(|cell| (Some(cell.seed), combine([cell]))).collect()
@@ -171,6 +181,7 @@ impl Sweep {
                 rows.push(fields);
             }
         }
+        // `result_fields` also defines the names of the columns. Call it with placeholder data to get just the names.
         let empty_row = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
         let names = result_fields(&empty_row, &CombinedRuns::default(), None)
             .into_iter()
@@ -189,7 +200,7 @@ fn combine<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> CombinedRuns {
 /// A field with the name of its column.
 type NamedField = (&'static str, Field);
 
-/// Returns the fields of a row after its settings and its seed.
+/// Returns the result fields of a table row, which follow the varied settings and the seed.
 fn result_fields(
     row: &SweepRow,
     runs: &CombinedRuns,
@@ -246,6 +257,7 @@ fn staleness_fields(tallies: &Tallies) -> Vec<NamedField> {
         ("age_p50_ms", quantile_ms(&tallies.age_us, 0.5)),
         ("age_p95_ms", quantile_ms(&tallies.age_us, 0.95)),
         ("age_p99_ms", quantile_ms(&tallies.age_us, 0.99)),
+        // A read's lag is the number of acknowledged writes that its answer is behind.
         ("lag_mean", tallies.lag.mean().into()),
         ("lag_max", tallies.lag.max().map_or(Field::None, Field::from)),
         ("monotonic_reads_violations", tallies.monotonic_reads.into()),
@@ -261,10 +273,12 @@ fn convergence_fields(tallies: &Tallies) -> Vec<NamedField> {
         ("convergence_p99.9_ms", quantile_ms(&tallies.convergence_us, 0.999)),
         ("pending", tallies.pending.into()),
         ("lost", tallies.lost.into()),
+        // Writes whose convergence was no longer tracked, because too many writes were pending.
         ("given_up", tallies.given_up.into()),
         ("conflicts", tallies.conflicts.into()),
         ("conflict_merges", tallies.conflict_merges.into()),
         ("conflict_versions", tallies.conflict_versions.into()),
+        // `debt` is the repair backlog: the pairs of a key and a replica that still need a repair.
         ("debt_at_end", tallies.debt.into()),
         ("hints_at_end", tallies.hints.into()),
     ]

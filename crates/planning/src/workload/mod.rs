@@ -6,9 +6,9 @@
 //! let text = "workload=site.ycsb.workloads.CoreWorkload\nrecordcount=500\nreadproportion=0.25\n\
 //!             updateproportion=0\nreadmodifywriteproportion=0.75\nthreadcount=8\n";
 //! let workload = workload::read("workloadx", text).unwrap();
-//! let load = workload.apply_to(&Default::default());
-//! assert_eq!((load.read_share, load.modify_share), (0.25, 1.0));
-//! assert_eq!((load.keys, load.clients, load.rate), (500, 8, 20.0));
+//! let settings = workload.apply_to(&Default::default());
+//! assert_eq!((settings.read_share, settings.modify_share), (0.25, 1.0));
+//! assert_eq!((settings.keys, settings.clients, settings.rate), (500, 8, 20.0));
 //!
 //! let error = workload::read("workloadx", "readproportion=most").unwrap_err();
 //! assert_eq!(error.to_string(), "line 1: readproportion must be a number of 0 or more, not most");
@@ -32,9 +32,9 @@ pub struct ImportedWorkload {
     pub name: String,
     /// The settings. Anything that the benchmark does not specify has its default value; see [`ImportedWorkload::apply_to`].
     pub settings: Workload,
-    /// Sentences about properties that are ignored here, or that have a different meaning.
+    /// Sentences for the user about benchmark properties that Ringside ignores or treats differently.
     pub notes: Vec<String>,
-    /// The optional settings that the benchmark specifies.
+    /// Which of the rate, the number of clients and the number of keys the benchmark specifies.
     specified: SpecifiedFields,
 }
 
@@ -53,11 +53,11 @@ pub struct Preset {
     pub name: &'static str,
     /// The display name, with a summary of the operations.
     pub title: Label,
-    /// The YCSB properties that define the workload, as in YCSB's own file.
+    /// The YCSB properties that define the workload, as in the workload file that comes with YCSB.
     properties: &'static str,
 }
 
-/// The core workloads of YCSB (Cooper et al., `SoCC` 2010) that a key-value store can run.
+/// The core workloads of YCSB (Cooper et al., `SoCC` 2010), except workload E, whose range scans this store lacks.
 pub const PRESETS: [Preset; 5] = [
     Preset {
         name: "ycsb-a",
@@ -88,11 +88,11 @@ pub const PRESETS: [Preset; 5] = [
 ];
 
 impl Preset {
-    /// Returns the workload. It has a thousand keys, as in YCSB's own file.
+    /// Returns the workload. It has a thousand keys, as in the workload files that come with YCSB.
     ///
     /// # Errors
     ///
-    /// None in practice: a test reads every preset.
+    /// Fails if the preset's properties are invalid. A test checks that all presets are valid.
     pub fn workload(&self) -> Result<ImportedWorkload, WorkloadError> {
         let text = format!("{}\nrecordcount=1000", self.properties);
         let title = self.title.english();
@@ -105,7 +105,7 @@ impl Preset {
 ///
 /// # Errors
 ///
-/// Refuses YCSB E, which reads ranges of keys.
+/// Fails for YCSB E, which scans ranges of keys. This store has no scans.
 pub fn preset(name: &str) -> Option<Result<ImportedWorkload, WorkloadError>> {
     let name = name.trim().to_lowercase().replace(' ', "-");
     if name == "ycsb-e" {
@@ -119,12 +119,14 @@ pub fn preset(name: &str) -> Option<Result<ImportedWorkload, WorkloadError>> {
 ///
 /// # Errors
 ///
-/// Names the line that cannot be parsed, or that needs a feature that this store lacks.
+/// The error names the line that cannot be parsed, or the line that needs a feature that this store lacks.
 pub fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
     read_with(name, text, None)
 }
 
-/// Reads a workload as [`read`] does, given the text of the file that [`profile_of`] names.
+/// Reads a workload as [`read`] does, for a cassandra-stress command whose profile may be in a separate file.
+///
+/// [`required_profile_path`] returns the path of that file, and `profile` is its text.
 ///
 /// # Errors
 ///
@@ -134,6 +136,7 @@ pub fn read_with(
     text: &str,
     profile: Option<&str>,
 ) -> Result<ImportedWorkload, WorkloadError> {
+    // Skip a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let workload = if stress::is_stress(text) && !ycsb::has_property(text) {
         stress::read(name, text, profile)
@@ -157,7 +160,7 @@ impl ImportedWorkload {
     }
 }
 
-/// Limits a value to `most`, and adds a note if it was larger.
+/// Limits the value of the property `name` to `max`, and adds a note for the user if it was larger.
 fn clamp_with_note(name: &str, value: f64, most: f64, notes: &mut Vec<String>) -> f64 {
     if value > most {
         notes.push(text!("{name} is {value}, but the maximum here is {most}."));

@@ -1,8 +1,9 @@
-//! The mix of operations of cassandra-stress, from a command and the profile with its queries.
+//! Reads a workload from a cassandra-stress command line and its YAML profile.
 //!
-//! A profile defines queries, and the command that uses it says how often each query runs. Profiles give that command
-//! in a comment, as Cassandra's own example does. The commands `read`, `write` and `mixed` need no profile. From the
-//! YAML, this module reads only the names of the queries and the first word of their CQL.
+//! A profile defines named queries. The command gives the *mix*: how often each operation runs, written as ratios such
+//! as `ops(insert=1,by_id=3)`. A profile often quotes its command in a comment, as Cassandra's own example does, so one
+//! text may hold both. The subcommands `read`, `write` and `mixed` need no profile. From the YAML, this module reads
+//! only the names of the queries and the first word of their CQL.
 
 use ringside_language::text;
 use ringside_random::Popularity;
@@ -11,7 +12,7 @@ use ringside_sorted::SortedMap;
 use super::{ImportedWorkload, SpecifiedFields, WorkloadError, WorkloadProblem, clamp_with_note};
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
-/// The beginning of a command.
+/// The name of the program, by which a command line is recognised.
 const COMMAND: &str = "cassandra-stress";
 
 /// The kind of statement that a query runs.
@@ -24,6 +25,7 @@ enum Statement {
 
 /// A query of the profile, with the first line of its CQL.
 struct Query<'text> {
+    /// The number of the line that names the query.
     line: u32,
     /// `None` until the CQL has been read.
     cql: Option<&'text str>,
@@ -31,6 +33,7 @@ struct Query<'text> {
 
 /// A command that gives the mix of operations, with its continuation lines joined.
 struct MixCommand {
+    /// The number of the line on which the command begins.
     line: u32,
     command: String,
 }
@@ -45,14 +48,16 @@ pub(super) fn is_stress(text: &str) -> bool {
     text.lines().any(|line| is_section(line) || line.contains(COMMAND))
 }
 
-/// Returns the name of the profile that a command of cassandra-stress needs, if the text does not have its queries.
+/// Returns the path in the `profile=` option of the cassandra-stress command in `text`. Returns `None` if there is no
+/// such option, or if `text` itself defines the queries.
 pub fn profile_of(text: &str) -> Option<String> {
     let command =
         last_mix(text).filter(|_| !text.lines().any(|line| line.starts_with("queries:")))?.command;
     command.split_whitespace().find_map(|word| word.strip_prefix("profile=")).map(str::to_owned)
 }
 
-/// Reads a workload from the last command that gives a mix of operations.
+/// Reads a workload from the command in `text` that [`find_mix_command`] picks. The queries come from `profile`, or
+/// from `text` if no separate profile is given.
 pub(super) fn read(
     name: &str,
     text: &str,
@@ -90,6 +95,7 @@ pub(super) fn read(
     let mut workload = Workload {
         on: true,
         read_share: reads / total,
+        // A `Workload` counts deletes as a share of all operations that are not reads.
         delete_share: if reads < total { deletes / (writes + deletes) } else { 0.0 },
         distribution: Distribution::Uniform,
         shared_keys: true,
@@ -100,7 +106,8 @@ pub(super) fn read(
     Ok(ImportedWorkload { name: name.to_owned(), settings: workload, notes, specified })
 }
 
-/// Returns the kind of statement for an operation that is named in the ratios.
+/// Returns whether an operation in the mix reads, writes or deletes. The operation is either built into
+/// cassandra-stress, or one of the profile's `queries`.
 fn classify_operation(
     operation: &str,
     queries: &SortedMap<&str, Query<'_>>,
@@ -129,7 +136,8 @@ fn classify_operation(
     }
 }
 
-/// Reads the section `queries` of a profile: each query is a name with its CQL below.
+/// Reads the section `queries` of a profile. Each query is a name on its own line, with a more deeply indented `cql:`
+/// entry below it. YAML's inline form, `name: {cql: ...}`, is rejected.
 fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError> {
     let mut queries: SortedMap<&str, Query<'_>> = SortedMap::new();
     let mut in_queries = false;
@@ -173,6 +181,7 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
                     Some(("cql", value)) => value,
                     _ => continue,
                 };
+                // In YAML, `|` and `>` begin a text that follows on the next lines.
                 cql_on_next_line = cql.is_empty() || cql.starts_with(['|', '>']);
                 if let (false, Some(query)) = (cql_on_next_line, queries.get_mut(current_name)) {
                     query.cql = Some(cql.trim_matches(['"', '\'']));
@@ -183,14 +192,15 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
     Ok(queries)
 }
 
-/// Finds the last command with explicit ratios, or else the last command that implies them. Explicit ratios win because
-/// a plain `write` often only fills the table. A command may continue over several lines. A command in a comment is
-/// used only if there is no other.
+/// Finds the command that gives the mix. This is the last command with explicit ratios, or else the last `read`,
+/// `write` or `mixed` command. Explicit ratios are preferred, because a plain `write` often only fills the table before
+/// the benchmark. A command in a comment is used only if there is none outside comments.
 fn last_mix(text: &str) -> Option<MixCommand> {
     last_mix_among(text, |line| !line.trim_start().starts_with('#'))
         .or_else(|| last_mix_among(text, |_| true))
 }
 
+/// Does the search of [`find_mix_command`] among the commands whose first line `is_eligible` accepts.
 fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
     let mut lines = (1..).zip(text.lines());
     let mut with_ratios = None;
@@ -211,6 +221,7 @@ fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixComman
             with_ratios = Some(MixCommand { line, command });
             continue;
         }
+        // The subcommand implies the ratios. Append them, so that both forms are parsed in the same way.
         let verb =
             command.split(COMMAND).last().and_then(|arguments| arguments.split_whitespace().next());
         command += match verb {
@@ -224,14 +235,16 @@ fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixComman
     with_ratios.or(with_implied_ratios)
 }
 
-/// Splits a command into its ratios and everything else.
+/// Splits a command into the text inside `ops(...)` or `ratio(...)`, and the rest of the command. Returns `None` if the
+/// parenthesis is not closed.
 fn split_ratios(command: &str) -> Option<(&str, String)> {
     let (before, after) = command.split_once("ops(").or_else(|| command.split_once("ratio("))?;
     let (ratios, rest) = after.split_once(')')?;
     Some((ratios, format!("{before} {rest}")))
 }
 
-/// Applies a command's options to `workload`, and adds a note that lists the ignored options.
+/// Applies a command's options to `workload`, and adds a note that lists the ignored options. Returns which of the
+/// rate, the clients and the keys the options set.
 fn apply_options(
     command: &str,
     workload: &mut Workload,
@@ -259,7 +272,8 @@ fn apply_options(
                     specified.rate = true;
                 }
             }
-            // A range, as in seq=1..10M and dist=gaussian(1..10M,5), or a single key, as in dist=fixed(7).
+            // These give the keys: a range, as in `seq=1..10M` and `dist=gaussian(1..10M,5)`, or a single key, as in
+            // `dist=fixed(7)`.
             "seq" | "dist" => {
                 let range = value.rsplit('(').next().unwrap_or_default();
                 let range = range.split([',', ')']).next().unwrap_or_default();
@@ -273,6 +287,7 @@ fn apply_options(
                     notes.push(text!("All keys are equally popular here, instead of {value}."));
                 }
             }
+            // These words are handled elsewhere, or only introduce other options. Do not list them as ignored.
             "user" | "mixed" | "read" | "write" | "profile" | "-rate" | "-pop" => {}
             _ => ignored.push(word),
         }

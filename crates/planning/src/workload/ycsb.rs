@@ -1,4 +1,4 @@
-//! Properties of YCSB's core workload.
+//! Reads a YCSB workload file, which sets the properties of YCSB's `CoreWorkload` in the Java properties format.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +13,11 @@ use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 const ZIPF_EXPONENT: f64 = 0.99;
 
 /// The share of operations that go to YCSB's most popular item. YCSB draws from a Zipf distribution over ten billion
-/// items, and then scatters the items over the keys (`ScrambledZipfianGenerator`).
+/// items, and then hashes each item to a key (`ScrambledZipfianGenerator`). The divisor is that distribution's
+/// normalising constant.
 const TOP_ITEM_SHARE: f64 = 1.0 / 26.469_028;
 
-/// The properties that have a meaning here. YCSB and its bindings have many others.
+/// The properties that Ringside understands. YCSB and its database bindings have many others.
 const SUPPORTED_PROPERTIES: [&str; 11] = [
     "hotspotdatafraction",
     "hotspotopnfraction",
@@ -45,7 +46,7 @@ impl<'text> Properties<'text> {
             if text.ends_with('\\') {
                 return Err(WorkloadProblem::ContinuedProperty.at_line(line));
             }
-            // Java ends a name with an equals sign, a colon or a space.
+            // In a Java properties file, a name ends at an equals sign, a colon or whitespace.
             let Some((name, value)) = text.split_once(['=', ':', ' ', '\t']) else {
                 return Err(WorkloadProblem::NotAProperty { text: text.to_owned() }.at_line(line));
             };
@@ -56,7 +57,8 @@ impl<'text> Properties<'text> {
         Ok(Self(properties))
     }
 
-    /// Returns a number that is zero or greater, or `default` if the file does not have it.
+    /// Returns the value of a property, or `default` if the file does not set it. Fails unless the value is a number of
+    /// zero or more.
     fn number(&self, name: &str, default: f64) -> Result<f64, WorkloadError> {
         let Some(&(line, value)) = self.0.get(name) else { return Ok(default) };
         let number = value.parse().ok().filter(|number: &f64| number.is_finite() && *number >= 0.0);
@@ -66,6 +68,7 @@ impl<'text> Properties<'text> {
         })
     }
 
+    /// Like [`Self::number`], but also fails if the value is above 1.
     fn share(&self, name: &str, default: f64) -> Result<f64, WorkloadError> {
         let share = self.number(name, default)?;
         match self.0.get(name) {
@@ -76,8 +79,10 @@ impl<'text> Properties<'text> {
         }
     }
 
-    /// Lists the properties that are ignored here. Fails for another workload class, for scans, and for a name that
-    /// looks like a misspelling of a supported property.
+    /// Checks that Ringside can run the workload, and returns the names of the properties that it ignores.
+    ///
+    /// Fails if the workload's class is not `CoreWorkload`, if it has scans or unknown operations, if a name looks like
+    /// a misspelling of a supported property, or if every property would be ignored.
     fn ignored_names(&self) -> Result<Vec<&'text str>, WorkloadError> {
         if let Some(&(line, class)) = self
             .0
@@ -96,12 +101,14 @@ impl<'text> Properties<'text> {
             !SUPPORTED_PROPERTIES.contains(property.0) && *property.0 != "workload"
         }) {
             let lower = name.to_lowercase();
+            // Allow one typo for every six letters. Comparing the lengths first saves time.
             let is_similar = |known: &&str| {
                 known.len().abs_diff(lower.len()) < 3
                     && strsim::osa_distance(known, &lower) <= known.len() / 6
             };
             let meant = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
-            // Forks of YCSB add other operations, which are harmless as long as their share is zero.
+            // Forks of YCSB add other operations, with properties whose names end in `proportion`. Ringside cannot run
+            // these operations, so it accepts such a property only if its value is zero.
             let is_share = lower.ends_with("proportion") && !lower.contains('.');
             let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
             if meant.is_some() || (is_share && !is_zero()) {
@@ -156,6 +163,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
         return Err(WorkloadProblem::NoOperations.into());
     }
     let share_of_puts = |share: f64| if puts > 0.0 { share / puts } else { 0.0 };
+    // Zero means that the file does not specify the setting. YCSB's `target` is the rate in operations per second.
     let [keys, rate, clients] = [
         properties.number("recordcount", 0.0)?,
         properties.number("target", 0.0)?,
@@ -193,7 +201,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     Ok(ImportedWorkload { name: name.to_owned(), settings: workload, notes, specified })
 }
 
-/// Describes how the workload behaves differently here than in YCSB.
+/// Returns notes for the user on how the workload behaves differently in Ringside than in YCSB.
 fn describe_differences(workload: &Workload, specified: SpecifiedFields) -> Vec<String> {
     let empty_keys_note = if workload.read_share < 1.0 {
         text!("All keys are empty at first: a read finds nothing until its key is written.")
@@ -204,6 +212,7 @@ fn describe_differences(workload: &Workload, specified: SpecifiedFields) -> Vec<
     if let (true, Distribution::Zipf { exponent }) = (specified.keys, workload.distribution)
         && let Ok(popularity) = Popularity::zipf(workload.keys, exponent)
     {
+        // In YCSB, the most popular key gets the top item's share, plus an average share of all other items.
         let ycsb_share = TOP_ITEM_SHARE + (1.0 - TOP_ITEM_SHARE) / f64::from(workload.keys);
         notes.push(text!(
             "The most popular key gets {here} of the operations here, but {there} in YCSB, which \

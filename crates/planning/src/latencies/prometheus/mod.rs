@@ -1,4 +1,8 @@
-//! Reads Prometheus metrics: classic histograms, in which each bucket is a series, native histograms, and summaries.
+//! Reads latencies from Prometheus metrics. The submodules parse API responses and scraped text into [`Histograms`],
+//! and this module chooses among the histograms and adds them up.
+//!
+//! Three types of metric are supported: classic histograms, which have one `le` sample per bucket, native histograms,
+//! and summaries, which have only quantiles. [`Histogram`] holds any of the three.
 
 mod api;
 mod exposition;
@@ -45,7 +49,7 @@ const EPSILON: f64 = 1e-9;
 
 /// The labels of a metric, each with its value.
 type Labels = Vec<(String, String)>;
-/// The histograms of a file, by the name of their metric and their other labels.
+/// The histograms of a file. The key is the metric's name and its labels, without `le` and `quantile`.
 type Histograms = BTreeMap<(String, Labels), Histogram>;
 
 /// One histogram: a metric with one set of labels.
@@ -53,7 +57,7 @@ type Histograms = BTreeMap<(String, Labels), Histogram>;
 struct Histogram {
     /// The upper bound and the cumulative count of each classic bucket.
     classic: Vec<(f64, f64)>,
-    /// Native buckets, whose bounds are in the unit of the file.
+    /// The buckets of a native histogram. Despite their names, `from_ms` and `to_ms` are still in the file's unit.
     native: Vec<Bucket>,
     /// The quantiles of a summary.
     quantiles: Percentiles,
@@ -62,7 +66,8 @@ struct Histogram {
 }
 
 impl Histogram {
-    /// Returns the buckets, with bounds in the unit of the file.
+    /// Returns the buckets with non-cumulative counts. Despite their names, `from_ms` and `to_ms` are still in the
+    /// file's unit. [`combined_distribution`] converts them to milliseconds.
     fn buckets(&self) -> Result<Vec<Bucket>, BucketError> {
         let mut classic = self.classic.clone();
         ringside_sorted::sort_by(&mut classic, |candidate, other| candidate.0.total_cmp(&other.0));
@@ -81,6 +86,7 @@ impl Histogram {
                 return Err(BucketError::NotCumulative { bound });
             }
             let to_ms = f64::max(bound, 0.0);
+            // Treat a difference that is only a rounding error as an empty bucket.
             let cumulative_count = if cumulative_count > previous_count * (1.0 + EPSILON) {
                 cumulative_count
             } else {
@@ -93,8 +99,10 @@ impl Histogram {
     }
 }
 
-/// Extracts a sample's quantile from its `quantile` label, or from the end of its name or `name` label, where JMX
-/// exporters write `99thpercentile`. Removes that label, and returns the summary's name and the quantile from 0 to 1.
+/// If a sample belongs to a summary, returns the summary's name and the sample's quantile, from 0 to 1.
+///
+/// The quantile is normally in the label `quantile`. JMX exporters instead append a suffix such as `_99thpercentile` to
+/// the label `name` or to the metric's name. A label that held the quantile is removed from `labels`.
 fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
     if let Some(index) = labels.iter().position(|(label, _)| label == "quantile") {
         let share =
@@ -164,7 +172,8 @@ impl<'a> Candidate<'a> {
     }
 }
 
-/// Adds up the histograms of each metric and kind of operation. `has_counts` is false for rates.
+/// Chooses the histograms that best measure reads and writes, and adds them up into one distribution for each kind of
+/// operation. `has_counts` is true if the buckets hold numbers of operations, and false if they hold rates.
 fn latencies(
     file: &str,
     histograms: &Histograms,
@@ -174,6 +183,7 @@ fn latencies(
 ) -> Result<Latencies, LatencyFileError> {
     let names: Vec<String> =
         histograms.keys().map(|(metric, labels)| promql_name(metric, labels)).collect();
+    // The user's tag, if there is one, selects histograms by their metric or their labels.
     let selection = Selection::new(options.tag.as_deref(), names.iter().map(String::as_str))?;
     let selected = histograms.iter().zip(&names).filter(|(_, name)| selection.contains(name));
     let mut candidates: Vec<Candidate<'_>> = selected
@@ -181,7 +191,8 @@ fn latencies(
         .filter(Candidate::measures_latency)
         .collect();
     let count = count!(candidates.len() as u64, "# histogram", "# histograms");
-    // Several histograms may cover the same operations. Drop those with each drawback in turn, unless all have it.
+    // Several histograms may cover the same operations, so keep only the most suitable ones. For each drawback in
+    // order, drop the candidates that have it. If that would drop all remaining candidates, skip the drawback.
     let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
         |candidate| candidate.kind == SeriesKind::Unknown,
         |candidate| candidate.is_summary(),
@@ -213,17 +224,22 @@ fn latencies(
             let metrics = group.iter().map(|candidate| candidate.metric);
             return Err(selection::ambiguity(metrics).into());
         }
+        // A group without measurements gives `None`. `unscaled` is only for the error about a missing unit, which shows
+        // the median.
         let Some(unscaled) = combined_distribution(&group, 1.0, has_counts)? else { continue };
         let Candidate { metric, histogram, .. } = group[0];
         let stated_unit = histogram.unit.or_else(|| Unit::in_name(metric));
         let unit = match stated_unit {
+            // `resolve_unit_or` returns the user's unit if there is one, and otherwise the default that is passed.
             None if metric.starts_with("scylla_") => {
                 options.resolve_unit_or(Unit::Microseconds, None)?
             }
-            // A suffix such as `us` may be a region, so the user's unit takes precedence.
+            // A short suffix may not be a unit at all: `latency_us` could mean the United States. So the suffix is only
+            // a default, which the user's unit overrides.
             Some(unit) if split_words(metric).last() == Some(unit.symbol()) => {
                 options.resolve_unit_or(unit, None)?
             }
+            // This fails if the metric and the user give different units, or if neither gives one.
             stated_unit => options.resolve_unit(stated_unit, Some(&unscaled))?,
         };
         parse_log.record_unit(
@@ -258,7 +274,8 @@ fn differing_labels(group: &[Candidate<'_>]) -> Vec<String> {
     selection::distinct(differing.map(|((label, _), _)| &**label))
 }
 
-/// Names a histogram that is left out: by its metric, or by its distinguishing labels if that metric is also used.
+/// Returns a short name for a histogram that is left out. This is normally its metric. If a used histogram has the same
+/// metric, the name is the labels that tell the two apart, such as `{op="scan"}`.
 fn describe_left_out(left_out: &Candidate<'_>, used: &[Candidate<'_>]) -> String {
     let Some(same_metric) = used.iter().find(|candidate| candidate.metric == left_out.metric)
     else {
@@ -277,7 +294,8 @@ fn describe_left_out(left_out: &Candidate<'_>, used: &[Candidate<'_>]) -> String
     promql_name("", &distinguishing_labels.cloned().collect::<Vec<_>>())
 }
 
-/// Sums a group of histograms of one metric. Summaries cannot be summed, so at most one summary may have data.
+/// Sums a group of histograms of one metric, or returns `None` if they have no data. `unit_ms` is the length of the
+/// file's unit in milliseconds. Summaries cannot be summed, so this fails if more than one summary has data.
 fn combined_distribution(
     group: &[Candidate<'_>],
     unit_ms: f64,
@@ -296,6 +314,8 @@ fn combined_distribution(
             to_ms: bucket.to_ms * unit_ms,
             ..bucket
         }));
+        // These stores report a quantile as the upper bound of an internal bucket, so the true time may be lower by
+        // this ratio. The quantiles of other stores are taken as exact.
         let bucket_ratio = if has_word(candidate.metric, &["cassandra", "scylla"]) {
             CASSANDRA_BUCKET_RATIO
         } else {

@@ -1,4 +1,5 @@
-//! Tables as programs, spreadsheets and people write them: their rows, their header, and the times in their cells.
+//! Parses loosely formatted tables from programs, spreadsheets and people. It splits the text into rows, finds the
+//! header, and reads the times in the cells.
 
 mod number;
 mod separator;
@@ -19,9 +20,11 @@ const SHEET_ERRORS: [&str; 7] =
 
 /// A table without its empty lines and comments.
 pub(super) struct Sheet {
+    /// The table's lines, cleaned up for the CSV reader.
     table: String,
     /// For each line of `table`, its line number in the file.
     line_numbers: Vec<u32>,
+    /// The byte between the cells in `table`. If the file separates its cells with spaces, they have become tabs.
     pub(super) separator: u8,
     /// The number of the file's last line.
     pub(super) last_line: u32,
@@ -43,7 +46,8 @@ pub(super) struct SheetHeader {
 }
 
 impl Sheet {
-    /// Prepares up to `max_lines` lines of a text. Cells may be separated by commas, semicolons, tabs, bars or spaces.
+    /// Makes a sheet from the first `max_lines` lines of a text. Cells may be separated by commas, semicolons, tabs,
+    /// `|` or spaces.
     pub(super) fn new(text: &str, max_lines: usize) -> Self {
         let mut content_lines = (1..)
             .zip(text.lines())
@@ -86,7 +90,7 @@ impl Sheet {
     pub(super) fn rows(&self) -> impl Iterator<Item = SheetRow> {
         let mut reader = ReaderBuilder::new();
         reader.has_headers(false).flexible(true).delimiter(self.separator);
-        // Reading cannot fail, because the text is in memory and rows may differ in length.
+        // `flatten` drops no errors: reading cannot fail, because the text is in memory and rows may differ in length.
         let records = reader.from_reader(self.table.as_bytes()).into_records().flatten();
         let row = |cells: StringRecord| {
             let index = cells.position().map_or(0, |position| position.line() - 1);
@@ -95,8 +99,8 @@ impl Sheet {
         records.map(row).filter(|row| row.non_empty_cells().next().is_some())
     }
 
-    /// Finds a header that `is_known` accepts. A header is a row of words above a row with numbers. It may have titles
-    /// above it, and a row of units below it.
+    /// Returns the first possible header whose column names `is_known` accepts. A header is normally a row without
+    /// numbers directly above a row with numbers. It may have titles above it, and a row of units below it.
     pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
         let head: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
         let leading_rows = head.iter().take_while(|row| !row.has_only_numbers()).count();
@@ -105,11 +109,14 @@ impl Sheet {
         };
         let candidate_rows =
             (0..leading_rows).filter(|index| !has_number(*index) && has_number(index + 1));
+        // Each candidate row gives up to three possible headers, which are tried in this order: `with_units`,
+        // `earlier_header`, and the row itself.
         let headers = candidate_rows.flat_map(|index| {
             let is_unit = |cell: &str| {
                 ["%", "-"].contains(&cell)
                     || Unit::find(&cell.trim_matches(['(', ')', '[', ']']).to_lowercase()).is_some()
             };
+            // If the candidate row holds only units, the column names are in the row above it.
             let names_row = index
                 .checked_sub(1)
                 .filter(|_| head[index].non_empty_cells().all(|cell| is_unit(cell.1)));
@@ -123,7 +130,8 @@ impl Sheet {
                     rows_before_data: index + 1,
                 }
             });
-            // The first data rows may have empty times and so look like text. The real header is then further up.
+            // The candidate row may be a data row whose times are missing, such as `read,,`. So if it has fewer values
+            // than the next row, also try the nearest row above it that has a name in every column.
             let width = head[index + 1].width();
             let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
             let is_header = |earlier: &usize| {
@@ -172,6 +180,7 @@ impl SheetRow {
         self.non_empty_cells().all(|(_, cell)| is_number(cell))
     }
 
+    /// Makes a header whose column names are this row's cells.
     pub(super) fn to_header(&self, rows_before_data: usize) -> SheetHeader {
         SheetHeader {
             line: self.line,
@@ -198,8 +207,9 @@ pub(super) fn is_comment(line: &str) -> bool {
     line.starts_with('#') && !SHEET_ERRORS.iter().any(|error| line.starts_with(error))
 }
 
-/// Whether a cell is a time, with either decimal mark.
+/// Whether a cell is a non-negative number, with a decimal point or a decimal comma, and with or without a unit.
 pub(super) fn is_number(cell: &str) -> bool {
+    // `delay_ms` rejects very long times. A unit of 1e-6 ms, the smallest there is, lets large numbers pass.
     [DecimalMark::Point, DecimalMark::Comma]
         .into_iter()
         .any(|mark| delay_ms(cell, mark, 1e-6).is_ok())
@@ -210,21 +220,25 @@ pub(super) fn unit_of(cell: &str) -> Option<Unit> {
     split_unit(cell).map(|(_, unit)| unit)
 }
 
-/// Detects a table's decimal mark: the mark with which every cell in the latency columns can be parsed.
+/// Detects whether a table uses a decimal point or a decimal comma. Only the columns that `is_time_column` accepts are
+/// examined. Fails if the cells mix both marks, or if a cell such as `1,200` is ambiguous and no other cell decides.
 pub(super) fn decimal_mark(
     rows: impl Iterator<Item = SheetRow>,
     has_times: impl Fn(usize) -> bool,
 ) -> Result<DecimalMark, LatencyFileError> {
-    // The first cell that parses only with a comma, only with a point, and differently with each.
+    // The line and text of the first cell of each sort: a cell that parses only with a decimal comma, a cell that
+    // parses only with a decimal point, and a cell such as `1,200` that has a different value with each mark.
     let [mut needs_comma, mut needs_point, mut ambiguous] = [const { None }; 3];
     for row in rows {
         for (_, cell) in row.non_empty_cells().filter(|(column, _)| has_times(*column)) {
-            // Skip cells that cannot change the result. In most tables, that is nearly every cell.
+            // To save time, skip cells that cannot change the result: cells without any mark, and cells such as `1.5`
+            // once a point is known to be needed. In most tables, that is nearly every cell.
             if !cell.contains(',')
                 && (needs_point.is_some() && cell.matches('.').count() < 2 || !cell.contains('.'))
             {
                 continue;
             }
+            // As in `is_number`, the unit of 1e-6 ms lets large numbers pass.
             let first_example = match [DecimalMark::Point, DecimalMark::Comma]
                 .map(|mark| delay_ms(cell, mark, 1e-6))
             {
@@ -261,7 +275,7 @@ fn trim_cell(cell: &str) -> &str {
     quoted.unwrap_or(cell).trim()
 }
 
-/// Quotes a cell for a message, and shortens it: a file may have cells of any length.
+/// Quotes a cell for a message. A long cell is shortened, so that the message stays readable.
 pub(super) fn quoted(cell: &str) -> String {
     format!("`{}`", shortened(cell.trim(), 40))
 }
