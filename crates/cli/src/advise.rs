@@ -1,4 +1,5 @@
-//! `ringside advise`: recommends N, R and W for a set of latencies and an SLO.
+//! `ringside advise`: recommends N, R and W for a set of latencies and an SLO. Each combination of N, R and W is called
+//! a choice.
 
 use std::num::NonZero;
 use std::ops::RangeInclusive;
@@ -99,18 +100,23 @@ pub(crate) struct Advise {
 pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latencies = latency::read(&arguments.latency)?;
     latencies.print_notes();
+    // Each latency model assumes one way to split the measured round trips into one-way delays. The output names the
+    // latencies first, and then each of these assumptions.
     let assumptions = latencies.models.all.iter().map(|model| model.assumption.clone());
     let names =
         [latencies.name.clone()].into_iter().chain(assumptions).filter(|name| !name.is_empty());
     let names: Vec<String> = names.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
+    // `through` says whether a read uses the same coordinator as the write before it.
     deployment.through = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
     let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
     let n = arguments.n.clone().unwrap_or(1..=max_replicas);
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n, arguments.down, arguments.seed);
+    // Blame the option that has the invalid field's name, such as `--write-every` for `write_every`. An error without a
+    // field is about the latencies.
     let advisor = advisor.map_err(|error| match error.field() {
         None => anyhow!("--latency {}: {error}", latencies.name),
         Some(path) => anyhow!("--{}: {}", path.replace('_', "-"), error.reason),
@@ -127,6 +133,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
         print(advice.csv().trim_end())?;
     } else if arguments.markdown {
         print(advice.markdown().trim_end())?;
+        // `left_out` is a sentence that lists what the predictions do not model.
         note(Advice::left_out());
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets());
@@ -141,6 +148,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
 /// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
 fn read_slo(text: &str) -> Result<AdvisorSlo> {
     let path = Path::new(text);
+    // `is_standard` is true for `-`, which means stdin.
     if BuiltIn::find(text).is_none() && !input::is_standard(path) && !path.exists() {
         return text.parse().context("--slo");
     }
@@ -174,8 +182,8 @@ const LEGEND: [&str; 3] = [
     "msgs: the messages of one read and one write. down 2/1: reads tolerate 2 replicas down, writes 1.",
 ];
 
-/// Formats the advice as a text table, followed by details on the best choice. `names` names the latencies and the
-/// assumptions made about them.
+/// Formats the advice as a text table, followed by details on the best choice. `latency_labels` has the name of the
+/// latency preset or files, followed by the assumption of each latency model.
 fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> String {
     let met_count = advice.passing_count();
     let down = match advice.down {
@@ -199,6 +207,7 @@ fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> Strin
             advice.trials,
             advice.write_every
         ),
+        // A sentence that lists what the predictions do not model.
         Advice::left_out().to_owned(),
         String::new(),
     ];
@@ -210,6 +219,7 @@ fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> Strin
             "and {omitted_rows} more: --csv, --markdown and --json print all choices"
         ));
     }
+    // Explain `?` only if a cell shows it. The rows of the table are the only lines that start with a space.
     if lines.iter().any(|line| line.starts_with(' ') && line.contains('?')) {
         lines.push(
             "? means not measured: it depends on latencies above the file's last percentile"
@@ -226,6 +236,7 @@ fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> Strin
     }
     if let Some(row) = advice.rows.first() {
         lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
+        // `answers` describes the choice in sentences: its consistency, availability, durability and data per node.
         lines.extend(row.answers(advice, arguments.cluster.nodes));
         lines.extend(describe_missed_slo(row));
     }
@@ -242,9 +253,11 @@ fn describe_missed_slo(row: &AdviceRow) -> Option<String> {
 /// table would be wider than a terminal.
 fn table_lines(advice: &Advice) -> Vec<String> {
     let mut cells = advice.table();
+    // The extra row is the header.
     cells.truncate(MAX_TABLE_ROWS + 1);
     let width = |column: usize| cells.iter().map(|row| row[column].len()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..cells[0].len()).map(width).collect();
+    // The normal gap before a column is two spaces. The `+ 3` corrects for N, R and W, whose gaps are one space.
     let is_too_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL_WIDTH + 3;
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {

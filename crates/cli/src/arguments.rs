@@ -1,4 +1,8 @@
-//! Command-line arguments.
+//! The command-line arguments. The doc comments on clap's items are the text of `--help`.
+//!
+//! Many options set `allow_negative_numbers` or `allow_hyphen_values` although a negative value is invalid. A value
+//! such as `-1` then reaches the option's parser, which explains the problem. Otherwise clap would report an unknown
+//! flag.
 
 use std::path::{Path, PathBuf};
 
@@ -28,13 +32,16 @@ use crate::version::{VERSION, WITH_FORMATS};
 
 /// Simulate a Dynamo-style replicated key-value store, and measure what its reads return
 #[derive(Debug, Parser)]
+// `WITH_FORMATS` is the text of `--version`: the program's version, followed by the versions of its file and link
+// formats.
 #[command(name = "ringside", version = VERSION, long_version = &**WITH_FORMATS)]
 pub(crate) struct Arguments {
     #[command(subcommand)]
     pub(crate) command: CliCommand,
 }
 
-// `help.rs` has the group, the examples and the exit statuses of each command.
+// `help.rs` adds the rest of each command's help: the heading that it is listed under, its examples and its exit
+// statuses.
 #[derive(Debug, Subcommand)]
 pub(crate) enum CliCommand {
     /// Run a scenario or a typed example, and print the results
@@ -81,7 +88,8 @@ pub(crate) enum CliCommand {
     Licences,
 }
 
-// The arguments that select a run. This is not a doc comment, because clap would use it as the command's help.
+// The arguments that select a run. This is not a doc comment, because clap would show a doc comment as the help of
+// every command that includes these arguments.
 #[derive(Args, Debug)]
 pub(crate) struct ChosenRun {
     /// A built-in scenario, a scenario file, a typed example, or a link in quotes; - for stdin
@@ -95,12 +103,14 @@ pub(crate) struct ChosenRun {
     #[arg(long, value_name = "NAME|FILE")]
     pub(crate) workload: Option<String>,
 
+    // The options that override fields of the scenario: `--set`, `-n`, `-r` and `-w`.
     #[command(flatten)]
     pub(crate) changes: Changes,
 }
 
 impl ChosenRun {
-    /// Returns the files that the run is read from.
+    /// Returns the scenario argument and the value of `--workload` as paths. Either may be a built-in name instead of a
+    /// file.
     pub(crate) fn input_paths(&self) -> Vec<&Path> {
         let files = [Some(&self.scenario), self.workload.as_ref()];
         files.into_iter().flatten().map(Path::new).collect()
@@ -173,9 +183,11 @@ pub(crate) struct Predict {
     #[arg(short, long, default_value_t = 1, value_parser = values::replicas, allow_negative_numbers = true)]
     pub(crate) w: u16,
 
+    // The options that spread the replicas over data centres, and set consistency levels.
     #[command(flatten)]
     pub(crate) centres: Centres,
 
+    // The options that give the number of nodes, and say whether a read uses the same coordinator as the write.
     #[command(flatten)]
     pub(crate) cluster: Cluster,
 
@@ -212,6 +224,7 @@ pub(crate) struct Predict {
     pub(crate) json: bool,
 }
 
+// "The paper" in the help below is the PBS paper (Bailis et al., VLDB 2012).
 /// The node that coordinates a write and a read.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Coordinator {

@@ -1,4 +1,6 @@
-//! `ringside find`: searches seeds or message interleavings for a run that meets a condition.
+//! `ringside find`: searches for a run that meets a condition, such as a stale read. By default it simulates the
+//! scenario with one seed after another. With `--orders` it uses model checking to try every interleaving of the
+//! messages.
 
 use std::num::NonZero;
 use std::process::ExitCode;
@@ -30,10 +32,11 @@ const EXIT_NOT_FOUND: u8 = 1;
 /// The exit status if model checking cannot decide.
 const EXIT_UNDECIDED: u8 = 3;
 
-/// The number of journal entries that a thread examines before it checks whether it should stop.
+/// A run is simulated in slices of this many journal entries. After each slice, the search checks whether it should
+/// stop.
 const ENTRIES_PER_SLICE: u64 = 20_000;
 
-/// The maximum number of slices of the scenario's own run to examine after model checking has found nothing.
+/// The maximum number of slices that `simulation_shows_anomaly` simulates.
 const MAX_OWN_RUN_SLICES: u32 = 250;
 
 #[derive(Args, Debug)]
@@ -95,7 +98,7 @@ pub(crate) struct Find {
 struct SearchSummary {
     /// A description of the condition.
     condition: String,
-    /// The number of seeds searched, up to and including the matching seed if there is one.
+    /// The number of seeds that were searched. If a seed met the condition, the count ends with that seed.
     searched: u64,
     found: Option<FoundRun>,
 }
@@ -104,7 +107,9 @@ struct SearchSummary {
 #[derive(Serialize)]
 struct FoundRun {
     seed: u64,
+    /// The virtual time at which the condition is met.
     at_ms: f64,
+    /// A description of the event that meets the condition.
     caption: String,
     key: Option<String>,
     link: String,
@@ -135,6 +140,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     let condition = query.condition().describe();
     let (found, searched) = match result.map_err(|error| source.locate_error(&error))? {
         SearchResult::Found(found) => {
+            // Seeds wrap around after `u64::MAX`.
             let searched = found.seed.wrapping_sub(first_seed) + 1;
             (Some(found), searched)
         }
@@ -159,18 +165,22 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(EXIT_NOT_FOUND) })
 }
 
-/// Model checks the scenario's requests: searches every message interleaving for the condition, and prints the result.
+/// Uses model checking to search every message interleaving of the scenario's scheduled requests for `condition`, and
+/// prints the result.
 fn find_by_model_checking(
     arguments: &Find,
     scenario: Scenario,
     condition: &Moment,
 ) -> Result<ExitCode> {
+    // `Moment` is the type of a search condition. A `Question` is one of the anomalies that model checking can look
+    // for.
     let question = Question::of_moment(condition).context(
         "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
          lost-write, without a filter",
     )?;
     let mut lab = Lab::open(scenario)?;
     let options = &arguments.options;
+    // An `Inquiry` is the search for one anomaly. Its `script` lists the operations whose messages are interleaved.
     let (checked_operations, answer) =
         match Inquiry::of_scenario(&lab, question, options.faults(), options.limits()) {
             Ok(inquiry) => {
@@ -184,6 +194,8 @@ fn find_by_model_checking(
             }
             Err(error) => (String::new(), ModelCheckResult::Unsupported(error.to_string())),
         };
+    // Model checking leaves out parts of the scenario, so it can miss an anomaly that an ordinary simulation shows.
+    // "Never" would then be misleading, so report that model checking cannot answer.
     let answer = match answer {
         ModelCheckResult::Never { scope, .. } if own_run_shows_anomaly(&mut lab, question) => {
             ModelCheckResult::Unsupported(format!(
@@ -202,6 +214,8 @@ fn find_by_model_checking(
         }
         ModelCheckResult::Unsupported(_) => note(&answer.describe()),
         ModelCheckResult::Possible { run, .. } => {
+            // `run.start` describes the starting state, if that is unusual. `run.moves` has the steps of the
+            // interleaving.
             let step_descriptions = run.moves.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
                 run.start.iter().chain(step_descriptions).map(String::as_str).collect();
@@ -237,11 +251,12 @@ fn find_by_model_checking(
     ))
 }
 
-/// Whether the scenario's own run shows the anomaly that `question` asks about. If the run is very long, only its
-/// beginning is examined.
+/// Simulates the scenario in the ordinary way, with its own seed, and returns whether the anomaly of `question` occurs.
+/// The simulation stops after [`MAX_SIMULATED_SLICES`], so only the beginning of a very long run is examined.
 fn own_run_shows_anomaly(lab: &mut Lab, question: Question) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;
     for _ in 0..MAX_OWN_RUN_SLICES {
+        // `advance_with` returns true when the run has reached `end`.
         if lab.advance_with(end, ENTRIES_PER_SLICE, &mut |_| {}) || question.is_shown_by(lab) {
             break;
         }
@@ -257,7 +272,8 @@ impl From<Found> for FoundRun {
     }
 }
 
-/// Returns the scenario that the command line names. For a link, the user's commands become scheduled events.
+/// Returns the scenario that the command line names. A link also holds the commands that a user gave in the app. These
+/// commands become scheduled events of the returned scenario.
 fn read_scenario(source: &Source) -> Result<Scenario> {
     let Some((mut lab, moment)) = source.open_link()? else {
         return source.validated_scenario();
@@ -268,7 +284,7 @@ fn read_scenario(source: &Source) -> Result<Scenario> {
 
 /// The outcome of a search through seeds.
 enum SearchResult {
-    /// The run of the lowest seed that meets the condition.
+    /// A run meets the condition. If several seeds have such a run, this is the run of the first of these seeds.
     Found(Found),
     /// No run meets the condition.
     NotFound,
@@ -277,7 +293,7 @@ enum SearchResult {
 }
 
 /// Searches consecutive seeds on several threads. The result does not depend on the number of threads, because a seed
-/// is skipped only if a lower seed has already met the condition.
+/// is abandoned only if an earlier seed has already met the condition or returned an error.
 fn search(
     query: &Query,
     first_seed: u64,
@@ -285,9 +301,11 @@ fn search(
     threads: NonZero<usize>,
     stop: &Stop,
 ) -> Result<SearchResult, ScenarioError> {
-    // Seeds are identified by their offset from the first seed. The best offset is the lowest that has ended the search.
+    // A seed is identified by its offset from `first_seed`. `cutoff_offset` is the lowest offset so far whose run has
+    // met the condition or returned an error. Seeds from that offset on need no search.
     let next_offset = AtomicU64::new(0);
     let best_offset = AtomicU64::new(seed_count);
+    // Returns `Ok(None)` if the seed is abandoned, because of an interrupt or because `cutoff_offset` has dropped.
     let search_seed = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
         let mut run = query.begin(first_seed.wrapping_add(offset))?;
         while !stop.is_requested() && offset < best_offset.load(Ordering::Relaxed) {
@@ -315,6 +333,8 @@ fn search(
         }
     };
     let bar = progress_bar(seed_count);
+    // A hit is a run that has met the condition or returned an error. This is the lowest offset with a hit, and its
+    // result.
     let mut found = None;
     let mut offsets_without_match = Vec::new();
     thread::scope(|scope| {
@@ -341,6 +361,8 @@ fn search(
     let searched =
         offsets_without_match.iter().filter(|offset| **offset < end_offset).count() as u64;
     match found {
+        // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A match does not
+        // count in that case, because the unfinished seed might have matched first.
         _ if searched < end_offset => Ok(SearchResult::Stopped(searched)),
         Some((_, Ok(Progress::Found(found)))) => Ok(SearchResult::Found(found)),
         Some((_, Err(error))) => Err(error),

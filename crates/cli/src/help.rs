@@ -9,14 +9,15 @@ use ringside_teaching::find::condition_names;
 use crate::arguments::Arguments;
 use crate::terminal::WIDEST;
 
-/// The help of one command, beyond its options.
+/// The help for one command that clap cannot derive from the command's options.
 pub(crate) struct Topic {
     pub(crate) name: &'static str,
-    /// Two example command lines. A test runs the examples of all topics in one folder, in the order listed here.
+    /// Two example command lines. A test runs the examples of all commands in one folder, in the order of [`GROUPS`],
+    /// so an example may use a file that an earlier example has written.
     pub(crate) examples: [&'static str; 2],
     /// A description of the exit statuses other than 0 and 2, or an empty string if there are none.
     extra_statuses: &'static str,
-    /// The name of the command's manual page in `docs/`, without the extension.
+    /// The Markdown file in `docs/` that explains the command, without `.md`.
     pub(crate) manual_page: &'static str,
 }
 
@@ -214,6 +215,7 @@ const GROUPS: [(&str, &[Topic]); 5] = [
     ),
 ];
 
+// In a format string, `{HEADING}` switches the terminal style on, and `{HEADING:#}` switches it off again.
 const HEADING: Style = Style::new().bold().underline();
 const LITERAL: Style = Style::new().bold();
 
@@ -236,6 +238,7 @@ pub(crate) fn topics() -> impl Iterator<Item = &'static Topic> {
 
 /// Builds the clap command with its complete help.
 pub(crate) fn command() -> Command {
+    // `WIDEST` is the maximum width of a line of help, in columns.
     let mut command = Arguments::command().max_term_width(WIDEST);
     let mut command_list = String::new();
     for (group, topics) in GROUPS {
@@ -251,6 +254,8 @@ pub(crate) fn command() -> Command {
         command = command
             .mut_subcommand(topic.name, |subcommand| subcommand.after_help(help_footer(topic)));
     }
+    // clap cannot group subcommands, so this template uses `command_list` in place of clap's own list. The names in
+    // double braces are placeholders that clap fills in.
     command
         .help_template(format!(
             "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{command_list}{HEADING}Options:{HEADING:#}\n{{options}}{{after-help}}"
@@ -274,7 +279,8 @@ fn help_footer(topic: &Topic) -> String {
     text
 }
 
-/// Returns a hint for a common mistake, such as a misspelt subcommand, or `None` if no hint applies.
+/// Returns a hint for a common mistake, such as a misspelt subcommand, or `None` if no hint applies. `arguments` is the
+/// command line without the program's name.
 pub(crate) fn hint(arguments: &[String]) -> Option<String> {
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
     match arguments[..] {
@@ -285,6 +291,8 @@ pub(crate) fn hint(arguments: &[String]) -> Option<String> {
             Some(format!("`ringside lesson guide {name}` prints the guide of this lesson"))
         }
         [word, ..] if topics().all(|topic| topic.name != word) => {
+            // Suggest a command that is one typo away: a letter added, dropped or changed, or two adjacent letters
+            // swapped.
             let similar = topics().find(|topic| strsim::osa_distance(word, topic.name) == 1)?;
             Some(format!("did you mean `ringside {}`?", similar.name))
         }

@@ -1,4 +1,10 @@
 //! Reads the latencies that `--latency` names: a preset, a built-in scenario, or files in many formats.
+//!
+//! Predictions need one-way delays, but most files measure round trips. A round trip can be split into one-way delays
+//! in several ways. Each way is called an assumption, and gives one latency model.
+//!
+//! A file can hold several series of measurements. A tag is a name that selects some of these series, for example the
+//! series of one data centre.
 
 use std::path::Path;
 
@@ -15,7 +21,8 @@ use ringside_planning::latencies::{
 use crate::input;
 use crate::terminal::{note, warn};
 
-// The arguments that select latencies. This is not a doc comment, because clap would use it as the command's help.
+// The arguments that select latencies. This is not a doc comment, because clap would show a doc comment as the help of
+// every command that includes these arguments.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct LatencyArguments {
     /// A preset (LNKD-SSD, LNKD-DISK, YMMR, WAN), a file with measurements, or a scenario
@@ -106,15 +113,15 @@ pub(crate) struct Interval {
     to_s: Option<f64>,
 }
 
-/// The latencies that a command was given.
+/// The latencies that `--latency` names, converted to latency models.
 pub(crate) struct ChosenLatencies {
     /// The name of the preset, or the names of the files.
     pub(crate) name: String,
-    /// The delays of the four message legs (W, A, R and S), with one model for each assumption that the files allow.
+    /// One latency model for each assumption. A model has the one-way delays of the four message legs W, A, R and S.
     pub(crate) models: Models,
     /// Notes on the files: what they contain, what was left out, and what is assumed.
     notes: Vec<String>,
-    /// The options that were given together with a preset, and so have no effect.
+    /// The flags that have no effect, because they apply to files and `--latency` names a preset.
     unused_options: Vec<&'static str>,
 }
 
@@ -129,7 +136,8 @@ impl ChosenLatencies {
         }
     }
 
-    /// Prefixes the assumption of each model with the data centre's tag.
+    /// Puts a data centre's `tag` in front of each model's assumption text, so that the output can tell the centres
+    /// apart.
     fn tagged_with_centre(mut self, tag: &str) -> Self {
         for assumption in self.models.all.iter_mut().map(|model| &mut model.assumption) {
             *assumption =
@@ -150,7 +158,8 @@ impl ChosenLatencies {
     }
 }
 
-/// Reads the latencies that the arguments name. Several tags give one set of models for each data centre.
+/// Reads the latencies that the arguments name. If `--tag` is repeated, each tag is taken to be a data centre. The
+/// files are then read once for each tag, and the result has the models of all tags.
 ///
 /// # Errors
 ///
@@ -166,7 +175,7 @@ pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies> {
     others.iter().try_fold(read_centre(first)?, |chosen, tag| Ok(chosen.merge(read_centre(tag)?)))
 }
 
-/// Reads the series with this tag, or all series if `tag` is `None`.
+/// Reads the latencies from only the series that `tag` selects, or from all series if `tag` is `None`.
 fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
@@ -179,6 +188,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLat
     {
         let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
         let mut unused_options = options.given_flags();
+        // `--reads-to` is the only option that also applies to a preset.
         unused_options.retain(|option| *option != "--reads-to");
         let name = preset.name().to_owned();
         return Ok(ChosenLatencies { name, models, notes: Vec::new(), unused_options });
@@ -210,6 +220,8 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLat
         None => format!("{name}: {text}"),
     };
     notes.extend(latencies.notes.iter().chain(&models.notes).map(format_note));
+    // `Legs` means that the file gives one-way delays directly. The options that describe how round trips were measured
+    // then have no effect, so add a note for each of them that was given.
     if matches!(latencies.content, LatencyData::Legs(_)) {
         let given = [
             (Setting::RoundTrip, setup.rtt.is_some()),
@@ -225,6 +237,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLat
     Ok(ChosenLatencies { name, models, notes, unused_options: Vec::new() })
 }
 
+/// Returns the command-line flag for a setting that a note or an error refers to.
 const fn flag_name(setting: Setting) -> &'static str {
     match setting {
         Setting::Format => "--format",
@@ -238,7 +251,7 @@ const fn flag_name(setting: Setting) -> &'static str {
     }
 }
 
-/// Explains why a file was refused, and names the option that would fix the problem.
+/// Builds the error for a file that cannot be used. If an option would fix the problem, the message names that option.
 fn refusal(name: &str, error: &LatencyFileError) -> anyhow::Error {
     let Some(setting) = error.setting else { return anyhow!("--latency {name}: {error}") };
     let suggested_values = match setting {
@@ -255,10 +268,13 @@ fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<
     let path = Path::new(name);
     let bytes = match BuiltIn::find(name) {
         Some(built_in) => built_in.json().as_bytes().to_vec(),
+        // `is_standard` is true for `-`, which means stdin.
         None if input::is_standard(path) || path.exists() => {
             input::read_bytes(path).map_err(|error| anyhow!("--latency {error:#}"))?
         }
         None => {
+            // There is no such file, so the user may have meant a preset. A valid preset reaches this point only if
+            // `--latency` was given more than once.
             let preset_error = name.parse::<Preset>().map_or_else(
                 |error| error.to_string(),
                 |preset| format!("the preset {preset} cannot be combined with a file"),

@@ -1,4 +1,8 @@
-//! Model checking for `ringside quorum` and `ringside find --orders`.
+//! The model checking options and output that `ringside quorum` and `ringside find --orders` share.
+//!
+//! A [`Question`] asks whether one kind of anomaly, such as a stale read, can happen. The answer is "possible", with a
+//! run that shows the anomaly, or "never", or undecided. A "never" holds only within its [`Scope`]: a list of clauses
+//! that say which operations, nodes and faults the search covered.
 
 use std::collections::BTreeMap;
 
@@ -36,28 +40,32 @@ pub(crate) struct ModelCheckOptions {
     states: u32,
 }
 
-/// The default limit on states. Three replicas with the default settings need fewer.
+/// The default value of `--states`. It is enough to check three replicas with the store's default settings.
 const DEFAULT_MAX_STATES: u32 = 300_000;
 
-/// An answer, as JSON.
+/// The answer to one question, as JSON.
 #[derive(Serialize)]
 pub(crate) struct ModelCheckSummary {
-    /// Whether it can happen, or `None` if that was not decided.
+    /// Whether the anomaly can happen, or `None` if model checking could not decide.
     possible: Option<bool>,
-    /// The length of the shortest run. If it was not decided, the length up to which there is none.
+    /// If the anomaly is possible, the number of steps in the run that shows it. If the search reached a limit first,
+    /// no run with up to this many steps shows the anomaly.
     moves: Option<u32>,
+    /// The number of states that were explored.
     states: Option<u32>,
+    /// A link that opens the run with the anomaly in the app, if the anomaly is possible.
     link: Option<String>,
-    /// The steps of the shortest run, or an explanation of the answer if there is no such run.
+    /// A description of each step of the run with the anomaly. If no such run was found, one text that explains the
+    /// answer.
     #[serde(rename = "words")]
     descriptions: Vec<String>,
-    /// The starting state of the shortest run in sentences, if it is unusual.
+    /// Sentences that describe the starting state of the run with the anomaly. Empty for the default starting state.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     start: Vec<String>,
-    /// Whether the run is known to be the shortest.
+    /// Whether it is certain that no shorter run shows the anomaly.
     #[serde(skip_serializing_if = "Option::is_none")]
     shortest: Option<bool>,
-    /// What "never" covers.
+    /// If the answer is "never", the scope within which that answer holds.
     #[serde(skip_serializing_if = "Option::is_none")]
     scope: Option<Scope>,
 }
@@ -68,7 +76,7 @@ impl ModelCheckOptions {
         Faults { losses, duplicates, crashes, timeouts }
     }
 
-    /// Whether `--states` has another value than its default.
+    /// Whether `--states` differs from its default.
     pub(crate) const fn has_limit(&self) -> bool {
         self.states != DEFAULT_MAX_STATES
     }
@@ -77,12 +85,14 @@ impl ModelCheckOptions {
         Limits { states: self.states, ..Limits::default() }
     }
 
-    /// Answers all questions, each on a thread of its own.
+    /// Model checks every question in `Question::ALL`, each on its own thread, and returns the answers.
     pub(crate) fn answers(&self, setting: &ModelSetup) -> Vec<(Question, ModelCheckResult)> {
+        // The searches run at the same time, so each search gets only half of the usual memory limit.
         let all = self.limits();
         let limits = Limits { megabytes: all.megabytes / 2, ..all };
         std::thread::scope(|scope| {
             let ask = |question| {
+                // An `Inquiry` is the search for one question, and `finish` runs the search to its end.
                 scope.spawn(move || (question, Inquiry::new(setting, question, limits).finish()))
             };
             let answer = |thread: std::thread::ScopedJoinHandle<'_, _>| {
@@ -123,14 +133,15 @@ impl From<&ModelCheckResult> for ModelCheckSummary {
     }
 }
 
-/// Returns the answers by the identifiers of their questions.
+/// Converts the answers to their JSON form, keyed by the ID of each question.
 pub(crate) fn summaries(
     answers: &[(Question, ModelCheckResult)],
 ) -> BTreeMap<&'static str, ModelCheckSummary> {
     answers.iter().map(|(question, answer)| (question.id(), answer.into())).collect()
 }
 
-/// Returns a line for each answer, and the scope of each "never". What all scopes share stands once, at the end.
+/// Formats the answers as text, with one line for each question. A "never" is followed by the clauses of its scope.
+/// Clauses that appear in the scope of every "never" are printed only once, at the end.
 pub(crate) fn lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
     let scopes = || answers.iter().filter_map(|(_, answer)| answer.scope());
     let is_shared = |clause: &String| {
@@ -156,11 +167,12 @@ pub(crate) fn lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
     lines
 }
 
-/// Returns an indented line for each clause of a scope that `is_shown` accepts.
+/// Returns an indented line for each clause of `scope` for which `is_shown` returns true.
 pub(crate) fn scope_lines(scope: &Scope, is_shown: impl Fn(&String) -> bool) -> Vec<String> {
     let mut lines = Vec::new();
     for (mut heading, clauses) in scope.sections() {
         for clause in clauses.iter().filter(|clause| is_shown(clause)) {
+            // `take` leaves `heading` empty, so only the first line of a section shows the heading.
             lines.push(format!("  {:<17}{clause}", std::mem::take(&mut heading)));
         }
     }

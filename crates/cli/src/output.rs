@@ -1,4 +1,5 @@
-//! The summary of a run, as a table for people and as JSON for programs.
+//! Prints the summary of a run, as a text table or as JSON. This module also has the helpers with which other commands
+//! print links, JSON and CSV cells.
 
 use anyhow::Result;
 use ringside_lab::answers::{Answer, Recorder};
@@ -21,12 +22,14 @@ struct RunSummary<'a> {
     seed: u64,
     digest: String,
     virtual_time_ms: f64,
+    /// The counts of events, operations and messages, and the latencies of the operations.
     #[serde(flatten)]
     report: SummaryReport,
     ring: RingReport,
     /// The counts of read-modify-write updates, if any succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     updates: Option<Updates>,
+    /// The measurements of staleness, convergence and anomalies.
     #[serde(flatten)]
     measured: Measured,
     slo: SloOutput,
@@ -34,7 +37,7 @@ struct RunSummary<'a> {
     requests: Vec<AnswerJson<'a>>,
 }
 
-/// A scheduled command that was refused.
+/// A scheduled command of the scenario, such as a crash, that the simulator refused to execute.
 #[derive(Serialize)]
 struct RefusedCommand<'a> {
     at_ms: f64,
@@ -42,7 +45,8 @@ struct RefusedCommand<'a> {
     reason: &'a str,
 }
 
-/// The SLO status for both the full and the compressed window.
+/// The SLO status, evaluated over two sliding windows. `full` uses the window that the SLO specifies, such as an hour.
+/// `compressed` divides all of the SLO's durations by a factor, usually 60, so that a short run can fill the window.
 #[derive(Serialize)]
 struct SloOutput {
     full: SloWindowOutput,
@@ -53,16 +57,19 @@ struct SloOutput {
 #[derive(Serialize)]
 struct SloWindowOutput {
     window_ms: f64,
+    /// The factor by which the SLO's durations were divided for this window.
     compression: f64,
     #[serde(rename = "objectives")]
     slo_targets: Vec<TargetStatus>,
     alerts: Vec<AlertOutput>,
 }
 
+/// An SLO alert, as JSON.
 #[derive(Serialize)]
 struct AlertOutput {
     #[serde(flatten)]
     alert: Alert,
+    /// A description of why the alert ended, or `None` if it is still active.
     ended_by: Option<String>,
 }
 
@@ -90,7 +97,7 @@ pub(crate) fn print_run_link(lab: &mut Lab) -> Result<()> {
     Ok(())
 }
 
-/// Says how to open a link that was just printed.
+/// Prints a note that says how to open a link. Call this after printing the link.
 pub(crate) fn explain_link() {
     note("to open the link, append it to the app's address, as in http://127.0.0.1:8080/#...");
 }
@@ -127,7 +134,7 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<()> {
         requests: answers.iter().map(AnswerJson::of).collect(),
     };
     let mut summary = serde_json::to_value(&summary)?;
-    // Move the figures of the hint queue into the `hints` object, where a reader expects them.
+    // `hint_queue` and `hints` both have figures about hinted handoff, so merge `hint_queue` into `hints`.
     if let (Some(queue), Some(hints)) = (
         summary.as_object_mut().and_then(|fields| fields.remove("hint_queue")),
         summary["hints"].as_object_mut(),
@@ -138,11 +145,13 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<()> {
     print_json(&summary)
 }
 
-/// Prints the run as text. For a typed example without a workload, only the answers to its requests are printed. Any
-/// other run also gets a section for each active mechanism, and percentiles and SLOs if it has a workload.
+/// Prints the run as text. For a typed example without a workload, this prints only the answers to the example's
+/// requests. For any other run, it also prints message counts and a section for each active mechanism, such as gossip.
+/// A run with a workload also gets latency percentiles, staleness and SLOs.
 pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<()> {
     let answers = recorder.answers(lab);
     let has_workload = recorder.has_workload() || lab.workload().on;
+    // Label each answer with its line of the typed example, or else with the time of its request.
     let answer_lines = match &lab.scenario().example {
         Some(example) => answers::with_lines(&example.text, &answers),
         None => answers::with_times(&answers),
@@ -224,7 +233,8 @@ fn describe_refusal(Refusal { at, command, reason }: &Refusal) -> String {
     format!("{at}: {command}: {reason}")
 }
 
-/// Prints a warning for each scheduled command that was refused. Use this if the output does not list them.
+/// Prints a warning for each scheduled command that was refused. Call this if the normal output has no list of the
+/// refused commands.
 pub(crate) fn warn_of_refusals(lab: &Lab) {
     for refusal in lab.refusals() {
         warn(&format!("refused at {}", describe_refusal(refusal)));
@@ -265,11 +275,14 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             ms(convergence.p99),
             ms(convergence.p99_9)
         ),
+        // The backlog counts the pairs of a key and a replica that is out of date for that key. `pairs` is the current
+        // count. `accrued` pairs have entered the backlog during the run, and `paid` pairs have been repaired.
         format!(
             "{:<14} {:>18}  {} added, {} repaired",
             "repair backlog", backlog.pairs, backlog.accrued, backlog.paid
         ),
     ];
+    // These count the read-modify-write updates. `lost` is a lower bound, so the text says "at least".
     let Updates { ok, lost, siblings } = lab.updates();
     if ok > 0 {
         let at_least = if lost > 0 { "at least " } else { "" };
@@ -297,8 +310,8 @@ fn anomaly_lines(lab: &Lab) -> Vec<String> {
         .collect()
 }
 
-/// Returns the lines about the SLOs. A run that is shorter than the full window is too short to evaluate on that
-/// window, so the compressed window is used.
+/// Returns the lines about the SLOs. They are evaluated over the full window, unless the run is shorter than that
+/// window. A shorter run uses the compressed window, which [`SloOutput`] explains.
 fn slo_lines(lab: &Lab) -> Vec<String> {
     let full_status = lab.slo_status(Timescale::Full);
     let is_short = lab.now().as_ms() < full_status.window_ms;
@@ -314,6 +327,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         let format_value = |value: Option<f64>| {
             value.map_or("-".to_owned(), |value| indicator_value(indicator, value))
         };
+        // Show no error budget if there are too few reads to evaluate the stale read rate.
         let budget_left = status.budget_left.filter(|_| !status.has_few_reads());
         let budget = match budget_left {
             None => "-".to_owned(),
@@ -325,6 +339,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
             indicator_name(indicator),
             format_value(status.value),
             indicator_value(indicator, status.objective.target),
+            // The column "alert" shows the target's state, such as "fine" or "above target".
             standing_name(status.standing())
         ));
     }
@@ -354,6 +369,7 @@ pub(crate) fn print_json(value: &impl Serialize) -> Result<()> {
 /// Escapes text for a CSV cell. Text that begins like a formula gets a leading apostrophe, because a spreadsheet would
 /// otherwise evaluate it. A signed number, with or without a unit, stays unchanged.
 pub(crate) fn spreadsheet_text(text: &str) -> String {
+    // Strip a unit, so that `-5ms` is recognised as the number -5.
     let number = text.trim_end_matches(char::is_alphabetic);
     let is_formula =
         text.trim_start().starts_with(['=', '+', '-', '@']) || text.starts_with(['\t', '\r']);

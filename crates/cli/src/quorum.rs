@@ -37,6 +37,8 @@ pub(crate) struct Quorum {
     #[arg(short, long, default_value_t = 2, value_parser = values::replicas, allow_negative_numbers = true)]
     w: u16,
 
+    // The options for latencies are declared here, and not flattened from `LatencyArguments`, because `--latency` is
+    // optional for this command.
     /// Also predict stale reads with these latencies; see `ringside predict`
     #[arg(long, value_name = "PRESET|FILE")]
     latency: Vec<String>,
@@ -69,14 +71,15 @@ pub(crate) struct Quorum {
 struct QuorumSummary {
     #[serde(flatten)]
     facts: QuorumFacts,
-    /// The chance that a read right after the write is stale, with the delays of `--latency`. If the delays allow
-    /// several assumptions, this is the highest chance.
+    /// The chance that a read right after the write is stale, with the delays of `--latency`. Measured round trips can
+    /// be split into one-way delays in several ways, and each way gives its own chance. This is the highest chance.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale: Option<f64>,
-    /// The lowest chance of a stale read, if the delays allow several assumptions.
+    /// The lowest of the chances that `p_stale` describes, or `None` if there are fewer than two.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
-    /// The answers from model checking, or `None` if model checking does not support this configuration.
+    /// The result of model checking for each anomaly, by the anomaly's ID. `None` if model checking does not support
+    /// this configuration.
     #[serde(rename = "orders")]
     model_check: Option<BTreeMap<&'static str, model_checking::ModelCheckSummary>>,
     /// The reason why model checking does not support this configuration.
@@ -95,6 +98,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     if arguments.link {
         let base = facts.scenario()?;
         let scenario = with_settings(&base, &arguments.settings)?;
+        // `of_settings` returns warnings about settings that have no effect.
         warnings::of_settings(&scenario, &arguments.settings)
             .iter()
             .for_each(|warning| warn(warning));
@@ -104,6 +108,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     let p_stale = chances.iter().copied().reduce(f64::max);
     let p_stale_least = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
     let scenario = scenario_for_model_checking(&facts, arguments)?;
+    // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
     let answers = model_check_setting(scenario, arguments)?
         .map(|setting| arguments.model_check.answers(&setting));
@@ -138,11 +143,12 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     print_wrapped(&lines.join("\n"))
 }
 
-/// Returns the lines about the overlap and the fault tolerance of a choice of N, R and W.
+/// Returns the lines that say whether the quorums overlap, and how many replicas may be down.
 fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
     let QuorumFacts {
         n, r, w, overlap, reads_survive, writes_survive, p_miss, writes_overlap, ..
     } = *facts;
+    // `overlap` is R + W - N, so the conversion fails if it is negative.
     let overlap_text = match u32::try_from(overlap) {
         Ok(1..) if is_sloppy => {
             "not always: during a partition, fallbacks answer for replicas".to_owned()
@@ -172,6 +178,7 @@ fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
     let mut json = serde_json::to_value(base)?;
     apply_settings(&mut json, settings)?;
     let scenario = Scenario::from_value(json).context("--set")?;
+    // `--set` must not change N, R or W, because the rest of the output uses the values of `-n`, `-r` and `-w`.
     let sizes = scenario.cluster.quorum_in_force().context("--set")?;
     if [sizes.n(), sizes.r(), sizes.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
         bail!("--set: give N, R and W with -n, -r and -w");
@@ -179,13 +186,16 @@ fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
     Ok(scenario)
 }
 
-/// Returns the scenario whose settings are model checked: the store's defaults with the changes of `--set`.
+/// Returns the scenario to model check. It has the given N, R and W, and the store's default settings with the changes
+/// of `--set` applied. Also prints a warning for each setting that has no effect on model checking.
 fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario> {
-    // N may exceed a scenario's limit on nodes. Clamping is harmless, because model checking supports far fewer replicas.
+    // N may exceed `MAX_NODES`, which would make the scenario invalid, so N, R and W are clamped. This changes no
+    // answer, because model checking supports far fewer replicas and refuses the clamped N too.
     let n = facts.n.min(MAX_NODES);
     let sizes = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
     let mut base = sizes.scenario()?;
     base.store = Settings::default();
+    // Unless `--nodes` is given, use at least 2N nodes, which leaves a possible fallback for every replica.
     let default_nodes = base.cluster.nodes.max(2 * n);
     base.cluster.nodes = arguments.cluster.nodes.unwrap_or(default_nodes).min(MAX_NODES);
     let scenario = with_settings(&base, &arguments.settings)?;
@@ -195,7 +205,8 @@ fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Resul
     Ok(scenario)
 }
 
-/// Returns the configuration to model check. The inner error explains why model checking does not support it.
+/// Returns the configuration to model check. The outer error means that `--set` made the scenario invalid. The inner
+/// error means that the scenario is valid, but model checking does not support it.
 fn model_check_setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup>> {
     let lab = Lab::open(scenario).context("--set")?;
     Ok(ModelSetup::of_run(&lab)
@@ -203,7 +214,8 @@ fn model_check_setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<
         .map_err(anyhow::Error::from))
 }
 
-/// Returns the chance that a read right after the write is stale, for each assumption that the latencies allow.
+/// Returns the chance that a read right after the write is stale, for each latency model. There is one model for each
+/// way to split the measured round trips into one-way delays. Returns an empty list without `--latency`.
 fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
     let Quorum { latency, latency_options, .. } = arguments;
     if latency.is_empty() {
@@ -217,6 +229,7 @@ fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
     let chosen_latencies = latency::read(&latency_arguments)?;
     chosen_latencies.print_notes();
     let chance = |model: Model| {
+        // `Wars` is the model of PBS. It predicts staleness from the delays of the four legs W, A, R and S.
         let wars =
             Wars::new(facts.n, facts.r, facts.w, chosen_latencies.models.reads_to, model.legs)
                 .map_err(|error| {

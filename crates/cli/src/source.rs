@@ -18,21 +18,23 @@ use crate::workload::replace_workload;
 /// The minimum similarity, from 0 to 1, at which a built-in scenario is suggested for an unknown name.
 const MIN_SIMILARITY: f64 = 0.8;
 
-/// The text of a scenario or a link.
+/// The text of a scenario, a typed example or a link, together with the command line's changes to it.
 pub(crate) struct Source<'a> {
     /// The name used in error messages and warnings.
     name: String,
     text: String,
-    /// Whether the text was itself a command-line argument, in which case it can only be a link.
+    /// Whether `text` is the command-line argument itself, and not the content of a file or a built-in scenario. Such a
+    /// text can only be a link.
     is_argument: bool,
     /// The value of `--workload`. It replaces the scenario's workload before `--set` is applied.
     workload: Option<&'a str>,
-    /// The changes of `--set`.
+    /// The changes of `--set`, `-n`, `-r` and `-w`, each in the form `path=value`, such as `cluster.r=2`.
     settings: Vec<String>,
 }
 
 impl Source<'_> {
-    /// Reads a built-in scenario, a file or the standard input; any other name must be a link.
+    /// Reads the built-in scenario or the file called `name`, or stdin if `name` is `-`. If there is no such scenario
+    /// or file, `name` itself must be a link.
     pub(crate) fn read(name: &str, changes: &Changes) -> Result<Self> {
         let name = name.trim();
         if name.is_empty() {
@@ -58,6 +60,8 @@ impl Source<'_> {
 
     /// Returns the text if it is a link, whether it came from the command line or from a file.
     pub(crate) fn link(&self) -> Option<&str> {
+        // The last condition accepts a damaged link, so that the user gets an error about the link. It excludes typed
+        // examples, because a comment in an example also starts with `#`.
         let is_link = !is_json_object(&self.text)
             && (self.is_argument
                 || Lab::open_link(&self.text).is_ok()
@@ -67,6 +71,8 @@ impl Source<'_> {
 
     /// Returns the scenario as JSON, with `--workload` and `--set` applied. The scenario is not validated yet.
     pub(crate) fn scenario_json(&self) -> Result<Value> {
+        // If the text looks like JSON or is empty, report its JSON error. Otherwise try the text as a typed example.
+        // JSON may start with `/`, because scenarios can have comments.
         let is_json = matches!(self.text.trim_start().chars().next(), Some('{' | '[' | '/') | None);
         let mut scenario = match read_json(&self.text) {
             Ok(scenario) => scenario,
@@ -83,10 +89,12 @@ impl Source<'_> {
         Ok(scenario)
     }
 
-    /// Compiles the text as a typed example. Changes to the cluster, store, network and seed are applied first, because
-    /// they affect the time at which each line runs.
+    /// Compiles the text as a typed example, and returns the resulting scenario as JSON. Any changes of `--set` to the
+    /// cluster, store, network or seed are applied before compiling, because they affect the virtual time at which each
+    /// line of the example runs.
     fn typed_example(&self) -> Result<Value> {
         let name = &self.name;
+        // A textbook history lists operations in a notation such as `P1: W(x)a R(x)a`.
         if TextbookHistory::looks_like_history(&self.text) {
             bail!("{name}: this is a history, not a run; use `ringside check`");
         }
@@ -104,6 +112,8 @@ impl Source<'_> {
         let to_json_value = |scenario: &Scenario| {
             read_json(&scenario.to_json()).map_err(|error| self.locate_error(&error))
         };
+        // `setup` is the scenario with only the example's settings. `compile_on` adds the example's requests and
+        // faults.
         let mut setup = script.setup(&title).with_context(|| name.clone())?;
         let affects_setup = |setting: &&String| {
             ["cluster", "store", "network", "seed"]
@@ -119,14 +129,15 @@ impl Source<'_> {
         to_json_value(&script.compile_on(setup).with_context(|| name.clone())?.scenario)
     }
 
-    /// Returns the validated scenario with all changes applied, and prints any warnings. From then on, all output uses
-    /// the scenario's names.
+    /// Returns the validated scenario with all changes applied, and prints any warnings. As a side effect, all later
+    /// output calls the nodes by the names that the scenario gives them.
     pub(crate) fn validated_scenario(&self) -> Result<Scenario> {
         let scenario = Scenario::from_value(self.scenario_json()?)
             .map_err(|error| self.locate_error(&error))?;
         for warning in warnings::of_settings(&scenario, &self.settings) {
             warn(&warning);
         }
+        // `display` prints nothing. It installs the names that are used whenever a node is formatted.
         scenario.names.display();
         Ok(scenario)
     }
@@ -141,6 +152,7 @@ impl Source<'_> {
             bail!("--workload cannot change a link, because a link describes a complete run");
         }
         let (lab, moment) = Lab::open_link(link)?;
+        // Install the scenario's node names for all later output.
         lab.scenario().names.display();
         Ok(Some((lab, moment)))
     }
@@ -148,12 +160,15 @@ impl Source<'_> {
     /// Returns a scenario error with its location: the file, the line and the field.
     pub(crate) fn locate_error(&self, error: &ScenarioError) -> anyhow::Error {
         let name = &self.name;
+        // Convert the field's path to the form that `--set` uses: `events[0].at` becomes `events.0.at`.
         let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
-        // A field that came from `--set` has no line in the file.
+        // Find the last `--set` that changed the invalid field, or one of its parents or children. If there is such a
+        // `--set`, the invalid value is not in the file, so the error gets no line number.
         let mut paths =
             self.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
         let overridden_path =
             paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
+        // `proposal` suggests a valid `--set` for the path, if it can find one.
         if let Some(valid_example) =
             overridden_path.and_then(|path| changes::proposal(path, &self.settings))
         {
@@ -186,6 +201,7 @@ impl ChosenRun {
         let mut scenario = source.validated_scenario()?;
         scenario.seed = self.seed.unwrap_or(scenario.seed);
         let end = Instant::ZERO + scenario.duration;
+        // Warn about scheduled events that come after both the scenario's duration and `--until`, and so never happen.
         if let Some(warning) =
             warnings::of_late_events(&scenario, until.map_or(end, |until| until.max(end)))
         {
@@ -196,13 +212,13 @@ impl ChosenRun {
     }
 }
 
-/// Whether a text contains a URL fragment, which is where a link stores its run.
+/// Whether a text contains a URL fragment, which is where a link stores its run. `%23` is a percent-encoded `#`.
 fn has_fragment(text: &str) -> bool {
     text.contains('#') || text.contains("%23")
 }
 
-/// Returns the end of the error message for an unknown scenario. It suggests the most similar built-in scenario, and
-/// says how to list them all.
+/// Returns the end of the error message for an unknown scenario name. The text suggests a built-in scenario if one has
+/// a similar name, and says how to list all built-in scenarios.
 pub(crate) fn suggest_scenario(name: &str) -> String {
     let lower = name.to_lowercase();
     let similarities = BUILT_IN

@@ -1,4 +1,5 @@
-//! `ringside tell`: prints a scenario's story step by step.
+//! `ringside tell`: prints a scenario's story. A story narrates a run as a list of steps, each with a caption. The app
+//! plays a story as an animation, and this command prints it as text.
 
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -41,12 +42,14 @@ pub(crate) struct Tell {
 struct StoryOutput<'a> {
     title: &'a str,
     steps: Vec<StepOutput<'a>>,
+    /// One or two sentences that sum up the story, printed under "To remember".
     rules: &'a [String],
+    /// An experiment for the reader to do next, printed under "To try". Empty if there is none.
     #[serde(rename = "try")]
     suggestion: &'a str,
-    /// The playback time at the default pace, or `None` if the scenario has no story.
+    /// The real time that the app takes to play the story at its default speed, or `None` if the scenario has no story.
     length_ms: Option<f64>,
-    /// The reason why a step was not reached, or `None` if all steps were reached.
+    /// A message about the step that never happened in the run, or `None` if all steps happened.
     #[serde(rename = "untold")]
     unreached: Option<String>,
 }
@@ -57,10 +60,11 @@ struct StepOutput<'a> {
     /// The virtual time of the step.
     at_ms: f64,
     caption: &'a str,
+    /// The view that the app shows during this step, if any.
     #[serde(rename = "lens")]
     view: Option<View>,
     key: Option<&'a str>,
-    /// The playback time at which the step appears, at the default pace.
+    /// The real time from the start of the playback until the app shows this step, at its default speed.
     shown_at_ms: Option<f64>,
 }
 
@@ -68,6 +72,7 @@ struct StepOutput<'a> {
 pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     let ChosenRun { scenario: name, seed, .. } = &arguments.chosen;
     let source = arguments.chosen.source()?;
+    // `BuiltIn::of` finds the built-in scenario that equals the link's scenario, if there is one.
     let (mut scenario, built_in) = if let Some((lab, _)) = source.open_link()? {
         (lab.scenario().clone(), BuiltIn::of(lab.scenario()))
     } else {
@@ -75,14 +80,17 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     };
     scenario.seed = seed.unwrap_or(scenario.seed);
     scenario.duration = arguments.until.unwrap_or(scenario.duration);
+    // A built-in scenario's story is stored separately from the scenario, so attach it here.
     if let (None, Some(built_in)) = (&scenario.story, built_in) {
         scenario.story = Some(Arc::new(built_in.story()?));
     }
+    // `time_story` simulates the run to find the virtual time of each step.
     let timed_story = scenario.time_story().map_err(|error| source.locate_error(&error))?;
     let (Some(story), Some(timed_story)) = (&scenario.story, timed_story) else {
         return tell_events(arguments, &source, &scenario);
     };
     let lab = Lab::open(scenario.clone()).map_err(|error| source.locate_error(&error))?;
+    // `rehearse` plays the story as the app would, but without waiting, to compute the real time of each step.
     let rehearsal = timed_story.rehearse(lab);
     let unreached = timed_story.unreached.as_ref().map(ToString::to_string);
     let output = StoryOutput {
@@ -98,6 +106,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     } else {
         print_wrapped(&format_story(&output))?;
     }
+    // The remarks tell the story's author what is too long or too short, such as the title.
     for remark in scenario.remarks(&rehearsal) {
         note(&format!("{name}: {remark}"));
     }
@@ -108,10 +117,14 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Prints the events of a scenario that has no story, and the answers to its requests.
+/// Prints a substitute for the story of a scenario that has none: its scheduled events and the answers to its requests,
+/// in order of time.
 fn tell_events(arguments: &Tell, source: &Source<'_>, scenario: &Scenario) -> Result<ExitCode> {
+    // Each entry has a virtual time, a caption, and the key if the entry is a request.
     let mut captions: Vec<(Instant, String, Option<String>)> = Vec::new();
     for Event { at, command } in &scenario.events {
+        // Skip requests and their retries, because the next loop describes requests together with their answers. Also
+        // skip the commands that only show state.
         if command.request().is_none()
             && !matches!(command, Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_))
         {

@@ -1,4 +1,5 @@
-//! `ringside grade`: grades the links that students hand in for a lesson's challenge.
+//! `ringside grade`: grades the links that students hand in for a lesson's challenge. A challenge is an exercise in
+//! which a student must produce a run that meets a list of criteria. The student's link records that run.
 
 mod class_list;
 
@@ -46,8 +47,9 @@ pub(crate) struct Grade {
 
 /// A student's submission.
 struct Submission {
-    /// The student's name. If it is unknown, the file name or a running number is used.
+    /// The student's name. If the name is unknown, this is the name of the file or the submission's position, from 1.
     name: String,
+    /// `None` if the student's entry in the class list has no link.
     link: Option<String>,
 }
 
@@ -109,19 +111,24 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
     Ok(if all_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) })
 }
 
-/// Adds the submissions of one command-line argument, which is either a link or a file of links.
+/// Adds the submissions of one command-line argument to `submissions`. The argument is either a link, or a class list:
+/// a file with a name and a link for each student.
 fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Result<()> {
     let path = Path::new(argument);
     let next_number = |submissions: &[Submission]| (submissions.len() + 1).to_string();
+    // An argument such as `class.csv` is treated as a file even if it does not exist, so that the user gets an error
+    // about the missing file. `link_score` is 0 for a word that does not look like a link.
     let may_be_file = path.extension().is_some()
         && !argument.contains('#')
         && class_list::link_score(argument) == 0;
+    // `is_standard` is true for `-`, which means stdin.
     if !input::is_standard(path) && !path.exists() && !may_be_file {
         submissions
             .push(Submission { name: next_number(submissions), link: Some(argument.to_owned()) });
         return Ok(());
     }
     let entries = class_list::read(&input::read_whole(path)?);
+    // A file with a single entry is probably named after its student, so its name is used if the entry has no name.
     let is_single_entry_file = entries.len() == 1 && !input::is_standard(path);
     let file_stem = path
         .file_stem()
@@ -165,6 +172,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
                 let status = if criterion.met { "met    " } else { "NOT MET" };
                 format!("  {status}  {} ({})", criterion.description, moment(criterion.at))
             }));
+            // Some challenges also have a score, which rates a solution apart from whether it passes.
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
         }
         Err(refusal) => lines.push(format!("  {refusal}")),
@@ -179,6 +187,7 @@ fn json_row((submission, result): &(Submission, GradeResult)) -> serde_json::Val
 
 fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
     let mut writer = csv::Writer::from_writer(Vec::new());
+    // `spreadsheet_text` escapes text that a spreadsheet would evaluate as a formula.
     let mut write = |row: [&str; 4]| writer.write_record(row.map(spreadsheet_text));
     write(["name", "result", "reason", "score"])?;
     for (submission, result) in results {
@@ -195,7 +204,8 @@ fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
     Ok(String::from_utf8(bytes)?)
 }
 
-/// Returns the content of Gradescope's results.json: one test for each criterion.
+/// Returns the `results.json` that Gradescope, a grading service, expects from an autograder. It has one test for each
+/// criterion.
 fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String> {
     let tests = match result {
         Ok(grading) => {

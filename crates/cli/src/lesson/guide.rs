@@ -1,4 +1,9 @@
-//! The teacher's guide to a lesson, as Markdown. Every statement about a run is computed from that run.
+//! The teacher's guide to a lesson, as Markdown.
+//!
+//! A lesson plays one or more runs, and asks multiple-choice questions about them. It may end with a challenge, an
+//! exercise whose solution a student hands in as a link. The guide finds the correct answers by simulating the runs.
+//!
+//! The lesson's wording is in `lesson.text`, under keys such as `title` or the ID of a question.
 
 use anyhow::{Context as _, Result};
 use ringside_lab::format::{count, moment, setting_changes};
@@ -20,6 +25,7 @@ pub(super) struct AnsweredQuestion<'a> {
 /// Returns the Markdown page that lists how Ringside differs from a production store.
 pub(super) fn simplifications_page() -> Result<String> {
     let rows = lesson::simplified()?;
+    // A row has a topic (`about`), Ringside's behaviour (`here`) and a production store's behaviour (`there`).
     let rows = rows.iter().map(|row| format!("| {} | {} | {} |", row.about, row.here, row.there));
     let header_lines = [
         "# What is simplified here",
@@ -49,6 +55,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
             opening_instructions(&lesson.name)
         ),
     ];
+    // `after` has the names of the lessons that this lesson builds on.
     if !lesson.after.is_empty() {
         let prerequisites = lesson.after.iter().map(|name| {
             let title =
@@ -83,7 +90,8 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     Ok(lines.join("\n") + "\n")
 }
 
-/// Escapes a lesson's text for Markdown. A `>` between spaces, as in `R + W > N`, needs no escape.
+/// Escapes a lesson's text for Markdown. A `>` between spaces, as in `R + W > N`, needs no escape, so that escape is
+/// removed again to keep the Markdown readable.
 fn markdown_text(text: &str) -> String {
     report::markdown_text(text).replace(r" \> ", " > ")
 }
@@ -102,16 +110,19 @@ fn push_section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Ite
     lines.extend(content);
 }
 
-/// Finds the correct answer to each question of a run by simulating the run.
+/// Finds the correct answer to each question about `run`, by simulating the run.
 pub(super) fn answers<'a>(
     lesson: &Lesson,
     run: &'a LessonRun,
 ) -> Result<Vec<AnsweredQuestion<'a>>> {
     let lesson_name = || lesson.name.clone();
     let scenario = run.scenario(&lesson.text).with_context(lesson_name)?;
+    // A story is the list of captioned steps that narrate a run. `time_story` finds the virtual time of each step.
     let timed_story =
         scenario.time_story().with_context(lesson_name)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
+        // Each choice has a condition on the run, and is correct if that condition holds. `answer.findings` says for
+        // each choice whether its condition holds, and at what time that was decided.
         let answer =
             question.ask(scenario.clone(), &timed_story).with_context(lesson_name)?.answer();
         let no_single_answer = || {
@@ -133,6 +144,7 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
     for (index, choice) in question.choices.iter().enumerate() {
         let explanation = markdown_text(text.get(&format!("{}.why", choice.id)));
         let choice_text = markdown_text(text.get(&choice.id));
+        // A wrong choice may name a built-in scenario that disproves it.
         let refuting_title = choice.refuted_by.as_deref().and_then(built_in_title);
         let refutation = refuting_title
             .map(|title| format!(" The run \u{201c}{title}\u{201d} disproves it."))
@@ -154,7 +166,8 @@ fn built_in_title(name: &str) -> Option<String> {
     Some(BuiltIn::find(name)?.scenario().ok()?.title)
 }
 
-/// Returns the section "Acting it out", with role cards for the lesson's first run. It is empty if there are no cards.
+/// Returns the section "Acting it out", in which students play the lesson's first run by hand. Each student gets a role
+/// card with numbered instructions. Returns no lines if the run has no role cards.
 fn role_play_section(lesson: &Lesson) -> Result<Vec<String>> {
     let Some(run) = lesson.runs.first() else { return Ok(Vec::new()) };
     let lesson_name = || lesson.name.clone();
@@ -218,8 +231,8 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     Ok(lines)
 }
 
-/// Describes a command of the challenge's solution. For a change of settings, it names only the settings that differ
-/// from the scenario.
+/// Describes a command of the challenge's solution. A `Command::Settings` holds all of the store's settings, so its
+/// description names only the settings that differ from those of `scenario`.
 fn describe_command(command: &Command, scenario: &Scenario) -> String {
     let settings = match command {
         Command::Settings(settings) => settings,
@@ -228,6 +241,8 @@ fn describe_command(command: &Command, scenario: &Scenario) -> String {
         }
         _ => return command.describe(),
     };
+    // Turns a setting's path and value into words. For example, `gossip.on` with `true` becomes "gossip: on", and
+    // `quorum.sloppy` with `false` becomes "quorum: not sloppy".
     let describe_change = |(path, value): (String, String)| {
         let path = path.replace('_', " ");
         let (group, name) = path.rsplit_once('.').unwrap_or(("", &path));

@@ -1,4 +1,6 @@
-//! `ringside lessons` and `ringside lesson`.
+//! `ringside lessons` and `ringside lesson`: list the built-in lessons, check a lesson, or print its teaching material.
+//!
+//! A lesson plays stories, which are runs narrated step by step, and asks multiple-choice questions about them.
 
 mod guide;
 mod handout;
@@ -19,7 +21,7 @@ use crate::input;
 use crate::output::print_json;
 use crate::terminal::{print, warn};
 
-/// The exit status if a checked lesson has flaws.
+/// The exit status if `ringside lesson check` finds flaws, such as a text that disagrees with what the run shows.
 const EXIT_FLAWED: u8 = 1;
 
 #[derive(Args, Debug)]
@@ -82,13 +84,15 @@ struct QuestionJson<'a> {
     right: usize,
 }
 
-/// A lesson, as JSON.
+/// A row of `ringside lessons`, for both the table and the JSON.
 #[derive(Serialize)]
 struct LessonRow {
     name: String,
     title: String,
     minutes: u16,
+    /// The number of questions.
     questions: usize,
+    /// The names of the lessons that this lesson builds on.
     after: Vec<String>,
 }
 
@@ -140,6 +144,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson> {
         return lesson.with_context(|| name.to_owned());
     }
     let path = Path::new(name);
+    // `is_standard` is true for `-`, which means stdin.
     if !input::is_standard(path) && !path.exists() {
         bail!(
             "{name}: there is no file or built-in lesson with this name; `ringside lessons` lists \
@@ -156,6 +161,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson> {
     Ok(lesson)
 }
 
+/// Runs `ringside lesson check`: simulates the lesson's runs, and prints any flaws that they reveal in the lesson.
 fn check(name: &str, json: bool) -> Result<ExitCode> {
     let lesson = open(name)?;
     let report = lesson.examine().with_context(|| name.to_owned())?;
@@ -168,6 +174,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
         print_json(&check_report)?;
         return Ok(exit_code);
     }
+    // `stories_ms` is the real time that the app takes to play the lesson's stories.
     let stories_length = measured_duration(Duration::from_us((report.stories_ms * 1e3) as u64));
     let mut lines = vec![format!(
         "{}: {} in {} of stories, for a lesson of {}",
@@ -184,7 +191,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
     Ok(exit_code)
 }
 
-/// Lists the questions with their answers.
+/// Lists the lesson's questions with their correct answers, which are found by simulating the runs.
 fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>> {
     let mut questions = Vec::new();
     for run in &lesson.runs {

@@ -1,4 +1,8 @@
 //! `ringside predict`: predicts staleness and latency from message delays, by Monte Carlo trials.
+//!
+//! The trials use the WARS model of PBS ([`Wars`]), which needs the one-way delays of four message legs: W, A, R and S.
+//! Most latency files measure round trips, which can be split into legs in several ways. Each way is called an
+//! assumption (a "splitting" in the JSON), and gets its own prediction.
 
 mod table;
 
@@ -22,7 +26,7 @@ use crate::output::print_json;
 use crate::terminal::print_wrapped;
 use crate::trials::Trials;
 
-/// The minimum number of trials that a thread takes at a time.
+/// The minimum number of trials in a batch. A thread takes one batch at a time.
 const MIN_BATCH_SIZE: u32 = 20_000;
 /// The approximate maximum number of batches that the trials are split into.
 const MAX_BATCHES: u32 = 1_000;
@@ -32,25 +36,31 @@ const MIN_TRIALS_FOR_PROGRESS_BAR: u32 = 2_000_000;
 /// The JSON object of a prediction.
 #[derive(Serialize)]
 struct PredictionSummary<'a> {
+    /// The name of the latency preset or files.
     latency: &'a str,
     n: u16,
+    /// R, or `None` if reads use a consistency level instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     r: Option<u16>,
+    /// W, or `None` if writes use a consistency level instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     w: Option<u16>,
+    /// The options for data centres and consistency levels.
     #[serde(flatten)]
     centres: &'a Centres,
     reads_to: pbs::ReadsTo,
     coordinator: pbs::Coordinator,
+    /// Whether a read uses the same coordinator as the write before it. `None` without `--nodes`.
     #[serde(skip_serializing_if = "Option::is_none")]
     through: Option<pbs::Through>,
     seed: u64,
+    /// The confidence level of the reported intervals, from 0 to 1.
     confidence: f64,
     #[serde(flatten)]
     results: Results,
 }
 
-/// The results of a prediction. There are several if the latencies allow several assumptions.
+/// The results of a prediction, with one entry for each assumption.
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Results {
@@ -94,11 +104,13 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     let w = arguments.w;
     let seed = arguments.seed;
     let centres = &arguments.centres;
+    // If `--centres` is given, N is the total number of replicas in all data centres.
     let n = centres.n(arguments.n);
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let run_prediction = |legs: Legs, times_ms: &[f64]| {
         let wars = Wars::new(n, r, w, reads_to, centres.place_replicas(legs))
             .map_err(|error| model_error(&error, arguments, latency))?;
+        // `centres.apply` sets the consistency levels. `cluster.apply` lets any node coordinate if `--nodes` is given.
         let wars = centres.apply(wars).with_coordinator(coordinator);
         let wars = arguments.cluster.apply(wars)?;
         let prediction = Prediction::new(wars, times_ms, seed)
@@ -142,12 +154,15 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     if arguments.json { print_json(&summary) } else { print_wrapped(&table::table(&summary)) }
 }
 
-/// Explains why the model was refused, and names the option at fault. `latency` is the name of the latencies.
+/// Builds the error for an invalid WARS model, and names the option at fault. `latency` is the name of the latency
+/// preset or files.
 fn model_error(error: &WarsError, arguments: &Predict, latency: &str) -> anyhow::Error {
     let reason = error.reason();
     let is_n_from_centres = arguments.centres.n(arguments.n) != arguments.n;
     match error {
         WarsError::Size { field: 'n', .. } if is_n_from_centres => anyhow!("--centres: {reason}"),
+        // `reason` starts with the name of the invalid field (`n`, `r` or `w`), so `--` turns that name into the
+        // option.
         WarsError::Size { .. } => anyhow!("--{reason}"),
         WarsError::Leg { .. } | WarsError::Layout { .. } => {
             anyhow!("--latency {latency}: {reason}")
@@ -165,8 +180,9 @@ fn describe_mean_delays(legs: &Legs) -> String {
     legs.map(describe_mean).join(", ")
 }
 
-/// Runs the trials in batches on several threads. Each thread accumulates its own results, which are merged at the end.
-/// The total does not depend on which thread ran which batch.
+/// Runs `trials` trials in batches on several threads. `empty_prediction` must not have run any trials yet. Each thread
+/// adds its trials to its own clone, and the clones are merged at the end. The result does not depend on which thread
+/// ran which batch.
 pub(crate) fn run_trials<T: Trials>(
     empty_prediction: T,
     trials: u32,

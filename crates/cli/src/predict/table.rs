@@ -1,14 +1,19 @@
-//! A prediction as a table for people: one column for each assumption, and the range over all of them.
+//! Formats a prediction as a text table.
+//!
+//! Measured round trips can be split into the one-way delays of the four legs (W, A, R and S) in several ways. Each way
+//! is called an assumption, or a splitting. The table has one column for each assumption. Its last column is a range
+//! that covers the confidence intervals of all assumptions.
 
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
 use ringside_planning::latencies;
 
 use super::{AssumptionResults, PredictionSummary};
 
-/// Returns a prediction as a table for people.
+/// Formats a whole prediction: its settings, the chance of a fresh read, the percentiles of times, and k-staleness.
 pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
     let PredictionSummary { latency, reads_to, coordinator, seed, results, .. } = summary;
     let results = results.all();
+    // If `read_level` is set, reads use a consistency level such as `LOCAL_QUORUM` in place of R.
     let asked = match reads_to {
         pbs::ReadsTo::All if summary.centres.read_level.is_some() => "all replicas that count",
         pbs::ReadsTo::All => "all replicas",
@@ -29,6 +34,7 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
             format!("any of {nodes} nodes{read}")
         }
     };
+    // N, R and W as text, such as `N = 3, R = 1, W = 1`.
     let sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
     let trials = results.first().map_or(0, |prediction| prediction.results.report.trials);
     let confidence = CONFIDENCE * 100.0;
@@ -43,6 +49,7 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
         _ => ("a read is fresh after", names),
     };
     lines.push(format!("\n{}", row(fresh, &names, "range")));
+    // `p_consistent` has one point for each time after the write: the chance that a read at that time is fresh.
     let times =
         results.first().map_or(0, |prediction| prediction.results.report.p_consistent.len());
     lines.extend((0..times).map(|at| {
@@ -53,6 +60,7 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
                 .collect::<Vec<_>>(),
         )
     }));
+    // A single column has the heading "is fresh", which does not suit the next section, so leave its heading blank.
     let blank = if names.len() == 1 { vec![String::new()] } else { names };
     lines.push(format!("\n{}", row("in milliseconds", &blank, "range")));
     lines.extend(quantiles("reads are fresh after", results, |prediction| {
@@ -64,7 +72,8 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
     lines.extend(quantiles("writes take", results, |prediction| {
         (&prediction.report.write_ms, &prediction.not_measured.write)
     }));
-    // They depend on N, R and W alone.
+    // k-staleness is the chance that a read returns one of the last k versions. It depends only on N, R and W, and not
+    // on the delays, so the values of the first assumption apply to all assumptions.
     let k_staleness =
         results.first().map_or(&[][..], |prediction| &prediction.results.report.k_staleness);
     if !k_staleness.is_empty() {
@@ -94,18 +103,19 @@ fn delays(results: &[AssumptionResults]) -> Vec<String> {
     }
 }
 
-/// Returns the name of an assumption: `(a)`.
+/// Returns the label of an assumption from its ASCII letter: `b'a'` gives `(a)`.
 fn letter(name: u8) -> String {
     format!("({})", char::from(name))
 }
 
-/// Returns a row, whose columns keep a space between them however long a time is.
+/// Formats a row: its name, one value for each assumption, and the range. A space precedes each value, so that the
+/// values stay apart even if one overflows its column.
 fn row(name: &str, values: &[String], range: &str) -> String {
     let values: Vec<String> = values.iter().map(|value| format!(" {value:>9}")).collect();
     format!("{name:<30}{} {range:>23}", values.concat())
 }
 
-/// Formats a time in milliseconds within nine letters.
+/// Formats a time in milliseconds so that it fits in nine characters.
 fn ms(ms: f64) -> String {
     match ms {
         1e9.. => format!("{ms:.2e}"),
@@ -114,6 +124,8 @@ fn ms(ms: f64) -> String {
     }
 }
 
+/// Formats the row for one time after a write. `points` has the chance of a fresh read at that time, under each
+/// assumption.
 fn point(points: &[&Point]) -> String {
     let percent = |share: f64| format!("{:.3}%", share * 100.0);
     let shares = || points.iter().map(|point| point.share);
@@ -124,7 +136,11 @@ fn point(points: &[&Point]) -> String {
     row(&format!("  {t_ms} ms"), &values, &format!("{} to {}", percent(low), percent(high)))
 }
 
-/// Returns a row for each quantile of one time, given those that are known and those that were not measured.
+/// Returns a row for each percentile of one predicted time, such as the read latency.
+///
+/// `select_quantiles` picks two lists for that time from a prediction. The first list has the quantiles whose values
+/// are known. The second list has the quantiles, such as 0.999, that the latency file has too little data for. These
+/// are shown as `?`.
 fn quantiles(
     name: &str,
     results: &[AssumptionResults],
@@ -150,6 +166,7 @@ fn quantiles(
             .iter()
             .map(|quantile| quantile.map_or("?".to_owned(), |quantile| ms(quantile.value_ms)))
             .collect();
+        // The range is known only if the quantile is known under every assumption.
         let range = each.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
             "not measured".to_owned(),
             |all| {

@@ -1,4 +1,7 @@
-//! The results of a sweep, as CSV, as a table for people and as JSON for programs.
+//! Formats the results of a sweep as CSV, as a text table or as JSON.
+//!
+//! A sweep runs a scenario with many combinations of settings, and runs each combination with several seeds. One such
+//! run is called a cell of the sweep.
 
 use std::collections::BTreeSet;
 
@@ -13,32 +16,35 @@ use crate::terminal::warn;
 #[derive(Serialize)]
 pub(super) struct SweepSummary<'a> {
     pub(super) title: &'a str,
-    /// The file that was written.
+    /// The path of the output file, or `None` if no file was written.
     pub(super) out: Option<String>,
     pub(super) first_seed: u64,
+    /// The number of seeds for each combination of settings.
     pub(super) seeds: u32,
     pub(super) runs: Runs,
-    /// The versions of the program that made the runs.
+    /// The versions of Ringside that produced the runs. There can be several if the sweep was resumed or merged.
     pub(super) programs: BTreeSet<String>,
-    /// Combinations that were left out.
+    /// The combinations of settings that were not run because they are invalid, such as R greater than N.
     pub(super) skipped: &'a [ImpossibleCombination],
-    /// The table, or `None` if a shard file is written instead.
+    /// The table of results. `None` if the output is a shard file, which holds only a part of the sweep, for
+    /// `ringside merge` to combine with the other parts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) rows: Option<&'a SweepTable>,
 }
 
-/// Counts of runs.
+/// The progress of a sweep, as numbers of runs.
 #[derive(Clone, Copy, Serialize)]
 pub(super) struct Runs {
-    /// In the whole sweep.
+    /// The number of runs in the whole sweep.
     pub(super) all: u64,
-    /// Finished, by this command or before.
+    /// The number of finished runs, including those that earlier invocations of `ringside` finished.
     pub(super) finished: u64,
-    /// Finished by this command.
+    /// The number of runs that this invocation finished.
     pub(super) ran: u64,
 }
 
 impl<'a> SweepSummary<'a> {
+    /// Creates a summary without an output file or a table. `ran` is the number of runs that this invocation finished.
     pub(super) fn new(sweep: &'a Sweep, cells: &FinishedCells, ran: u64) -> Self {
         Self {
             title: sweep.rows().first().map_or("", |row| row.title.as_str()),
@@ -57,7 +63,7 @@ impl<'a> SweepSummary<'a> {
     }
 }
 
-/// Reports on the error stream if the runs of a sweep are made by several versions of the program.
+/// Prints a warning if the runs of a sweep come from more than one version of Ringside.
 pub(super) fn report_programs(programs: &BTreeSet<String>) {
     if programs.len() > 1 {
         let programs: Vec<&str> = programs.iter().map(String::as_str).collect();
@@ -68,27 +74,29 @@ pub(super) fn report_programs(programs: &BTreeSet<String>) {
     }
 }
 
-/// Returns a table as CSV (RFC 4180, except that lines end as in text files).
+/// Formats the table as CSV. The format follows RFC 4180, except that lines end in `\n` instead of `\r\n`.
 pub(super) fn csv(table: &SweepTable) -> Result<Vec<u8>> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     writer.write_record(&table.columns)?;
     for row in &table.rows {
+        // `spreadsheet_text` escapes text that a spreadsheet would evaluate as a formula.
         let cells = row.iter().map(|field| spreadsheet_text(&field.to_string()));
         writer.write_record(cells)?;
     }
     Ok(writer.into_inner()?)
 }
 
-/// The format of a column for people.
+/// How the numbers in a column of the text table are formatted.
 #[derive(Clone, Copy)]
 enum Form {
     Plain,
-    /// A time or a number with one digit after the point.
+    /// One digit after the decimal point.
     OneDigit,
     Percent,
 }
 
-/// The most important columns: their headings, their names in the table, their formats.
+/// The result columns that the text table shows. Each entry has a two-line heading, the column's name in
+/// [`SweepTable`], and the format.
 const COLUMNS: [(&str, &str, Form); 12] = [
     ("\nreads", "reads_ok", Form::Plain),
     ("\nstale", "stale_rate", Form::Percent),
@@ -104,11 +112,14 @@ const COLUMNS: [(&str, &str, Form); 12] = [
     ("PBS\nt-vis.", "predicted_t_visibility_p99.9_ms", Form::OneDigit),
 ];
 
-/// Returns a table for people: the settings and the most important columns.
+/// Formats the results as a text table, with the settings that the sweep varies, followed by [`MAIN_COLUMNS`].
 pub(super) fn people(table: &SweepTable) -> String {
+    // The first columns identify a row: one column for each varied setting, and then the seed if each seed has its own
+    // row.
     let has_seeds = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
     let settings = table.varied_count + usize::from(has_seeds);
-    // Each heading has two lines. That of a field is split at its last dot.
+    // Each heading has two lines. A setting's path is split at its last dot, so `cluster.r` becomes "cluster" above
+    // "r".
     let fields =
         table.columns[..settings].iter().map(|field| field.rsplit_once('.').unwrap_or(("", field)));
     let others = COLUMNS.iter().filter_map(|(heading, ..)| heading.split_once('\n'));
@@ -145,7 +156,8 @@ impl Form {
     }
 }
 
-/// Returns one line for each set of caveats of the predictions, with its number of rows.
+/// Returns the notes on why the PBS predictions may not apply. Rows with the same caveats share one line, which says
+/// how many rows it covers.
 fn caveats(table: &SweepTable) -> Vec<String> {
     let mut groups: Vec<(String, usize)> = Vec::new();
     for row in 0..table.rows.len() {
