@@ -1,4 +1,8 @@
-//! A deployment for which N, R and W are being chosen, and a scenario that simulates each choice.
+//! Describes the cluster for which the advisor chooses N, R and W, and builds a scenario that simulates one such
+//! choice.
+//!
+//! Delays are given for the four message legs of the WARS model of PBS: a write (W), its acknowledgement (A), a read
+//! (R) and its answer (S).
 
 use ringside_language::label;
 use ringside_sim::{CoordinatorChoice, MAX_NODES, Regions};
@@ -17,13 +21,15 @@ use ringside_lab::{BuiltIn, Scenario};
 
 /// The shortest mean time between two writes of a key.
 const MIN_WRITE_INTERVAL: Duration = Duration::from_ms(1);
-/// The write rate that a scenario aims for. It is lower if [`MAX_KEYS`] limits the number of keys.
+/// The number of writes per second, over all keys, that a scenario aims for. The scenario gets as many keys as this
+/// rate needs, but at most [`MAX_KEYS`].
 const WRITES_PER_SECOND: f64 = 40.0;
 /// The minimum number of operations per second in a scenario.
 const MIN_OPERATIONS_PER_SECOND: f64 = 400.0;
 /// The maximum number of keys in a scenario.
 const MAX_KEYS: f64 = 10_000.0;
-/// The number of nodes that a scenario has in addition to N, if the cluster size is unknown. They act as coordinators.
+/// If the cluster size is unknown, a scenario has N plus this many nodes, so that some nodes are not replicas of a key
+/// and can act as its coordinators.
 const EXTRA_NODES: u16 = 3;
 /// The minimum request timeout of a scenario, in seconds.
 const MIN_TIMEOUT_S: f64 = 10.0;
@@ -31,8 +37,8 @@ const MIN_TIMEOUT_S: f64 = 10.0;
 /// The properties of an existing or planned cluster that predictions depend on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Deployment {
-    /// The one-way delays. If a measurement can be split into the four legs in several ways, there is one model for
-    /// each way, and each predicted figure is a range.
+    /// The one-way delays. Measured round trips can be split into the four legs in several ways, and there is one model
+    /// for each way. Each predicted figure is a range over all models.
     pub models: Vec<Model>,
     /// The replicas that a read asks.
     pub reads_to: pbs::ReadsTo,
@@ -43,12 +49,13 @@ pub struct Deployment {
     /// The number of nodes, any of which may coordinate. If it is `None`, coordinators are assumed not to be replicas,
     /// as in the PBS paper.
     pub nodes: Option<u16>,
-    /// The coordinators of a write and of the read that follows it. This applies only if `nodes` is known.
+    /// Whether a read uses the same coordinator as the write before it. This applies only if `nodes` is known.
     pub through: pbs::Through,
 }
 
 impl Deployment {
-    /// Creates a deployment with these latencies, one write per key per second, and values of 1,000 bytes, as in YCSB.
+    /// Creates a deployment with these latencies and one write per key per second. Values have 1,000 bytes, which is
+    /// the default of the YCSB benchmark.
     pub fn new(latencies: impl Into<Models>) -> Self {
         let Models { all: models, reads_to, .. } = latencies.into();
         let write_every = Duration::from_secs(1);
@@ -56,7 +63,8 @@ impl Deployment {
         Self { models, reads_to, write_every, value_bytes: 1_000, nodes: None, through }
     }
 
-    /// Checks every field but the delays.
+    /// Checks that there is at least one latency model, and that `write_every` and `nodes` are in range. The delays
+    /// within the models are not checked here.
     pub(super) fn check(&self) -> Result<(), ScenarioError> {
         if self.models.is_empty() {
             return Err(ScenarioError::new("legs", "there are no latencies"));
@@ -65,7 +73,8 @@ impl Deployment {
         self.nodes.map_or(Ok(()), |nodes| check_range("nodes", nodes, 1..=u16::MAX))
     }
 
-    /// Returns the WARS model for these legs and N replicas. Its R and W are placeholders.
+    /// Returns the WARS model for these legs and `n` replicas. R and W are set to 1 as placeholders, because the
+    /// advisor evaluates every R and W from the same trials.
     pub(super) fn model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
         let wars = pbs::Wars::new(n, 1, 1, self.reads_to, legs.clone())?;
         Ok(match self.nodes {
@@ -76,23 +85,27 @@ impl Deployment {
 
     /// Returns the maximum number of replicas of a key: the number of nodes, or `u16::MAX` if that is unknown.
     pub fn max_replicas(&self) -> u16 {
+        // A layout lists the region of every node, so the length of that list is also a number of nodes.
         let layouts = self.models.iter().flat_map(|model| &model.legs.layouts);
         let nodes = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
         nodes.min().unwrap_or(u16::MAX)
     }
 
-    /// Returns a scenario that simulates a choice of N, R and W. It uses the deployment's first latency model and its
-    /// write rate per key.
+    /// Returns a scenario that simulates the N, R and W of `row`. The scenario uses the deployment's first latency
+    /// model and its write rate per key.
     ///
-    /// The scenario matches the prediction's assumptions, so a run measures what the row predicts: clients have no
-    /// latency, any node may coordinate (only non-replicas if the number of nodes is unknown), and there are no repairs
-    /// or failures. Scenarios cannot hold tables of delays, so measured delays become a mixture of 16 uniform
-    /// distributions with the same percentiles. If replicas are remote, each replica has its own region.
+    /// The scenario matches the assumptions of the prediction, so that a run should measure the figures in `row`.
+    /// Clients have no latency, and there are no repairs or failures. Any node may coordinate if `self.nodes` is known.
+    /// Otherwise only nodes that are not replicas of the key coordinate.
+    ///
+    /// A scenario cannot hold a table of measured delays, so such a table is approximated by a mixture of 16 uniform
+    /// distributions.
     ///
     /// # Errors
     ///
     /// Fails if the scenario would be invalid, for example with delays of years.
     pub fn scenario(&self, row: &AdviceRow) -> Result<Scenario, ScenarioError> {
+        // Start from the built-in scenario that has message delays, but no failures or repairs.
         let base = BuiltIn::find("latency-alone").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
@@ -105,6 +118,7 @@ impl Deployment {
         let r = row.facts.r;
         let w = row.facts.w;
         scenario.title = format!("N = {n}, R = {r}, W = {w}");
+        // `label!` marks the text for translation. The scenario stores the English text.
         label!(
             "A run with only the measured latencies. Do its reads and writes match the prediction?"
         )
@@ -122,12 +136,14 @@ impl Deployment {
             Some(_) => CoordinatorChoice::Any,
             None => CoordinatorChoice::Apart,
         };
-        // Evenly spaced tokens put the nodes on the ring in alphabetical order, so neighbours are in different regions.
+        // Give each node one token, evenly spaced in the order A, B, C and so on. Nodes are assigned to regions
+        // round-robin in the same order, so neighbours on the ring are in different regions.
         let placed = PlacedTokens { ring: nodes.into(), at: (0..u32::from(nodes)).collect() };
         cluster.tokens = Tokens::Placed(placed);
         let figures = &row.all_up;
         let slowest_ms =
             figures.write_ms.highest_known_ms().max(figures.read_ms.highest_known_ms());
+        // Allow ten times the highest predicted latency, so that requests do not time out: ms / 1000 * 10 = ms / 100.
         let timeout_s = (slowest_ms / 100.0).max(MIN_TIMEOUT_S).ceil();
         cluster.request_timeout = Duration::from_secs(timeout_s as u64);
         let network = &mut scenario.network;
@@ -135,6 +151,8 @@ impl Deployment {
         (network.legs, network.regions) = (Some(latency_model::legs(legs)), regions);
         network.client_latency = LatencyModel::Constant(Duration::ZERO);
         network.client_timeout = Duration::from_secs(2 * timeout_s as u64);
+        // Choose the number of keys and the mix of operations so that each key is written once per `write_every` on
+        // average. Reads make up the rest of the operations, and at least half of them.
         let write_interval_s = self.write_every.as_ms() / 1e3;
         let keys = (WRITES_PER_SECOND * write_interval_s).round().clamp(1.0, MAX_KEYS);
         let writes = keys / write_interval_s;
@@ -147,18 +165,22 @@ impl Deployment {
     }
 }
 
-/// Returns the number of nodes and the regions of a scenario. `nodes` is the preferred number of nodes.
+/// Returns the number of nodes that a scenario needs for these delays, and the scenario's regions. If no replica is
+/// remote, the result is `preferred_nodes` and no regions.
 fn regions(legs: &pbs::Legs, n: u16, nodes: u16) -> (u16, Option<Regions>) {
+    // `remote_ms` is the extra one-way delay to a replica in another region.
     if legs.remote_ms <= 0.0 {
         return (nodes, None);
     }
     let apart = duration(legs.remote_ms);
     let node_regions = legs.layouts.iter().flat_map(|layout| &layout.regions);
     if let Some(last_region) = node_regions.max() {
-        // The delays come from a scenario, which assigns its nodes to regions in turn.
+        // The delays have layouts, which list the region of each node. Such delays come from a scenario file, so reuse
+        // that scenario's numbers of nodes and regions.
         let nodes = legs.layouts.iter().map(|layout| layout.regions.len() as u16).max();
         return (nodes.unwrap_or(n), Some(Regions { count: last_region + 1, apart }));
     }
-    // Each region needs a node that is not a replica, to act as a coordinator.
+    // Without layouts, each of the `n` replicas gets its own region. Every region has the same number of nodes, and at
+    // least two, so that it has a node that is not a replica and can coordinate.
     ((nodes / n).max(2) * n, Some(Regions { count: n, apart }))
 }

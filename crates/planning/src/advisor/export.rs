@@ -1,4 +1,7 @@
 //! Exports advice as a table, JSON, CSV or Markdown. The output is always in English.
+//!
+//! The advice has one row for each choice, which is a combination of N, R and W. Each predicted figure is a range (a
+//! [`Band`]), because measured latencies do not determine the figure exactly.
 
 use ringside_language::in_english;
 use ringside_store::Duration;
@@ -9,13 +12,16 @@ use super::{Advice, AdviceRow, Band, Figures, FreshAfter, PerOperation, Percenti
 use ringside_lab::format::duration;
 use ringside_lab::guarantees::QuorumFacts;
 
-/// The JSON form of a row, in which the figures are flattened into the same object as N, R and W.
+/// The JSON form of an [`AdviceRow`]. The fields of `facts` and `all_up` appear directly in the row's object.
 #[derive(Serialize)]
 struct JsonRow<'a> {
     #[serde(flatten)]
     facts: QuorumFacts,
+    /// Whether the choice meets the SLO.
     meets: bool,
+    /// `yes`, `no` or `not measured`. Unlike `meets`, this tells a missed SLO from an undecided SLO.
     verdict: &'static str,
+    /// The figures with all replicas up.
     #[serde(flatten)]
     all_up: &'a Figures,
     with_nodes_down: Option<&'a Figures>,
@@ -24,7 +30,9 @@ struct JsonRow<'a> {
     #[serde(rename = "copies")]
     guaranteed_replicas: u16,
     monotonic_reads: bool,
+    /// Whether the choice is on the Pareto front of read latency, write latency and staleness.
     is_on_front: bool,
+    /// The reasons why the choice does not meet the SLO.
     failures: Vec<String>,
 }
 
@@ -52,18 +60,21 @@ impl Advice {
     pub fn json(&self) -> Value {
         let rows: Vec<JsonRow<'_>> = self.rows.iter().map(JsonRow::from).collect();
         json!({
+            // The alternate format keeps the SLO's wording the same as in the JSON of earlier releases.
             "objective": format!("{:#}", self.slo),
             "write_every": self.write_every,
             "down": self.down,
             "reads_to": self.reads_to,
+            // A sentence that lists what the predictions do not model.
             "left_out": in_english(Self::left_out),
             "trials": self.trials,
             "rows": rows,
         })
     }
 
-    /// Returns the advice as CSV: a line of column names, each with its unit, and one line per choice, best first. Shares
-    /// are from 0 to 1. A figure has a column for each end of its range.
+    /// Returns the advice as CSV: a header line, and one line for each choice, best first. A column's name includes its
+    /// unit, as in `read_p99_ms_low`. Shares are from 0 to 1. Each figure has two columns, `_low` and `_high`, for the
+    /// ends of its range.
     pub fn csv(&self) -> String {
         let mut lines: Vec<String> = Vec::new();
         for row in &self.rows {
@@ -110,6 +121,8 @@ impl Advice {
             }
         };
         all_up.iter().for_each(|(name, band)| add_band(name, *band));
+        // Repeat every figure for the case that `self.down` replicas are down. `degraded` is `None` if operations would
+        // then fail. The row still needs these columns, so their names come from `all_up` and their values are empty.
         if self.down > 0 {
             for (index, (name, _)) in all_up.iter().enumerate() {
                 let band = degraded
@@ -136,14 +149,22 @@ impl Advice {
             .zip(reasons_column)
             .map(|(cells, reasons)| format!("| {} | {reasons} |\n", cells.join(" | ")));
         let header = lines.next().unwrap_or_default();
+        // Right-align every column except the last, which has the reasons. `header` has one " | " for each such column.
         let separator = format!("|{}---|\n", "---:|".repeat(header.matches(" | ").count()));
         [header, separator].into_iter().chain(lines).collect()
     }
 
-    /// Returns the cells of a table of the main figures, with a header row. The columns are: N, R and W; the share of
-    /// fresh reads right after a write and at each time in the SLO; the share of all reads that are stale; t-visibility
-    /// at 99.9%; the p99 latencies; the messages of one read plus one write; the number of replicas that may be down
-    /// for reads and for writes; and the verdict. Times are in milliseconds, and `?` means not measured.
+    /// Returns the cells of a table of the main figures, with a header row. Times are in milliseconds, and `?` means
+    /// that the latencies were not measured in enough detail. The columns are:
+    ///
+    /// - N, R and W
+    /// - the share of fresh reads right after a write, and after each delay that the SLO names
+    /// - the share of all reads that are stale
+    /// - the time after a write until 99.9% of reads are fresh (t-visibility)
+    /// - the p99 latencies of reads and of writes
+    /// - the number of messages for one read plus one write
+    /// - the number of replicas that may be down for reads and for writes, as in `2/1`
+    /// - whether the choice meets the SLO
     pub fn table(&self) -> Vec<Vec<String>> {
         let mut names: Vec<String> = ["N", "R", "W"].map(str::to_owned).into();
         let times = self.rows.first().map_or(&[][..], |row| &row.all_up.p_fresh);
@@ -216,8 +237,8 @@ fn format_percent(band: Band) -> String {
     format!("{}%", format_range(&format_number(band.low), &format_number(band.high)))
 }
 
-/// Formats a range of times in milliseconds with up to three significant digits: `0.66`, `11-20.9`, or `?` if it is
-/// unknown.
+/// Formats a range of times in milliseconds, such as `0.66` or `11-20.9`. Longer times get fewer decimals. Returns `?`
+/// if `band` is `None`.
 fn format_ms(band: Option<Band>) -> String {
     let Some(band) = band else { return "?".to_owned() };
     let format_number = |ms: f64| {

@@ -1,18 +1,20 @@
 //! The advisor finds the N, R and W that meet an SLO with measured latencies.
 //!
-//! For every choice, PBS predicts how stale reads are and how long operations take, and arithmetic says which failures
-//! it survives. Choices that meet the SLO come first, the cheapest at the top. Cost is compared by the number of
-//! messages of a read and a write, then by the number of replicas, and then by the 99th percentile of both latencies.
+//! A choice is one combination of N, R and W. For every choice, PBS predicts how stale reads are and how long
+//! operations take. The number of replicas that may be down follows directly from N, R and W.
+//!
+//! Choices that meet the SLO are ranked first, with the cheapest at the top. Cost is compared first by the number of
+//! messages for one read plus one write, then by N, and then by the sum of the p99 read and write latencies.
 //!
 //! ```
 //! use ringside_planning::advisor::{Advisor, Deployment};
 //! use ringside_lab::pbs::Preset;
 //!
 //! let deployment = Deployment::new(Preset::LnkdSsd.legs());
-//! let objective = "99% fresh after 1ms, stale <= 0.1%, read p99.9 <= 2ms".parse()?;
-//! // N from 2 to 5; the SLO must also be met with one node down.
-//! let mut advisor = Advisor::new(deployment, objective, 2..=5, 1, 7)?;
-//! // A caller that must stay responsive runs a slice at a time; the result is the same.
+//! let slo = "99% fresh after 1ms, stale <= 0.1%, read p99.9 <= 2ms".parse()?;
+//! // Try N from 2 to 5. The SLO must also be met with 1 replica down. The random seed is 7.
+//! let mut advisor = Advisor::new(deployment, slo, 2..=5, 1, 7)?;
+//! // Trials can run in several calls, so that a caller stays responsive. The result is the same as for one call.
 //! advisor.run(0..5_000);
 //! advisor.run(5_000..10_000);
 //! let advice = advisor.advice();
@@ -61,26 +63,30 @@ const MAX_REPLICAS: u16 = 12;
 
 /// An incremental Monte Carlo prediction for every choice of N, R and W.
 ///
-/// Trials are numbered, so they can be run in any slices on any threads, and then merged. Workers that cannot share
-/// memory each take some values of N, and join their [`Advice`] afterwards.
+/// Trials are numbered, so clones of an advisor can run different ranges of trials on different threads, and be
+/// combined with [`Advisor::merge`]. Web workers cannot share memory. Each worker therefore runs its own advisor for
+/// some values of N, and the results are combined with [`Advice::join`].
 #[derive(Clone, Debug)]
 pub struct Advisor {
     deployment: Deployment,
     slo: AdvisorSlo,
     replicas_down: u16,
+    /// Measured latencies do not determine the delays exactly, so each figure is predicted as a range. `ranges.legs`
+    /// lists the sets of one-way delays whose predictions give the ends of these ranges.
     ranges: Ranges,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
     grids_by_n: Vec<GridsForN>,
 }
 
-/// The predictions for one N. Each grid covers all R and W, and there is one grid for each entry of [`Ranges::legs`].
+/// The predictions for one N. A [`QuorumGrid`] holds the predictions for every pair of R and W, for one set of one-way
+/// delays. Each list has one grid for each entry of [`Ranges::legs`].
 #[derive(Clone, Debug)]
 struct GridsForN {
     n: u16,
     /// The predictions with all replicas up.
     all_up: Vec<QuorumGrid>,
-    /// The predictions with some replicas down. Empty if no replica is down, or if all would be.
+    /// The predictions with [`Advisor::replicas_down`] replicas down. Empty if that number is zero, or at least N.
     degraded: Vec<QuorumGrid>,
 }
 
@@ -102,12 +108,14 @@ pub struct Advice {
 }
 
 impl Advisor {
-    /// Creates an advisor for a range of N up to 12, with all R and W for each N. The SLO must also be met while `down`
-    /// of a key's replicas are down. No trial has run yet: call [`Advisor::run`].
+    /// Creates an advisor that considers every N in the range `n`, with every R and W. N may be at most 12. The SLO
+    /// must also be met while `down` of a key's replicas are down. The new advisor has run no trials, so call
+    /// [`Advisor::run`] next.
     ///
     /// # Errors
     ///
-    /// Names the invalid field of the deployment, or `n` if it is out of bounds or above the number of nodes.
+    /// Fails if a field of `deployment` is invalid, or if `n` goes outside 1 to 12 or exceeds the number of nodes. The
+    /// error names the field.
     pub fn new(
         deployment: Deployment,
         slo: AdvisorSlo,
@@ -124,10 +132,13 @@ impl Advisor {
             return Err(ScenarioError::new("n", reason));
         }
         let ranges = Ranges::new(&deployment.models);
+        // The ranges need the chance of a fresh read at some further times, in addition to the times that the SLO
+        // names.
         let times_ms = ranges.times_ms(&slo.times_ms());
         let grids = |n, down| {
             let legs = ranges.legs.iter();
             let grid = |legs: &Legs| {
+                // `Wars` is the model of PBS, named after its four message legs W, A, R and S.
                 let wars = deployment.model(n, legs);
                 let wars = wars.map_err(|error| ScenarioError::new("", error.reason()))?;
                 let grid = QuorumGrid::new(wars, down, &times_ms, seed);
@@ -143,8 +154,10 @@ impl Advisor {
         Ok(Self { deployment, slo, replicas_down: down, ranges, times_ms, grids_by_n })
     }
 
-    /// Runs the trials with these numbers, skipping any that have already run. After 200,000 trials, a share is
-    /// accurate to 0.2 percentage points, and the reported 99.9th percentile lies between the true 99.88th and 99.92nd.
+    /// Runs the trials whose numbers are in `trial_numbers`, and skips any that have already run.
+    ///
+    /// After 200,000 trials, a predicted share is accurate to 0.2 percentage points, and a reported 99.9th percentile
+    /// lies between the true 99.88th and 99.92nd percentiles.
     pub fn run(&mut self, ordinals: Range<u32>) {
         for grid in self.grids_mut() {
             grid.run(ordinals.clone());
@@ -167,7 +180,8 @@ impl Advisor {
         if !is_same {
             return Err(MergeError::Different);
         }
-        // All grids have run the same trials, so either every merge succeeds or the first merge fails.
+        // All grids of one advisor have run the same trials. So if the two advisors share a trial, the very first grid
+        // fails to merge, and `self` is never left partly merged.
         let other_grids =
             other.grids_by_n.iter().flat_map(|grids| grids.all_up.iter().chain(&grids.degraded));
         self.grids_mut().zip(other_grids).try_for_each(|(grid, other)| grid.merge(other))
@@ -200,7 +214,7 @@ impl Advisor {
         }
     }
 
-    /// Returns a row for each R and W of one N.
+    /// Returns a row for each pair of R and W, with the N of `n_grids`.
     fn rows<'a>(&'a self, n_grids: &'a GridsForN) -> impl Iterator<Item = AdviceRow> + 'a {
         let pairs = (1..=n_grids.n).flat_map(|r| (1..=n_grids.n).map(move |w| (r, w)));
         pairs.filter_map(move |(r, w)| {
@@ -211,6 +225,7 @@ impl Advisor {
                     .map(|grid| Choice { grid, r, w, times_ms: &self.times_ms })
                     .collect(),
                 write_every_ms: self.deployment.write_every.as_ms(),
+                // Both quorums are drawn from the replicas that are up, so they overlap if R + W exceeds that number.
                 overlaps: r + w > n_grids.n.saturating_sub(down),
             };
             let all_up = predictions_from(&n_grids.all_up, 0);
@@ -222,6 +237,7 @@ impl Advisor {
             if self.replicas_down > 0 {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
+            // `false` sorts before `true`, so definite failures come before undecided ones.
             sort_by_key(&mut failures, Failure::is_unknown);
             Some(AdviceRow {
                 facts,
@@ -230,12 +246,14 @@ impl Advisor {
                 messages: traffic::messages(n_grids.n, replicas_asked),
                 bytes: traffic::bytes(n_grids.n, replicas_asked, self.deployment.value_bytes),
                 failures,
+                // `rank` sets this later, because finding the Pareto front needs all rows.
                 is_on_front: false,
             })
         })
     }
 
-    /// Returns the failures that occur only while nodes are down.
+    /// Returns the reasons why a choice misses the SLO while replicas are down, except for those that are already in
+    /// `all_up_failures`.
     fn degraded_failures(
         &self,
         facts: QuorumFacts,
@@ -252,7 +270,8 @@ impl Advisor {
                 .chain(writes_fail.then_some(Failure::NoWrites { down }))
                 .collect();
         }
-        // Report each part of the SLO once, unless it was only unknown with all replicas up and is now missed.
+        // Do not repeat a requirement that is already in `all_up_failures`. The exception is a requirement that was
+        // undecided with all replicas up, and is certainly missed with replicas down.
         let is_new = |failure: &Failure| {
             !all_up_failures.iter().any(|existing| {
                 existing.requirement() == failure.requirement()
@@ -270,15 +289,18 @@ impl Advice {
         rank(&mut self.rows);
     }
 
-    /// Whether choices are compared by their p99 latencies. If no p99 was measured, they are compared by their medians.
+    /// Whether the p99 latencies of at least one choice are known. If so, choices are compared by their p99 latencies.
+    /// Otherwise they are compared by their median latencies.
     pub fn has_p99(&self) -> bool {
         ranking::has_p99(&self.rows)
     }
 
-    /// Lists the choices whose latencies were measured, each with its read latency plus its write latency in
-    /// milliseconds. [`Self::has_p99`] says which percentile is used.
+    /// Lists each choice with the sum of its read latency and its write latency, in milliseconds. These are p99
+    /// latencies if [`Self::has_p99`] is true, and medians otherwise. Choices whose latencies are unknown are left out.
     pub fn total_latencies(&self) -> impl Iterator<Item = (&AdviceRow, f64)> {
         let has_p99 = self.has_p99();
+        // `criteria` returns the read latency, the write latency and the share of stale reads. An unknown latency is
+        // infinite.
         let criteria = self.rows.iter().map(move |row| (row, ranking::criteria(row, has_p99)));
         criteria
             .map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))

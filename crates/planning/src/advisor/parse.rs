@@ -1,4 +1,8 @@
-//! Parses SLOs in free wording: `99,9 % of reads fresh within 10 ms; p99 read latency < 5ms and at least 2 replicas`.
+//! Parses an SLO as people type it, for example:
+//! `99,9 % of reads fresh within 10 ms; p99 read latency < 5ms and at least 2 replicas`.
+//!
+//! The text is split into requirements. In each requirement, keywords such as `fresh` or `read` decide its kind, filler
+//! words are dropped, and the remaining words are its values.
 
 use std::str::FromStr;
 
@@ -8,7 +12,8 @@ use super::error::{AdvisorSloError, RequirementProblem};
 use super::slo::{AdvisorSlo, Requirement, percent_of};
 use crate::latencies::{Unit, percentile_share};
 
-/// The highest latency percentile that an SLO may name. A prediction has too few trials for higher percentiles.
+/// The highest latency percentile that an SLO may name. A Monte Carlo prediction runs too few trials to estimate a
+/// higher percentile.
 const MAX_PERCENTILE: f64 = 99.99;
 /// Words that are ignored in a requirement.
 const FILLERS: [&str; 22] = [
@@ -60,7 +65,8 @@ impl FromStr for AdvisorSlo {
     }
 }
 
-/// Replaces each comma between two digits by a decimal point.
+/// Replaces each comma between two digits by a decimal point, so that the remaining commas only separate requirements.
+/// Fails for a number such as `1,500`, which could mean either 1.5 or 1500.
 fn normalize_decimal_commas(text: &str) -> Result<String, AdvisorSloError> {
     let is_digit = |character: char| character.is_ascii_digit();
     let mut pieces = text.split(',');
@@ -70,6 +76,7 @@ fn normalize_decimal_commas(text: &str) -> Result<String, AdvisorSloError> {
         let (fraction, rest) =
             piece.split_at(piece.len() - piece.trim_start_matches(is_digit).len());
         let is_decimal = !integer_part.is_empty() && !fraction.is_empty();
+        // Three digits after the comma could be a group of thousands, except in `0,001` or in a percentage.
         if is_decimal
             && fraction.len() == 3
             && integer_part != "0"
@@ -84,8 +91,10 @@ fn normalize_decimal_commas(text: &str) -> Result<String, AdvisorSloError> {
     Ok(normalized)
 }
 
-/// Splits a requirement into lower-case words. A number and its unit form one word.
+/// Splits a requirement into lower-case words. A number and its unit form one word, so `10 ms` becomes `10ms`. The
+/// signs `<`, `>` and `=` become separate words.
 fn split_words(text: &str) -> Vec<String> {
+    // U+2264 and U+2265 are the signs for "at most" and "at least".
     let spaced =
         text.to_lowercase().replace(['<', '\u{2264}'], " < ").replace(['>', '\u{2265}'], " > ");
     let spaced = spaced
@@ -103,16 +112,18 @@ fn split_words(text: &str) -> Vec<String> {
             {
                 *last += unit;
             }
+            // The micro sign and the Greek letter mu both become `u`, as in `500us`.
             _ => words.push(word.replace(['\u{b5}', '\u{3bc}'], "u")),
         }
     }
     words
 }
 
-/// Parses one requirement, or returns the reason why it is invalid. A latency limit that applies to both reads and
-/// writes gives two requirements.
+/// Parses one requirement, or returns the reason why it is invalid. The result is a list, because a latency limit that
+/// applies to both reads and writes becomes two requirements.
 fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem> {
     let mut words = split_words(text);
+    // Removes all of the keywords from `words`, and returns whether any of them was present.
     let mut remove_any = |keywords: &[&str]| {
         let count_before = words.len();
         words.retain(|word| !keywords.contains(&word.as_str()));
@@ -133,6 +144,7 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
     let values: Vec<&str> = words.iter().map(String::as_str).collect();
     Ok(match ([mentions_fresh, mentions_stale, mentions_replicas], &values[..]) {
         ([true, false, false], [one, other]) => {
+            // The percentage and the duration may come in either order.
             let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
             let percent = parse_percent(share)?;
             let after = parse_duration(after)?;
@@ -144,6 +156,7 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
         ([false, true, false], [share]) if !is_lower_limit => {
             vec![Requirement::Stale { percent: parse_percent(share)? }]
         }
+        // Refuse `replicas > 1`. The words do not distinguish `>` from `>=`, so it would be misread as "at least 1".
         ([false, false, true], [min])
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
@@ -155,6 +168,9 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
         {
             let percentile = parse_percentile(name)?;
             let within = parse_duration(within)?;
+            // Each requirement is paired with whether the text mentions the other kind of operation. So a limit on
+            // reads is dropped if the text mentions only writes, and vice versa. If it mentions both or neither, both
+            // are kept.
             let candidates = [
                 (mentions_writes, Requirement::Read { percentile, within }),
                 (mentions_reads, Requirement::Write { percentile, within }),
@@ -181,6 +197,7 @@ fn parse_percent(text: &str) -> Result<f64, RequirementProblem> {
         .ok_or_else(|| RequirementProblem::NotAPercentage { text: text.to_owned() })
 }
 
+/// Parses a percentile such as `p99.9` or `95th`, and returns it in percent.
 fn parse_percentile(text: &str) -> Result<f64, RequirementProblem> {
     percentile_share(text)
         .map(percent_of)

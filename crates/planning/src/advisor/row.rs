@@ -1,39 +1,43 @@
-//! A choice of N, R and W, with all its predictions.
+//! One row of the advisor's results: a choice of N, R and W, with all its predictions.
 
 use serde::{Deserialize, Serialize};
 
 use super::Requirement;
 use ringside_lab::guarantees::QuorumFacts;
 
-/// A choice of N, R and W.
+/// A choice of N, R and W, with its predictions and the reasons why it misses the SLO, if any.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AdviceRow {
-    /// N, R and W, and the facts that do not depend on delays: the overlap, and the failures that the choice survives.
+    /// N, R and W, and the facts that do not depend on delays: the quorum overlap R + W - N, and how many replicas may
+    /// be down.
     pub facts: QuorumFacts,
     /// The predicted figures with all replicas up.
     pub all_up: Figures,
-    /// The predicted figures with some replicas down. `None` if that was not requested, or if reads or writes would
-    /// fail.
+    /// The predicted figures while [`Advice::down`](super::Advice::down) replicas are down. `None` if that number is
+    /// zero, or if reads or writes would then fail.
     pub degraded: Option<Figures>,
-    /// The messages between nodes.
+    /// The number of messages between nodes for one read and for one write.
     pub messages: PerOperation,
-    /// The bytes of these messages.
+    /// The total size of those messages in bytes.
     pub bytes: PerOperation,
-    /// The reasons why the choice does not meet the SLO, with definite misses first. Empty if it meets the SLO.
+    /// The reasons why the choice does not meet the SLO, or an empty list if it does. Any [`Failure::Unknown`] comes
+    /// last.
     pub failures: Vec<Failure>,
-    /// Whether the choice is on the Pareto front of read latency, write latency and staleness: no other choice is
-    /// better in one of them and at least as good in the others.
+    /// Whether the choice is on the Pareto front of read latency, write latency and staleness. This means that no other
+    /// choice is better in one of the three and at least as good in the other two.
     pub is_on_front: bool,
 }
 
-/// Predicted figures.
+/// The staleness and the latencies that are predicted for a choice.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
-    /// The chance that a read returns the last write, right after its acknowledgement and at each time in the SLO.
+    /// The chance that a read returns the last write. There is one entry for a read right after the write's
+    /// acknowledgement, and one for each delay that the SLO names, such as 500 ms in `95% fresh after 500ms`.
     pub p_fresh: Vec<FreshAfter>,
     /// The share of all reads that are stale.
     pub p_stale: Band,
-    /// The time after a write by which each percentage of reads returns it (t-visibility).
+    /// The time after a write until reads return that write (t-visibility). For example, `p99` is the time after which
+    /// 99% of reads are fresh.
     pub t_visibility_ms: PercentileBands,
     /// The latency of reads.
     pub read_ms: PercentileBands,
@@ -41,7 +45,7 @@ pub struct Figures {
     pub write_ms: PercentileBands,
 }
 
-/// The chance that a read returns the last write.
+/// The chance that a read returns the last write, if the read begins `t_ms` after that write.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FreshAfter {
     /// The time from the write's acknowledgement to the read's beginning.
@@ -50,7 +54,8 @@ pub struct FreshAfter {
     pub share: Band,
 }
 
-/// The percentiles of a time in milliseconds. Each is `None` if the latencies were not measured that far.
+/// The percentiles of a time in milliseconds. A percentile is `None` if it depends on latencies above the highest
+/// percentile that was measured.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PercentileBands {
     /// The median.
@@ -62,7 +67,9 @@ pub struct PercentileBands {
     pub p99_9: Option<Band>,
 }
 
-/// The range of a figure over the deployment's latency models. Both ends are equal for a single exact model.
+/// The range of a predicted figure. Measured latencies do not determine the one-way delays exactly, so the advisor
+/// tries several latency models, and the range covers all of them. If the delays are known exactly, `low` equals
+/// `high`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Band {
     /// The lower end.
@@ -71,7 +78,7 @@ pub struct Band {
     pub high: f64,
 }
 
-/// A number for each sort of operation.
+/// A quantity, such as a number of messages, for one read and for one write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PerOperation {
     /// The number for a read.
@@ -87,29 +94,29 @@ pub enum Failure {
     Missed {
         /// The requirement that is missed.
         requirement: Requirement,
-        /// The predicted value: a share from 0 to 1, a number of replicas, or milliseconds. A time's upper end is
-        /// infinite if it lies beyond the measured percentiles.
+        /// The predicted value, in the requirement's unit: a share from 0 to 1, a number of replicas, or milliseconds.
+        /// For a time, `value.high` is infinite if it depends on latencies above the highest measured percentile.
         value: Band,
-        /// The number of replicas that are down then.
+        /// The number of replicas that are down when the requirement is missed, which may be zero.
         down: u16,
     },
     /// A requirement cannot be decided, because it depends on times above the highest measured percentile.
     Unknown {
         /// The requirement that cannot be decided.
         requirement: Requirement,
-        /// The range of the value.
+        /// The range of the predicted value, in the same unit as for `Missed`.
         value: Band,
-        /// The number of replicas that are down then.
+        /// The number of replicas that are down in the undecided case, which may be zero.
         down: u16,
     },
-    /// Reads find fewer than R replicas.
+    /// Reads fail, because fewer than R replicas are up.
     NoReads {
-        /// The number of replicas that are down then.
+        /// The number of replicas that are down.
         down: u16,
     },
-    /// Writes find fewer than W replicas.
+    /// Writes fail, because fewer than W replicas are up.
     NoWrites {
-        /// The number of replicas that are down then.
+        /// The number of replicas that are down.
         down: u16,
     },
 }
@@ -128,12 +135,14 @@ impl PercentileBands {
 }
 
 impl AdviceRow {
-    /// Whether the choice meets the SLO under every latency model, also while replicas are down.
+    /// Whether the choice meets the SLO under every latency model, both with all replicas up and with the requested
+    /// number of replicas down.
     pub const fn meets(&self) -> bool {
         self.failures.is_empty()
     }
 
-    /// Whether the measurements are not enough to decide if the choice meets the SLO.
+    /// Whether it is unknown if the choice meets the SLO: no requirement is certainly missed, but the measurements are
+    /// not enough to decide at least one requirement.
     pub fn is_undecided(&self) -> bool {
         !self.meets() && self.failures.iter().all(Failure::is_unknown)
     }
@@ -143,8 +152,9 @@ impl AdviceRow {
         self.facts.w
     }
 
-    /// Whether a client that always asks the same replica never reads an older version than before, even without read
-    /// repair. This holds if that replica answers alone (R = 1), or if all replicas answer (R = N).
+    /// Whether a client's reads never go back to an older version, even without read repair. This holds if R = N,
+    /// because every read sees all replicas. It also holds if R = 1, provided that the client always asks the same
+    /// replica.
     pub const fn has_monotonic_reads(&self) -> bool {
         self.facts.r == 1 || self.facts.r == self.facts.n
     }
@@ -156,7 +166,7 @@ impl Failure {
         matches!(self, Self::Unknown { .. })
     }
 
-    /// Returns the requirement that is not met, or `None` if the failure is that operations fail.
+    /// Returns the requirement that is missed or undecided. Returns `None` for `NoReads` and `NoWrites`.
     pub const fn requirement(&self) -> Option<&Requirement> {
         match self {
             Self::Missed { requirement, .. } | Self::Unknown { requirement, .. } => {

@@ -1,4 +1,5 @@
-//! SLOs for the advisor, in a form that people write: `95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms`.
+//! The SLOs that the advisor checks when it recommends N, R and W. They have a text form that people can write, such as
+//! `95% fresh after 500ms, stale <= 0.1%, read p99.9 <= 20ms`.
 
 use std::fmt;
 
@@ -9,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use super::Band;
 use ringside_lab::format;
 
-/// Two replicas are the minimum for a write to survive the loss of a disk.
+/// The requirement that a write is on two replicas when it is acknowledged, which is the minimum for the write to
+/// survive the loss of one disk.
 const TWO_REPLICAS: Requirement = Requirement::Replicas { min: 2 };
 
 /// An SLO for the advisor: one or more requirements, all of which a choice of N, R and W must meet.
@@ -19,9 +21,10 @@ const TWO_REPLICAS: Requirement = Requirement::Replicas { min: 2 };
 /// - `95% fresh after 500ms`: 95% of the reads that begin 500 ms after a write return that write
 /// - `stale <= 0.1%`: at most 0.1% of all reads miss the last write
 /// - `read p99.9 <= 20ms`, `write p99 <= 50ms`: a limit on a latency percentile
-/// - `replicas >= 2`: this many replicas have a write when it is acknowledged
+/// - `replicas >= 2`: at least two replicas have a write when it is acknowledged
 ///
-/// The alternate format, `{:#}`, writes the last requirement as `copies >= 2`, as the JSON of released versions does.
+/// The alternate format, `{:#}`, writes `copies >= 2` in place of `replicas >= 2`. The JSON output uses that format, to
+/// stay compatible with earlier releases.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AdvisorSlo(pub(super) Vec<Requirement>);
 
@@ -62,11 +65,15 @@ pub enum Requirement {
 }
 
 impl AdvisorSlo {
-    /// Converts a scenario's SLO, and also returns the indicators that were left out. Convergence is left out, because
-    /// it depends on repair, which predictions do not model. The SLO is `None` if every indicator was left out.
+    /// Converts a scenario's SLO. Each target of that SLO limits one indicator, which is a measured quantity such as
+    /// the stale read rate.
     ///
-    /// A target for a percentile of staleness age becomes a required share of fresh reads at that time after a write.
-    /// This is stricter, because most reads begin later than that. A target for lost writes becomes two replicas.
+    /// The second result lists the indicators that cannot be converted. These are the convergence times, because they
+    /// depend on repair, which predictions do not model. The first result is `None` if no target could be converted.
+    ///
+    /// A target such as "the p95 of the staleness age is at most 500 ms" becomes `95% fresh after 500ms`. The converted
+    /// form is stricter: it considers only reads that begin 500 ms after a write, while the original counts all reads,
+    /// most of which begin later. A target for lost writes becomes `replicas >= 2`.
     pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let mut requirements = Vec::new();
         let mut left_out = Vec::new();
@@ -92,8 +99,8 @@ impl AdvisorSlo {
         &self.0
     }
 
-    /// Returns the times after a write at which freshness must be predicted, in milliseconds and ascending: zero, and
-    /// the time of each freshness requirement.
+    /// Returns the times after a write at which the chance of a fresh read must be predicted: zero, and the `after` of
+    /// each [`Requirement::Fresh`]. The times are in milliseconds, in ascending order.
     pub(super) fn times_ms(&self) -> Vec<f64> {
         let time_of = |requirement: &Requirement| match requirement {
             Requirement::Fresh { after, .. } => Some(after.as_ms()),
@@ -117,11 +124,12 @@ impl Requirement {
             | Self::Write { percentile: percent, .. } => *percent,
             Self::Replicas { .. } => 100.0,
         };
-        // Rounded, because 99.9 / 100 is not 0.999.
+        // Round the result, because in floating point 99.9 / 100 is not exactly 0.999.
         (percent * 1e6).round() / 1e8
     }
 
-    /// Whether the whole range of a predicted value meets the requirement.
+    /// Whether a predicted value meets the requirement. The prediction is a range, and every value in the range must
+    /// meet it.
     pub(super) fn is_met(&self, value: Band) -> bool {
         match self {
             Self::Fresh { .. } => value.low >= self.share(),
@@ -138,7 +146,7 @@ pub(super) fn percent_of(share: f64) -> f64 {
 }
 
 impl Default for AdvisorSlo {
-    /// Converts the default SLO of scenarios, which requires two replicas for each acknowledged write.
+    /// Returns the converted form of a scenario's default SLO: `95% fresh after 500ms, stale <= 0.1%, replicas >= 2`.
     fn default() -> Self {
         Self::from_scenario_slo(&Slo::default()).0.unwrap_or(Self(vec![TWO_REPLICAS]))
     }

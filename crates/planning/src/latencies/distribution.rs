@@ -1,30 +1,35 @@
-//! Distributions of measured times, with the resolution of the buckets that the times were counted in.
+//! Distributions of measured latencies. The source of a distribution is a histogram or a table of percentiles in a
+//! latency file. Such a source does not give exact times, so a distribution is a list of buckets, each a range of
+//! times.
 
 use libm::pow;
 use serde::{Deserialize, Serialize};
 
 use super::level::QuorumWait;
 
-/// The number of equally likely samples that represent a distribution. Ten of them lie above the 99.9th percentile.
+/// The number of equally likely samples that represent a distribution. With 10,000 samples, ten lie above the 99.9th
+/// percentile.
 const SAMPLE_COUNT: u32 = 10_000;
-/// If a bucket's upper bound is more than this many times its lower bound, its times are interpolated logarithmically.
-/// A table of percentiles has such a bucket between p99 and the maximum. Linear interpolation would put half a percent
-/// of all times near the worst time ever seen.
+/// A bucket is wide if its upper bound is more than this many times its lower bound. Times in a wide bucket are
+/// interpolated logarithmically instead of linearly. For example, a table of percentiles often has a wide bucket from
+/// p99 to the maximum. Linear interpolation would put half of that bucket above half the maximum, which makes the tail
+/// far too slow.
 const WIDE_BUCKET_RATIO: f64 = 4.0;
 /// The tolerance for rounding errors in a sum of shares.
 const EPSILON: f64 = 1e-9;
 
-/// The value that represents an unbounded time, in milliseconds: 116 days.
+/// A huge but finite time that is used where a time has no known upper bound. It is about 116 days.
 pub(super) const UNMEASURED_MS: f64 = 1e10;
 
-/// A range of times, and how many were measured in it.
+/// A range of times, and how many of the measured times fall in that range.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Bucket {
-    /// The shortest time, in milliseconds.
+    /// The lower bound, in milliseconds.
     pub from_ms: f64,
-    /// The longest time, in milliseconds; infinite if the source has no bound for it.
+    /// The upper bound, in milliseconds. It is infinite if the source gives no upper bound.
     pub to_ms: f64,
-    /// The number of times, or their share relative to the other buckets.
+    /// The number of times in the bucket. If the source has no counts, this is a share or a rate, which is meaningful
+    /// only in relation to the weights of the other buckets.
     pub weight: f64,
 }
 
@@ -45,11 +50,11 @@ impl Bucket {
 /// A distribution of times.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Distribution {
-    /// The buckets, ascending. None is empty.
+    /// The buckets, in ascending order. Empty buckets are left out.
     buckets: Vec<Bucket>,
-    /// The sum of their weights.
+    /// The sum of the buckets' weights.
     total_weight: f64,
-    /// The highest quantile that the source determines.
+    /// The highest quantile for which the source has enough data, such as 0.99 for a table that ends at p99.
     max_known_quantile: f64,
     /// Whether the weights are counts of operations, as opposed to shares or rates.
     has_counts: bool,
@@ -57,11 +62,14 @@ pub struct Distribution {
 
 impl Distribution {
     /// Creates a distribution from buckets in any order. Returns `None` if all buckets are empty.
+    /// Buckets can overlap if they come from histograms with different bounds. Overlapping buckets are merged.
     ///
-    /// Overlapping buckets, which come from histograms with different bounds, are merged. `has_counts` is false if the
+    /// `has_counts` says whether the weights are counts of operations. A small count limits the highest known quantile:
+    /// 500 times say nothing above 0.998. Weights that are rates give no sample size, so they set no such limit.
     /// weights are rates. Their total is then not a sample size, and does not limit the highest known quantile.
     pub(super) fn new(mut buckets: Vec<Bucket>, has_counts: bool) -> Option<Self> {
         buckets.retain(|bucket| bucket.weight > 0.0);
+        // Sort by lower bound, and put the wider bucket first if the lower bounds are equal.
         let sort_key = |bucket: &Bucket| (bucket.from_ms, -bucket.to_ms);
         ringside_sorted::sort_by(&mut buckets, |one, other| {
             let one = sort_key(one);
@@ -91,9 +99,12 @@ impl Distribution {
         })
     }
 
-    /// Creates a distribution from a table of percentiles, given as ascending pairs of a share from 0 to 1 and a time.
-    /// Each time is the upper bound of a bucket in the source's histogram, and `bucket_ratio` is the ratio of such a bucket's
-    /// bounds.
+    /// Creates a distribution from a table of percentiles. `percentiles` has pairs of a share from 0 to 1 and a time,
+    /// in ascending order, such as `(0.99, 12.0)` for a p99 of 12 ms. Returns `None` if there are no pairs.
+    ///
+    /// The tool that printed the table took each time from its own histogram, as the upper bound of a bucket.
+    /// `bucket_ratio` is the upper bound of such a bucket divided by its lower bound. With a ratio of 1.2, a p99 of 12
+    /// ms means that the true p99 is between 10 and 12 ms.
     pub(super) fn from_percentiles(
         min_ms: f64,
         percentiles: &[(f64, f64)],
@@ -104,7 +115,8 @@ impl Distribution {
         let mut previous_share = 0.0;
         let mut buckets = Vec::new();
         for &(share, to_ms) in percentiles.iter().chain([&(1.0, max_ms)]) {
-            // The source's bucket holds times on both sides of the percentile, so the next bucket overlaps this bucket.
+            // The true percentile may be as low as `to_ms / bucket_ratio`, so the next bucket starts there. The next
+            // bucket therefore overlaps the bucket that is added here.
             buckets.push(Bucket {
                 from_ms: from_ms.min(to_ms),
                 to_ms,
@@ -116,25 +128,25 @@ impl Distribution {
         Some(Self { buckets, total_weight: 1.0, max_known_quantile, has_counts: false })
     }
 
-    /// Returns the buckets in ascending order. Buckets made from a table of percentiles overlap, because the source's
-    /// own buckets hold times on both sides of a percentile.
+    /// Returns the buckets in ascending order. If the distribution comes from a table of percentiles, neighbouring
+    /// buckets may overlap, because the table gives each percentile only approximately.
     pub fn buckets(&self) -> &[Bucket] {
         &self.buckets
     }
 
-    /// Returns the highest quantile, from 0 to 1, that the source determines: 0.99 for a table that ends at p99, and
-    /// 0.998 for 500 measured times.
+    /// Returns the highest quantile, from 0 to 1, for which the source has enough data. This is 0.99 for a table that
+    /// ends at p99, and 0.998 for a histogram of 500 measured times.
     pub const fn max_known_quantile(&self) -> f64 {
         self.max_known_quantile
     }
 
-    /// The number of measured times, or `None` if the source has shares only.
+    /// Returns the number of measured times, or `None` if the source gives only shares or rates.
     pub fn count(&self) -> Option<f64> {
         self.has_counts.then_some(self.total_weight)
     }
 
-    /// Returns the bounds, in milliseconds, between which a quantile from 0 to 1 lies, or `None` if the source does
-    /// not know it.
+    /// Returns a lower and an upper bound, in milliseconds, for the time at `quantile`, which is from 0 to 1. Returns
+    /// `None` above the highest known quantile, or if the time has no upper bound.
     pub fn quantile(&self, quantile: f64) -> Option<(f64, f64)> {
         if !(0.0..=self.max_known_quantile + EPSILON).contains(&quantile) {
             return None;
@@ -148,7 +160,8 @@ impl Distribution {
             if cumulative < rank {
                 continue;
             }
-            // At a percentile of a table, the next bucket begins where the source's bucket does.
+            // If `quantile` is exactly one of the percentiles in a table, its time lies where this bucket and the next
+            // bucket overlap (see `from_percentiles`). The start of the next bucket is then a tighter lower bound.
             let is_at_bucket_end = cumulative - rank < 2.0 * slack;
             let next = buckets.peek().filter(|next| {
                 is_at_bucket_end && (next.from_ms < bucket.to_ms || !self.has_counts)
@@ -176,8 +189,8 @@ impl Distribution {
         self.sample_with(|bucket, fraction, _| bucket.interpolate(fraction))
     }
 
-    /// Returns a lower and an upper bound for each sample of [`Self::samples`]: the bounds of the sample's bucket. Above
-    /// the highest known quantile, the upper bound is [`UNMEASURED_MS`].
+    /// Returns two lists: a lower bound for each sample of [`Self::samples`], and an upper bound for each sample. These
+    /// are the bounds of the sample's bucket. Above the highest known quantile, the upper bound is [`UNMEASURED_MS`].
     pub(super) fn sample_bounds(&self) -> [Vec<f64>; 2] {
         let upper_bound = |bucket: &Bucket, _, quantile: f64| {
             if quantile > self.max_known_quantile {
@@ -189,8 +202,9 @@ impl Distribution {
         [self.sample_with(|bucket, _, _| bucket.from_ms), self.sample_with(upper_bound)]
     }
 
-    /// Returns equally likely samples in ascending order. `time_ms` computes a sample from its bucket, its position in
-    /// that bucket from 0 to 1, and its quantile.
+    /// Returns [`SAMPLE_COUNT`] samples at evenly spaced quantiles, in ascending order. The callback `time_ms` computes
+    /// each sample from three arguments: the sample's bucket, its position in that bucket from 0 to 1, and its
+    /// quantile.
     fn sample_with(&self, time_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
         let mut buckets = self.buckets.iter();
         let mut bucket = buckets.next();
@@ -208,13 +222,14 @@ impl Distribution {
             })
         };
         let mut samples: Vec<f64> = (0..SAMPLE_COUNT).map(sample_ms).collect();
-        // The buckets of a table of percentiles overlap.
+        // Buckets from a table of percentiles overlap, so the samples may be out of order until they are sorted.
         samples.sort_by(f64::total_cmp);
         samples
     }
 
-    /// Returns the share of times above the highest known quantile, and their upper bound in milliseconds. Returns
-    /// `None` if every time was counted in a bounded bucket.
+    /// Describes the slowest times, which lie above the highest known quantile. Returns their share of all times, and
+    /// an upper bound for them in milliseconds. Returns `None` if there is no such tail, for example because the source
+    /// counted every time in a bucket with an upper bound.
     pub(super) fn unmeasured_tail(&self) -> Option<(f64, f64)> {
         let longest_ms = self.buckets.last()?.to_ms;
         let is_open =
@@ -222,8 +237,8 @@ impl Distribution {
         is_open.then_some((1.0 - self.max_known_quantile, longest_ms.min(UNMEASURED_MS)))
     }
 
-    /// Combines several distributions. Returns `None` if any distribution has only shares, because its weight in the
-    /// sum is then unknown.
+    /// Combines several distributions by adding their counts. Returns `None` if any distribution has no counts, because
+    /// it is then unknown how much that distribution should weigh against the others.
     pub(super) fn sum<'a>(distributions: impl Iterator<Item = &'a Self>) -> Option<Self> {
         let buckets: Vec<&[Bucket]> = distributions
             .map(|distribution| distribution.has_counts.then_some(&distribution.buckets[..]))
@@ -231,7 +246,8 @@ impl Distribution {
         Self::new(buckets.concat(), true)
     }
 
-    /// Returns the distribution with `ms` added to each time. `ms` may be negative, and times stop at zero.
+    /// Returns the distribution with `ms` added to each time. `ms` may be negative. A time that would become negative
+    /// becomes zero.
     pub(super) fn shifted(&self, ms: f64) -> Self {
         let shift = |bucket: &Bucket| Bucket {
             from_ms: (bucket.from_ms + ms).max(0.0),
@@ -241,12 +257,17 @@ impl Distribution {
         Self { buckets: self.buckets.iter().map(shift).collect(), ..*self }
     }
 
-    /// Derives the distribution of a single replica's times from the times of operations that waited for a quorum.
+    /// Derives the distribution of a single replica's response times. `self` has the times of whole operations, each of
+    /// which asked `quorum.asked` replicas and waited for `quorum.needed` answers.
+    ///
+    /// The buckets keep their bounds, but get new weights. For example, if operations wait for 2 of 3 replicas, the
+    /// time at the operations' p99 is only the p94 of a single replica.
     pub(super) fn for_one_replica(&self, quorum: QuorumWait) -> Self {
         if quorum.asked == 1 {
             return self.clone();
         }
-        // The slowest replica's time is known only if the operations waited for all replicas.
+        // If the operations waited for all replicas, no replica was slower than the slowest operation. Otherwise a
+        // replica may have been arbitrarily slow without being noticed, so the last bucket has no upper bound.
         let longest_ms = self.buckets.last().filter(|_| quorum.needed == quorum.asked);
         let longest_ms = longest_ms.map_or(f64::INFINITY, |bucket| bucket.to_ms);
         let mut buckets = Vec::new();
@@ -256,6 +277,8 @@ impl Distribution {
         for bucket in &self.buckets {
             cumulative += bucket.weight / self.total_weight;
             from_ms = bucket.from_ms;
+            // Convert the share of operations that have finished by the end of this bucket into the share of single
+            // replicas that have answered by then.
             let share = quorum.replica_quantile(cumulative.min(self.max_known_quantile));
             if share > covered_share + EPSILON {
                 buckets.push(Bucket { weight: share - covered_share, ..*bucket });
@@ -265,6 +288,7 @@ impl Distribution {
                 break;
             }
         }
+        // The remaining share is the tail, about which the operations' times say nothing more.
         buckets.push(Bucket { from_ms, to_ms: longest_ms, weight: 1.0 - covered_share });
         Self { buckets, total_weight: 1.0, max_known_quantile: covered_share, has_counts: false }
     }

@@ -20,19 +20,19 @@ const DETECTION_LINES: usize = 1_000;
 pub enum Format {
     /// `HdrHistogram` interval logs, as YCSB and cassandra-stress also write them.
     Hdr,
-    /// Percentiles of `nodetool`.
+    /// The latency percentiles that Cassandra's `nodetool` prints.
     Nodetool,
     /// Histograms and quantiles in the text format of Prometheus.
     Prometheus,
-    /// Raw data of YCSB.
+    /// The raw output of the YCSB benchmark, with one line for each operation.
     Ycsb,
-    /// A Prometheus API response, the delays of the four legs, or a scenario.
+    /// A JSON file: a response of the Prometheus API, a scenario, or the one-way delays of the legs W, A, R and S.
     Json,
     /// A table of one-way delays.
     Delays,
     /// A table of percentiles.
     Percentiles,
-    /// A table with the time of one operation in each row.
+    /// A table with one row for each operation, which gives that operation's latency.
     Operations,
 }
 
@@ -54,7 +54,7 @@ impl Format {
         Self::ALL.into_iter().find(|format| format.id().eq_ignore_ascii_case(id))
     }
 
-    /// Returns the name on the command line.
+    /// Returns the name that selects this format on the command line.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Hdr => "hdr",
@@ -68,7 +68,7 @@ impl Format {
         }
     }
 
-    /// Returns the name in the language of the reader.
+    /// Returns the name to display, translated into the user's language.
     pub fn name(self) -> &'static str {
         match self {
             Self::Hdr => text!("HdrHistogram log"),
@@ -86,13 +86,15 @@ impl Format {
     ///
     /// # Errors
     ///
-    /// Fails if several formats match, and lists them. Also fails for a tool's summary that has too little detail, and
-    /// says which file to use instead.
+    /// Fails if several formats match, and lists these formats. Also fails if the text is only a benchmark tool's
+    /// summary report, which has too little detail for a prediction. The error then says which file to use instead.
     pub(super) fn detect(text: &str, options: &Options) -> Result<Self, LatencyProblem> {
         let lines: Vec<&str> = text.lines().take(DETECTION_LINES).map(str::trim).collect();
         let any_line = |matches: fn(&str) -> bool| lines.iter().any(|line| matches(line));
         if is_json(text) {
-            // A scenario's description may contain the same words as a tool's summary.
+            // `summaries::detect` recognises a summary report by its typical words, and returns the error for it. A
+            // valid scenario may have the same words in its description, so that error applies only if the JSON cannot
+            // be read.
             let is_readable = || read_json_latencies("", text, &Options::default()).is_ok();
             return summaries::detect(&lines)
                 .filter(|_| !is_readable())
@@ -102,6 +104,7 @@ impl Format {
             (Self::Hdr, any_line(hdr_log::is_log_line)),
             (Self::Nodetool, any_line(nodetool::is_header)),
             (Self::Prometheus, any_line(prometheus::is_exposition_line)),
+            // `fits` checks whether the lines look like raw YCSB data.
             (Self::Ycsb, ycsb::fits(&lines)),
         ];
         let mut matching: Vec<Self> = tool_formats
@@ -114,7 +117,8 @@ impl Format {
                 return Err(problem);
             }
             matching = Self::detect_table(&Sheet::new(text, DETECTION_LINES));
-            // A column that the user names, and that is not a percentile, can only belong to a table of operations.
+            // Only tables of percentiles and tables of operations let the user select a column. So if the user has
+            // selected one, and this cannot be a table of percentiles, it must be a table of operations.
             if options.column.is_some() && !matching.contains(&Self::Percentiles) {
                 matching = vec![Self::Operations];
             }
@@ -125,17 +129,19 @@ impl Format {
         Err(LatencyProblem::SeveralFormats(matching))
     }
 
-    /// Returns the formats that match a table. If none matches, returns [`Self::Delays`], whose reader then reports the
-    /// invalid line.
+    /// Returns the formats that a table could have. If no format matches, this returns [`Self::Delays`], so that the
+    /// parser for tables of delays reports the first invalid line.
     fn detect_table(sheet: &Sheet) -> Vec<Self> {
         let delay_header = sheet.header(delay_table::is_header);
         let operation_header = sheet.header(operation_table::is_header);
-        // A row with `ms` below a column's name gives its unit, and is not a header by itself.
+        // The single word `ms` is a valid header for a table of delays. But directly below the header of a table of
+        // operations, such a row only gives the column's unit. Both headers then end at the same row of data.
         let is_unit_row = |header: &SheetHeader| {
             operation_header.as_ref().is_some_and(|above| {
                 above.line < header.line && above.rows_before_data == header.rows_before_data
             })
         };
+        // Whether most rows have a cell that says "read" or "write".
         let names_operations = operation_table::rows_name_operations(sheet);
         if delay_header.is_some_and(|header| !is_unit_row(&header)) && !names_operations {
             vec![Self::Delays]
@@ -143,6 +149,8 @@ impl Format {
             vec![Self::Percentiles]
         } else if operation_header.is_some() || names_operations {
             vec![Self::Operations]
+        // There is no header, and the first column has numbers such as 50, 95 and 99. They could be percentiles or
+        // delays.
         } else if percentile_table::may_fit(sheet) {
             vec![Self::Percentiles, Self::Delays]
         } else {
@@ -150,6 +158,7 @@ impl Format {
         }
     }
 
+    /// Parses `text` in this format.
     pub(super) fn read(
         self,
         name: &str,
@@ -175,7 +184,8 @@ impl Format {
     }
 }
 
-/// Whether a text begins like JSON, and not with a bracketed word such as `[OVERALL]` or `[INFO]`.
+/// Whether a text begins like JSON, which may start with a comment here. A leading `[` counts only if it opens an array
+/// of objects, arrays or strings, because log lines such as `[OVERALL]` or `[INFO]` also begin with `[`.
 fn is_json(text: &str) -> bool {
     let text = text.trim_start();
     let first_item = text.strip_prefix('[').map(str::trim_start);
@@ -185,7 +195,8 @@ fn is_json(text: &str) -> bool {
         || first_item.is_some_and(|item| item.starts_with(['{', '[', ']', '"']))
 }
 
-/// Reads JSON: a Prometheus API response, the four legs, or a scenario, whose network settings give the delays.
+/// Reads latencies from JSON. The JSON is a response of the Prometheus API, or the one-way delays of the four legs, or
+/// a scenario. For a scenario, the delays come from its network settings.
 fn read_json_latencies(
     name: &str,
     text: &str,
@@ -206,6 +217,7 @@ fn read_json_latencies(
         text!("one-way delays as JSON")
     };
     let legs = read_delays(json).map_err(with_line)?;
+    // These delays carry their own units, so tell a user who gave a unit that it is not used.
     let unit_note =
         options.unit.map(|_| text!("its times are read in the units that they give").to_owned());
     let notes = unit_note.into_iter().chain(duplicate_field_warnings(text)).map(Into::into);

@@ -1,13 +1,15 @@
-//! Decodes the compressed histograms in `HdrHistogram` logs, in any version of the format.
+//! Decodes the compressed histograms in `HdrHistogram` logs, in versions 0, 1 and 2 of the format.
 //!
 //! ```text
 //! Base64( cookie: u32 | length: u32 | zlib( header: 40 bytes | counts ) )
 //! ```
 //!
-//! All numbers are big-endian. In version 2, each count is a `ZigZag` varint of at most nine bytes, and a negative
-//! number skips empty buckets. In version 1, which YCSB writes, each bucket has a count of a fixed size that the cookie
-//! gives. Version 0 is the same, but with a header of 32 bytes. The width of the buckets doubles with every power of
-//! two.
+//! A cookie is a magic number that identifies the version. The header starts with a second cookie. It has 40 bytes in
+//! versions 1 and 2, and 32 bytes in version 0. All numbers of a fixed size are big-endian.
+//!
+//! In versions 0 and 1, each bucket has a count of a fixed size, which the header's cookie gives. The YCSB benchmark
+//! writes version 1. In version 2, each count is a `ZigZag` varint of at most nine bytes, and a negative number `-k`
+//! stands for `k` empty buckets. [`BucketLayout`] explains which values each bucket covers.
 
 use base64::Engine as _;
 use base64::alphabet::STANDARD;
@@ -17,22 +19,25 @@ use super::distribution::Bucket;
 use super::inflater::Inflater;
 use super::problem::LatencyProblem;
 
-/// Base64, whose padding some writers leave out.
+/// A Base64 decoder that accepts text with or without padding, because some programs leave the padding out.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
     &STANDARD,
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
-/// The bits of a cookie that identify the version. The other bits give the size of a count.
+/// The bits of a cookie that identify the version. In versions 0 and 1, the other four bits (`0xf0`) give the size of a
+/// count in bytes.
 const VERSION_MASK: u32 = !0xf0;
+// The cookie in the header of each version, after masking with `VERSION_MASK`.
 const V0: u32 = 0x1c84_9308;
 const V1: u32 = 0x1c84_9301;
 const V2: u32 = 0x1c84_9303;
 /// The cookies of a `DoubleHistogram`, which records floating-point values.
 const DOUBLE_COOKIES: [u32; 2] = [0x0c72_124e, 0x0c72_124f];
-/// The maximum number of buckets that one decoder allocates, over all of its histograms.
+/// The maximum number of buckets that one decoder allocates, over all of its histograms. This limits the memory that a
+/// damaged file can use.
 const MAX_BUCKETS: usize = 1 << 25;
 
-/// A decoder, which reuses its memory.
+/// A decoder for histograms. It reuses its buffers from one histogram to the next.
 pub(super) struct Decoder {
     inflater: Inflater,
     compressed: Vec<u8>,
@@ -45,7 +50,8 @@ impl Decoder {
         Self { inflater: Inflater::new(), compressed: Vec::new(), bucket_budget: MAX_BUCKETS }
     }
 
-    /// Decodes a histogram, and adds it to the entry of `sums` that has the same bucket layout.
+    /// Decodes a histogram, and adds its counts to `sums`. Counts can be added only if their bucket layouts are equal,
+    /// so `sums` has one entry for each layout. A histogram with a new layout gets a new entry.
     pub(super) fn add(
         &mut self,
         base64: &str,
@@ -68,7 +74,8 @@ impl Decoder {
     }
 }
 
-/// Decodes Base64 into `buffer`, and returns the histogram's zlib stream, or `None` if it is damaged.
+/// Decodes Base64 into `buffer`, and returns the part that is the histogram's zlib stream. Returns `Ok(None)` if the
+/// data is damaged, and an error if it is a `DoubleHistogram`, which is not supported.
 fn zlib_stream<'buffer>(
     base64: &str,
     buffer: &'buffer mut Vec<u8>,
@@ -83,16 +90,20 @@ fn zlib_stream<'buffer>(
     }
     let stream = take(&mut compressed)
         .and_then(|length| compressed.get(..u32::from_be_bytes(length) as usize));
-    // The cookie of a compressed histogram is its version's cookie plus one.
+    // The outer cookie of a compressed histogram is one more than `V0`, `V1` or `V2`.
     let is_compressed = [V0, V1, V2].contains(&version.wrapping_sub(1));
     Ok(stream.filter(|_| is_compressed))
 }
 
-/// Parses a histogram's header. Returns the bucket layout, the size of a count if it is fixed, and the encoded counts.
-/// Returns `None` if the header is damaged, or if the buckets are shifted or scaled, which does not happen in logs.
+/// Parses a histogram's header. Returns the bucket layout, the size of a count in bytes (`None` for the varints of
+/// version 2), and the bytes of the counts.
+///
+/// Returns `None` if the header is damaged. Also returns `None` if the header shifts the bucket indices or scales the
+/// values. The format allows both, but histograms in logs use neither.
 fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     let cookie = u32::from_be_bytes(take(&mut bytes)?);
     let version = cookie & VERSION_MASK;
+    // Version 0 has no length field, so its counts are everything after the remaining 28 bytes of the header.
     let mut length = bytes.len().checked_sub(28)?;
     let mut is_supported = version == V0;
     if version != V0 {
@@ -103,7 +114,8 @@ fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     let significant_digits = u32::from_be_bytes(take(&mut bytes)?);
     let lowest = u64::from_be_bytes(take(&mut bytes)?);
     let _highest: [u8; 8] = take(&mut bytes)?;
-    // Version 0 stores the total count here instead.
+    // `scale` is the factor that converts stored integers to values. Version 0 has the total count in these bytes
+    // instead, so `scale` is ignored for that version.
     let scale = f64::from_be_bytes(take(&mut bytes)?);
     is_supported &= version == V0 || scale.total_cmp(&1.0).is_eq();
     let count_size = (version != V2).then_some((cookie & !VERSION_MASK) as usize >> 4);
@@ -114,9 +126,11 @@ fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     {
         return None;
     }
-    // `HdrHistogram` has enough sub-buckets to resolve values up to 2 * 10^digits exactly.
+    // `HdrHistogram` gives each of the first `2 * 10^significant_digits` units its own bucket, and rounds that number
+    // of buckets up to a power of two. `half_bits` is the base-2 logarithm of half the rounded number.
     let half_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
     let layout = Layout { unit_bits: lowest.ilog2(), half_bits };
+    // Refuse a layout whose unit is so large that the bucket bounds could overflow.
     (layout.unit_bits + half_bits < 62).then_some((layout, count_size, bytes.get(..length)?))
 }
 
@@ -127,8 +141,9 @@ fn take<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
     Some(*first)
 }
 
-/// The bucket layout of a histogram. The first `2^(half_bits + 1)` buckets are one unit wide, the next `2^half_bits`
-/// are two units wide, the next `2^half_bits` are four units wide, and so on. A unit is `2^unit_bits`.
+/// The bucket layout of a histogram, which says what range of values each bucket covers. The first `2^(half_bits + 1)`
+/// buckets are one unit wide. The next `2^half_bits` buckets are two units wide, the next `2^half_bits` are four units
+/// wide, and so on. A unit is `2^unit_bits` recorded values wide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Layout {
     unit_bits: u32,
@@ -143,6 +158,8 @@ impl Layout {
 
     /// Returns a bucket's inclusive lower bound and exclusive upper bound.
     const fn bounds(self, index: usize) -> (u64, u64) {
+        // `doublings` is how often the bucket width has doubled before this bucket. `lower_in_widths` is the bucket's
+        // lower bound, as a multiple of its own width.
         let doublings = ((index >> self.half_bits) as u32).saturating_sub(1);
         let sub_bucket = index as u64 - ((doublings as u64) << self.half_bits);
         let width_bits = self.unit_bits + doublings;
@@ -166,7 +183,7 @@ pub(super) fn merge_sums(sums: &mut Vec<Counts>, other_sums: Vec<Counts>) {
     }
 }
 
-/// The sum of histograms with the same bucket layout.
+/// The count of each bucket, summed over histograms that have the same bucket layout.
 #[derive(Debug)]
 pub(super) struct Counts {
     layout: Layout,
@@ -177,9 +194,12 @@ impl Counts {
     /// Adds the varint counts of a version 2 histogram. Returns `None` if they are damaged.
     fn add_varints(&mut self, mut bytes: &[u8], bucket_budget: &mut usize) -> Option<()> {
         let mut index = 0_usize;
+        // In `ZigZag` encoding, the lowest bit is the sign, and `magnitude` is the other bits. An even number is a
+        // count of `magnitude`. An odd number skips `magnitude + 1` empty buckets.
         while !bytes.is_empty() {
-            // Fast path for one-byte numbers, which are nearly all. The processor cannot predict whether a number is a
-            // count or a skip, so this applies both without a branch, and multiplies one of them by zero.
+            // A fast path for varints of one byte, which nearly all varints are. Counts and skips alternate
+            // unpredictably, so a branch between them would be slow. Instead, `is_skip` is 0 or 1, and multiplying by
+            // it cancels either the addition to the count or the skip.
             while let ([byte @ 0..0x80, rest @ ..], Some(count)) =
                 (bytes, self.counts.get_mut(index))
             {
@@ -244,7 +264,8 @@ impl Counts {
         Some(())
     }
 
-    /// Returns the non-empty buckets with their bounds in milliseconds. `unit_ms` is the unit of the recorded values.
+    /// Returns the non-empty buckets with their bounds in milliseconds. `unit_ms` converts a recorded value to
+    /// milliseconds: it is 0.001 if the histogram recorded microseconds.
     pub(super) fn buckets(&self, unit_ms: f64) -> impl Iterator<Item = Bucket> {
         let non_empty = self.counts.iter().enumerate().filter(|(_, count)| **count > 0);
         non_empty.map(move |(index, &count)| {

@@ -1,4 +1,5 @@
-//! Tables of measured one-way delays, with one column per leg.
+//! Reads tables of measured one-way delays. The columns give the delays of the four message legs: a write (W), its
+//! acknowledgement (A), a read (R) and its answer (S).
 //!
 //! ```text
 //! # One-way delays, in milliseconds.
@@ -7,9 +8,13 @@
 //! 2.25,
 //! ```
 //!
-//! A header names the columns: `w`, `a`, `r`, `s`, or `ars` for the three that are equal in the PBS paper's fits, or `ms`
-//! for all four; a unit may follow a name, as in `w_us` or `W (s)`. Every leg needs one column. Without a header, a single
-//! column is for all legs, and four columns are W, A, R and S. Columns need not be equally long: an empty cell is no delay.
+//! A header names the leg of each column: `w`, `a`, `r` or `s`. A column named `ars` is used for A, R and S together,
+//! because the PBS paper gives these three legs the same delay. A column that is named only by a unit, such as `ms`, is
+//! used for all four legs. A unit may also follow a leg's name, as in `w_us` or `W (s)`. Every leg needs exactly one
+//! column.
+//!
+//! A table without a header must have either one column, which is used for all legs, or four columns in the order W, A,
+//! R, S. Empty cells are skipped, so the columns may differ in length.
 
 mod columns;
 
@@ -36,13 +41,16 @@ pub(super) fn is_header(names: &[String]) -> bool {
 ///
 /// # Errors
 ///
-/// Names the first invalid line and its problem, or the last line if something is missing.
+/// Fails at the first invalid line, and gives its number. If something is missing, such as the delays of one leg, the
+/// error gives the number of the last line.
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, LatencyFileError> {
     let (mut columns, header_rows) = columns(sheet)?;
     let body = || sheet.rows().skip(header_rows);
+    // A column is `left_out` if its name is not that of a leg. Its cells are then ignored.
     let is_used =
         |column: usize| columns.get(column).is_none_or(|column| column.left_out.is_none());
     let mark = sheet::decimal_mark(body(), is_used)?;
+    // `parse_log` records the units and the ignored columns, for the summary that the user sees.
     let mut parse_log = ParseLog::default();
     let mut count = 0;
     for row in body() {
@@ -52,6 +60,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
             else {
                 continue;
             };
+            // A unit in the cell takes precedence over a unit in the header, and that over the user's unit.
             let (unit, source) = match (sheet::unit_of(cell), column.unit.or(options.unit)) {
                 (Some(cell_unit), _) => (cell_unit, UnitSource::Cells),
                 (None, Some(unit)) => (unit, UnitSource::Header),
@@ -83,6 +92,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     {
         notes.push(text!("its times are read in the units that they give").to_owned().into());
     }
+    // If the table does not name individual legs, its times might really be round trips, so say how they are read.
     if header_rows == 0 || columns.iter().any(|column| column.legs == LEGS) {
         let message =
             text!("its times are read as one-way delays, and an operation takes two of them");
@@ -100,7 +110,8 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     Ok(Latencies::from_legs(found, legs, notes))
 }
 
-/// Returns a warning if each row has four integers, because two numbers with decimal commas look the same.
+/// Returns a warning if a table of four comma-separated columns has only integers. A row such as `1,5,2,25` is read as
+/// four delays, but it could also mean the two numbers 1.5 and 2.25, written with decimal commas.
 fn decimal_comma_warning(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
     let has_only_integers =
         |row: SheetRow| row.non_empty_cells().all(|(_, cell)| !cell.contains('.'));
@@ -118,7 +129,8 @@ fn decimal_comma_warning(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
     Some(Note { message, setting: None, is_warning: true })
 }
 
-/// Returns the columns of a table and the number of rows above its delays.
+/// Determines the columns from the table's header, or from its first row if there is no header. Also returns the number
+/// of rows that come before the first row of delays.
 fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
     let Some(first) = sheet.rows().next() else {
         return Err(LatencyProblem::NoDelays.into());
@@ -126,6 +138,7 @@ fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
     if first.has_only_numbers() {
         return Ok((without_header(&first).map_err(|problem| problem.at_line(first.line))?, 0));
     }
+    // If no row looks like a header, use the first row as one, so that an error can name its invalid cell.
     let header = sheet.best_header(is_header).unwrap_or_else(|| first.to_header(1));
     Ok((
         from_header(&header.names).map_err(|problem| problem.at_line(header.line))?,
@@ -133,7 +146,8 @@ fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
     ))
 }
 
-/// Returns the column of a cell, or `None` if it is left out.
+/// Returns the column at `index`, to which the non-empty `cell` belongs, or `None` if that column is ignored. Fails if
+/// there is no such column, or if the column has no name.
 fn column<'a>(
     columns: &'a mut [Column],
     index: usize,

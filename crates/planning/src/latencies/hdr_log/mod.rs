@@ -1,4 +1,7 @@
-//! Interval logs of `HdrHistogram`, as benchmarks and load generators write them.
+//! Reads the interval logs of `HdrHistogram`, which benchmarks and load generators write.
+//!
+//! Each data line is an interval: a period of the benchmark, with a histogram of its latencies in Base64. The Base64
+//! text starts with `HIST`. A line may begin with a tag, which names what was measured, such as `READ`.
 //!
 //! ```text
 //! #[StartTime: 1403476110.183 (seconds since epoch), ...]
@@ -20,18 +23,20 @@ use super::selection::Selection;
 use super::series::{self, Series, SeriesKind};
 use super::{Format, Latencies, LatencyFileError, Options, Unit};
 
-/// A year in seconds. As in the Java reader, a timestamp more than a year before the log's start is an offset.
+/// A year in seconds. An interval's timestamp counts either from 1970 or from the log's start. If it seems to be more
+/// than a year before the log's start, it is taken to count from the start. `HdrHistogram`'s Java reader uses the same
+/// rule.
 const YEAR_S: f64 = 365.0 * 86_400.0;
-/// The comment with which YCSB names a log's operation. YCSB records microseconds.
+/// The start of the comment line in which the YCSB benchmark names the operation of a log. YCSB records microseconds.
 const YCSB_COMMENT: &str = "[Logging for: ";
-/// The comment that cassandra-stress writes. It records nanoseconds. scylla-bench writes the same comment, with any
-/// unit.
+/// The comment line that identifies a log of cassandra-stress, which records nanoseconds. scylla-bench writes the same
+/// comment, but may use any unit.
 const STRESS_COMMENT: &str = "Logging op latencies for Cassandra Stress";
-/// The comment that jHiccup writes. It records nanoseconds.
+/// The start of the comment line that identifies a log of jHiccup, a tool that measures JVM pauses in nanoseconds.
 const JHICCUP_COMMENT: &str = "[Logged with jHiccup";
-/// The tag that selects the intervals that have no tag.
+/// The name that is given to intervals without a tag, so that the user can select them.
 const UNTAGGED: &str = "untagged";
-/// The separators between an interval's fields, including those that a spreadsheet may have saved.
+/// The characters that can separate an interval's fields. Semicolons and tabs occur if a spreadsheet has saved the log.
 const SEPARATORS: [char; 4] = [',', ' ', ';', '\t'];
 
 /// Whether a line belongs to an `HdrHistogram` log.
@@ -51,27 +56,30 @@ pub(super) fn is_log_line(line: &str) -> bool {
     strip_comment_mark(line).is_some_and(is_known) || is_legend || is_interval
 }
 
+/// Returns the text after the `#` of a comment line, or `None` if the line is not a comment.
 fn strip_comment_mark(line: &str) -> Option<&str> {
     line.trim_start_matches([' ', '"']).strip_prefix('#')
 }
 
-/// Returns the operation that a comment of YCSB names.
+/// Returns the operation that a YCSB comment names: `READ` for `[Logging for: READ]`.
 fn ycsb_operation(comment: &str) -> Option<&str> {
     comment.strip_prefix(YCSB_COMMENT)?.split(']').next()
 }
 
-/// The fields of an interval.
+/// One data line of a log.
 struct Interval<'text> {
     tag: &'text str,
+    /// The timestamp of the interval's beginning, which counts from [`Log::base_s`].
     time_s: f64,
     length_s: f64,
+    /// The histogram, still encoded in Base64.
     histogram: &'text str,
 }
 
 impl<'text> Interval<'text> {
     fn read(line: &'text str) -> Option<Self> {
         let mut rest = line.trim().trim_end_matches(SEPARATORS);
-        // If the separator is a semicolon or a tab, a comma is a decimal mark.
+        // If the line uses semicolons or tabs, its commas are decimal marks, so split only at the semicolons or tabs.
         let head = rest.find("HIST").map_or(rest, |end| &rest[..end]);
         let separator = [';', '\t'].into_iter().find(|separator| head.contains(*separator));
         let mut next_field = || {
@@ -96,7 +104,7 @@ impl<'text> Interval<'text> {
     }
 }
 
-/// Reads the intervals of a log, and adds them up for each tag.
+/// Reads a log, and sums the histograms of its intervals for each tag.
 pub(super) fn read(
     name: &str,
     text: &str,
@@ -104,12 +112,13 @@ pub(super) fn read(
 ) -> Result<Latencies, LatencyFileError> {
     let tags = text.lines().filter_map(Interval::read).map(|interval| interval.tag);
     let operations = text.lines().filter_map(strip_comment_mark).filter_map(ycsb_operation);
+    // `selection` has the tags and YCSB operations that match the tag which the user asked for.
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
     let mut log = Log::new(options, selection);
     for (line_number, line) in (1..).zip(text.lines()) {
         log.read(line_number, line).map_err(|problem| problem.at_line(line_number))?;
     }
-    // Histograms of tags that are left out need no decoding.
+    // Redundant tags are left out of the result, so pass an empty list for them and save the work of decoding.
     let histograms = log
         .by_tag
         .iter()
@@ -119,7 +128,7 @@ pub(super) fn read(
     log.latencies(name, &sums.map_err(|(line, problem)| problem.at_line(line))?)
 }
 
-/// The intervals of a log, and the comments that explain them.
+/// The state of reading a log: the intervals so far, and what the log's comment lines have said about them.
 struct Log<'text> {
     options: &'text Options,
     selection: Selection<'text>,
@@ -127,15 +136,17 @@ struct Log<'text> {
     start_s: Option<f64>,
     /// The time that the intervals' timestamps count from, in seconds since 1970.
     base_s: Option<f64>,
-    /// The end of the latest interval, in seconds after the start.
+    /// The end of the latest interval, in seconds after the log's start.
     end_s: f64,
-    /// The comment that identifies the program that wrote the log.
+    /// The program that wrote the log, as one of [`YCSB_COMMENT`], [`STRESS_COMMENT`] and [`JHICCUP_COMMENT`].
     program: Option<&'static str>,
-    /// The operation of the intervals without a tag. If a file contains several logs, each log names its own operation.
+    /// The operation that the latest YCSB comment named. It serves as the tag of intervals that have no tag. It changes
+    /// if the file is several logs joined together.
     operation: Option<&'text str>,
     by_tag: Vec<TagHistograms<'text>>,
-    /// The index of each tag in `tagged`.
+    /// The index of each tag in `by_tag`.
     tag_indices: BTreeMap<&'text str, usize>,
+    /// Whether any selected interval had its own `Tag=` field.
     has_tags: bool,
 }
 
@@ -162,14 +173,14 @@ impl<'text> Log<'text> {
         }
     }
 
-    /// Parses a line, and stores its histogram without decoding it.
+    /// Parses one line. If the line is an interval that the user has selected, its histogram is stored, still encoded.
     fn read(&mut self, line_number: u32, line: &'text str) -> Result<(), LatencyProblem> {
         if let Some(comment) = strip_comment_mark(line) {
             self.read_comment(comment);
             return Ok(());
         }
         let Some(Interval { tag, time_s, length_s, histogram }) = Interval::read(line) else {
-            // A log may be surrounded by other text, which is skipped.
+            // A log may be surrounded by other text, so skip the line, unless it looks like a damaged interval.
             let start = line.trim_start_matches([' ', '"']);
             let looks_like_interval = start.starts_with("Tag=")
                 || start.starts_with(|character: char| character.is_ascii_digit());
@@ -205,13 +216,14 @@ impl<'text> Log<'text> {
         if let Some(operation) = ycsb_operation(comment)
             && self.operation.replace(operation).is_some()
         {
-            // Another log begins here, with its own start time.
+            // An operation was already named, so a second log begins here. Forget the times of the previous log.
             self.start_s = None;
             self.base_s = None;
         }
     }
 
-    /// Whether an interval begins in the time range that the user selected. Also updates the log's start and end.
+    /// Updates `start_s`, `base_s` and `end_s` with an interval's timestamp and length. Returns whether the interval
+    /// begins in the time range that the user selected.
     fn is_in_time_range(&mut self, time_s: f64, length_s: f64) -> bool {
         let start_s = *self.start_s.get_or_insert(time_s);
         let is_offset = time_s < start_s - YEAR_S;
@@ -222,7 +234,8 @@ impl<'text> Log<'text> {
         self.options.includes_time(offset_s)
     }
 
-    /// Builds the latencies of all tags. `sums` has the summed histograms of each tag.
+    /// Builds the result, with one series of latencies for each tag. `sums[i]` has the summed histograms of
+    /// `by_tag[i]`.
     fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, LatencyFileError> {
         let Some(intervals) = self.by_tag.iter().map(|tagged| tagged.histograms.len() as u64).max()
         else {
@@ -234,6 +247,9 @@ impl<'text> Log<'text> {
             };
             return Err(problem.into());
         };
+        // A log does not state its unit, so the unit comes from the user or from the program that wrote the log. The
+        // unscaled times help with that: `resolve_unit_or` rejects a default unit that would make them implausibly
+        // short, and an error about a missing unit shows their median.
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let unscaled = Distribution::new(raw_buckets.collect(), true);
         let unit = match self.program {
@@ -244,6 +260,7 @@ impl<'text> Log<'text> {
             Some(_) => self.options.resolve_unit_or(Unit::Nanoseconds, None),
             None => self.options.resolve_unit(None, unscaled.as_ref()),
         }?;
+        // `parse_log` records the unit and the tags that are left out, for the summary that the user sees.
         let mut parse_log = ParseLog::default();
         parse_log.record_unit(unit, UnitSource::Format, self.options);
         let tag_count =
@@ -278,8 +295,12 @@ impl<'text> Log<'text> {
         })
     }
 
-    /// Whether a tag has the response times (`-rt`) or waiting times (`-wt`) of a cassandra-stress operation whose
-    /// service times (`-st`) are also in the log. In scylla-bench, the corresponding tags are `co-fixed` and `raw`.
+    /// Whether `tag` should be left out because the log has a better tag for the same operation.
+    ///
+    /// cassandra-stress logs three tags for an operation: the service time (`-st`), the time that a request waited
+    /// before it was sent (`-wt`), and their sum, the response time (`-rt`). Only the service time measures the store,
+    /// so the other two are redundant if the `-st` tag is present. In scylla-bench, `raw` is the service time and
+    /// `co-fixed` is the response time.
     fn is_redundant(&self, tag: &str) -> bool {
         let stem = tag.strip_suffix("-rt").or_else(|| tag.strip_suffix("-wt"));
         let service_tag = stem.map(|stem| format!("{stem}-st"));
