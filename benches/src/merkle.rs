@@ -20,9 +20,9 @@ pub(crate) const GROUP: &str = "merkle";
 /// How many times each implementation is timed.
 const ROUNDS: u32 = 12;
 /// The number of keys that one timed call changes.
-const UPDATES: u64 = 16;
+const UPDATES_PER_CALL: u64 = 16;
 /// The whole ring. A range whose start equals its end wraps all the way around.
-const WHOLE: Range = Range { start: 0, end: 0 };
+const WHOLE_RING: Range = Range { start: 0, end: 0 };
 
 /// A key's position on the ring, and the hash of the key's contents. Every tree gets these precomputed hashes, so that
 /// the benchmarks measure only the trees.
@@ -52,7 +52,7 @@ fn build(depth: u8) -> Comparison {
     Comparison::new(GROUP, what, ROUNDS, {
         let entries = entries(depth);
         move || {
-            black_box(Tree::build(WHOLE, depth, black_box(&entries).iter().copied()).root());
+            black_box(Tree::build(WHOLE_RING, depth, black_box(&entries).iter().copied()).root());
             count
         }
     })
@@ -87,9 +87,9 @@ fn update(depth: u8) -> Comparison {
     Comparison::new(GROUP, what, ROUNDS, {
         let mut entries = entries(depth);
         let mut rng = Rng(1);
-        let mut tree = Tree::build(WHOLE, depth, entries.iter().copied());
+        let mut tree = Tree::build(WHOLE_RING, depth, entries.iter().copied());
         move || {
-            for _ in 0..UPDATES {
+            for _ in 0..UPDATES_PER_CALL {
                 let (position, old) = &mut entries[(rng.bits() % count) as usize];
                 let new = rng.bits();
                 // A leaf is the XOR of its entries' hashes, so this removes the old hash and adds the new hash.
@@ -97,7 +97,7 @@ fn update(depth: u8) -> Comparison {
                 *old = new;
                 black_box(tree.root());
             }
-            UPDATES
+            UPDATES_PER_CALL
         }
     })
     .against("rs_merkle 1.5.0, xxh3", {
@@ -117,12 +117,12 @@ fn update(depth: u8) -> Comparison {
         // The tree computes its hashes lazily. Compute them now, so that this work is not timed.
         tree.root_hash();
         move || {
-            for _ in 0..UPDATES {
+            for _ in 0..UPDATES_PER_CALL {
                 let (position, _) = entries[(rng.bits() % count) as usize];
                 tree.upsert(position.to_be_bytes(), &rng.bits());
                 black_box(tree.root_hash());
             }
-            UPDATES
+            UPDATES_PER_CALL
         }
     })
 }

@@ -18,7 +18,7 @@ const MACROS: [(&str, usize); 3] = [("text", 0), ("label", 0), ("count", 1)];
 
 /// The plural categories of Unicode CLDR. Besides the general plural `# keys`, a language file may translate variants
 /// such as `# keys [few]`.
-const CATEGORIES: [&str; 5] = ["zero", "one", "two", "few", "many"];
+const PLURAL_CATEGORIES: [&str; 5] = ["zero", "one", "two", "few", "many"];
 
 /// All translatable English texts, spelled exactly like the keys of the language files.
 #[derive(Debug, Default)]
@@ -44,13 +44,13 @@ impl Texts {
     pub fn of_project(root: &Path) -> Self {
         let mut texts = Self::default();
         for folder in ["crates", "web"] {
-            for file in sources(&root.join(folder)) {
+            for file in rust_files(&root.join(folder)) {
                 texts.add_source(&fs::read_to_string(&file).expect("a source"));
             }
         }
         // Numbers are the same in all languages.
         let has_letters = |text: &String| text.contains(char::is_alphabetic);
-        texts.0.extend(texts_of_data().into_iter().filter(has_letters));
+        texts.0.extend(built_in_texts().into_iter().filter(has_letters));
         texts
     }
 
@@ -60,14 +60,15 @@ impl Texts {
     ///
     /// Panics if `source` cannot be tokenized as Rust.
     pub fn add_source(&mut self, source: &str) {
-        collect(source.parse().expect("Rust"), &mut self.0);
+        collect_macro_texts(source.parse().expect("Rust"), &mut self.0);
     }
 
     /// Compares the texts with the translations of a language.
     pub fn gaps(&self, translations: &BTreeMap<String, String>) -> Gaps {
         let is_plural_variant = |text: &str| {
-            let base_text =
-                CATEGORIES.iter().find_map(|category| text.strip_suffix(&format!(" [{category}]")));
+            let base_text = PLURAL_CATEGORIES
+                .iter()
+                .find_map(|category| text.strip_suffix(&format!(" [{category}]")));
             base_text.is_some_and(|base_text| self.0.contains(base_text))
         };
         let missing = self.0.iter().filter(|text| !translations.contains_key(*text));
@@ -101,7 +102,7 @@ pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, Str
         let texts = serde_json::from_str(&text).with_context(|| name.clone())?;
         Ok((name, texts))
     };
-    files(&root.join("static/languages")).into_iter().map(read).collect()
+    folder_entries(&root.join("static/languages")).into_iter().map(read).collect()
 }
 
 /// Returns the names of the placeholders in a text. For example, `{time:.1} {}` gives `["time", ""]`.
@@ -112,10 +113,10 @@ fn placeholders(text: &str) -> Vec<&str> {
 }
 
 /// Returns the texts in the built-in scenarios, gallery and lessons.
-fn texts_of_data() -> BTreeSet<String> {
+fn built_in_texts() -> BTreeSet<String> {
     let mut texts = BTreeSet::new();
     for built_in in BUILT_IN {
-        texts.extend(texts_of(&built_in.scenario().expect("a scenario")));
+        texts.extend(scenario_texts(&built_in.scenario().expect("a scenario")));
         let story = built_in.story().expect("a story");
         texts.extend(story.steps.into_iter().map(|step| step.caption));
         texts.extend(story.rules);
@@ -129,11 +130,11 @@ fn texts_of_data() -> BTreeSet<String> {
         let lesson = lesson::built_in(name).expect("a name").expect("a lesson");
         texts.extend(lesson.text.keys().map(|key| lesson.text.get(key).to_owned()));
         for run in &lesson.runs {
-            texts.extend(texts_of(&run.scenario(&lesson.text).expect("a scenario")));
+            texts.extend(scenario_texts(&run.scenario(&lesson.text).expect("a scenario")));
         }
-        texts.extend(texts_of(&lesson.free.scenario().expect("a scenario")));
+        texts.extend(scenario_texts(&lesson.free.scenario().expect("a scenario")));
         if let Some(challenge) = &lesson.challenge {
-            texts.extend(texts_of(&challenge.scenario().expect("a scenario")));
+            texts.extend(scenario_texts(&challenge.scenario().expect("a scenario")));
         }
     }
     // The entries of the list that says how Ringside differs from real stores.
@@ -143,12 +144,12 @@ fn texts_of_data() -> BTreeSet<String> {
     texts
 }
 
-fn texts_of(scenario: &Scenario) -> [String; 2] {
+fn scenario_texts(scenario: &Scenario) -> [String; 2] {
     [scenario.title.clone(), scenario.description.clone()]
 }
 
 /// Adds the text of every translation macro in `tokens` to `texts`.
-fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
+fn collect_macro_texts(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (position, token) in tokens.iter().enumerate() {
         let TokenTree::Group(group) = token else { continue };
@@ -159,15 +160,15 @@ fn collect(tokens: TokenStream, texts: &mut BTreeSet<String>) {
             .into_iter()
             .find(|(macro_name, _)| is_macro && name.as_deref() == Some(macro_name));
         if let Some((_, index)) = text_macro {
-            texts.extend(macro_text(group.stream(), index));
+            texts.extend(translation_key(group.stream(), index));
         }
-        collect(group.stream(), texts);
+        collect_macro_texts(group.stream(), texts);
     }
 }
 
 /// Returns the translation key in a macro's arguments, which is the string literal number `index`, counted from 0. A
 /// text can have a context that distinguishes its meanings: `text!("Link" in "address")` has the key `Link [address]`.
-fn macro_text(input: TokenStream, index: usize) -> Option<String> {
+fn translation_key(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
     let literals =
@@ -184,19 +185,19 @@ fn macro_text(input: TokenStream, index: usize) -> Option<String> {
 }
 
 /// Lists the Rust files below a folder, skipping `tests` folders.
-fn sources(folder: &Path) -> Vec<PathBuf> {
+fn rust_files(folder: &Path) -> Vec<PathBuf> {
     let (folders, files): (Vec<_>, Vec<_>) =
-        files(folder).into_iter().partition(|path| path.is_dir());
+        folder_entries(folder).into_iter().partition(|path| path.is_dir());
     let is_source = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "rs");
     let nested_sources = folders
         .iter()
         .filter(|subfolder| !subfolder.ends_with("tests"))
-        .flat_map(|subfolder| sources(subfolder));
+        .flat_map(|subfolder| rust_files(subfolder));
     files.into_iter().filter(is_source).chain(nested_sources).collect()
 }
 
 /// Lists the files and subfolders of a folder, or nothing if the folder cannot be read.
-fn files(folder: &Path) -> Vec<PathBuf> {
+fn folder_entries(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten();
     entries.filter_map(|entry| Some(entry.ok()?.path())).collect()
 }

@@ -99,7 +99,7 @@ enum Bindings {
     /// Keys that work only within one component.
     Scoped(KeyScope, &'static [(&'static str, Navigation)]),
     /// Keys that are handled elsewhere, usually by the browser, and are listed only for the help.
-    Browser,
+    HelpOnly,
 }
 
 /// A row of the shortcut table, which is also one line of the help.
@@ -153,15 +153,15 @@ const fn scoped(
 }
 
 /// Creates a row that only appears in the help, for keys that are not looked up in this table.
-const fn browser(key_labels: &'static [&'static str], description: Label) -> Row {
-    Row { key_labels, description, group: Group::Scoped, bindings: Bindings::Browser }
+const fn help_only(key_labels: &'static [&'static str], description: Label) -> Row {
+    Row { key_labels, description, group: Group::Scoped, bindings: Bindings::HelpOnly }
 }
 
 // Readable names for the booleans in the table: the direction of a move, and whether Shift is held.
 const BACKWARD: bool = false;
 const FORWARD: bool = true;
 const SHIFT: bool = true;
-const PLAIN: bool = false;
+const NO_SHIFT: bool = false;
 
 /// The four arrow keys.
 const ARROWS: &[(&str, Navigation)] = &[
@@ -183,22 +183,22 @@ const TABLE: &[Row] = &[
         Group::Time,
         &["Space"],
         label!("play or pause, even if a button has the focus"),
-        &[(" ", PLAIN, Shortcut::PlayOrPause)],
+        &[(" ", NO_SHIFT, Shortcut::PlayOrPause)],
     ),
     global(
         Group::Time,
         &["\u{2190}", "\u{2192}"],
         label!("previous or next event"),
         &[
-            ("ArrowLeft", PLAIN, Shortcut::Step { forward: BACKWARD }),
-            ("ArrowRight", PLAIN, Shortcut::Step { forward: FORWARD }),
+            ("ArrowLeft", NO_SHIFT, Shortcut::Step { forward: BACKWARD }),
+            ("ArrowRight", NO_SHIFT, Shortcut::Step { forward: FORWARD }),
         ],
     ),
     global(
         Group::Time,
         &["."],
         label!("next event"),
-        &[(".", PLAIN, Shortcut::Step { forward: FORWARD })],
+        &[(".", NO_SHIFT, Shortcut::Step { forward: FORWARD })],
     ),
     global(
         Group::Time,
@@ -208,9 +208,9 @@ const TABLE: &[Row] = &[
              presenter\u{2019}s remote)"
         ),
         &[
-            // A `Stride` is the presenter's "previous" or "next", while a `Step` moves by a single event.
-            ("PageUp", PLAIN, Shortcut::Stride { forward: BACKWARD }),
-            ("PageDown", PLAIN, Shortcut::Stride { forward: FORWARD }),
+            // A `RemoteKey` is the presenter's "previous" or "next", while a `Step` moves by a single event.
+            ("PageUp", NO_SHIFT, Shortcut::RemoteKey { forward: BACKWARD }),
+            ("PageDown", NO_SHIFT, Shortcut::RemoteKey { forward: FORWARD }),
         ],
     ),
     global(
@@ -226,17 +226,17 @@ const TABLE: &[Row] = &[
         Group::Time,
         &["Home", "End"],
         label!("go to the start or the end of the run"),
-        &[("Home", PLAIN, Shortcut::ToStart), ("End", PLAIN, Shortcut::ToEnd)],
+        &[("Home", NO_SHIFT, Shortcut::ToStart), ("End", NO_SHIFT, Shortcut::ToEnd)],
     ),
     global(
         Group::Time,
         &["\u{2212}", "+"],
         label!("slower, faster"),
         &[
-            ("-", PLAIN, Shortcut::Slower),
-            ("+", PLAIN, Shortcut::Faster),
+            ("-", NO_SHIFT, Shortcut::Slower),
+            ("+", NO_SHIFT, Shortcut::Faster),
             ("+", SHIFT, Shortcut::Faster),
-            ("=", PLAIN, Shortcut::Faster),
+            ("=", NO_SHIFT, Shortcut::Faster),
             ("=", SHIFT, Shortcut::Faster),
         ],
     ),
@@ -244,15 +244,15 @@ const TABLE: &[Row] = &[
         Group::View,
         &["?"],
         label!("show this list of shortcuts"),
-        &[("?", SHIFT, Shortcut::Help), ("?", PLAIN, Shortcut::Help)],
+        &[("?", SHIFT, Shortcut::Help), ("?", NO_SHIFT, Shortcut::Help)],
     ),
     global(
         Group::View,
         &["Z"],
         label!("open the Hash ring view, like K"),
         &[
-            ("z", PLAIN, Shortcut::ShowView(ViewKind::HashRing)),
-            ("Z", PLAIN, Shortcut::ShowView(ViewKind::HashRing)),
+            ("z", NO_SHIFT, Shortcut::ShowView(ViewKind::HashRing)),
+            ("Z", NO_SHIFT, Shortcut::ShowView(ViewKind::HashRing)),
         ],
     ),
     global(
@@ -260,8 +260,8 @@ const TABLE: &[Row] = &[
         &["L"],
         label!("turn stage mode on or off (large text for a projector)"),
         &[
-            ("l", PLAIN, Shortcut::Stage),
-            ("L", PLAIN, Shortcut::Stage),
+            ("l", NO_SHIFT, Shortcut::Stage),
+            ("L", NO_SHIFT, Shortcut::Stage),
             ("L", SHIFT, Shortcut::Stage),
         ],
     ),
@@ -270,10 +270,10 @@ const TABLE: &[Row] = &[
         &["P", "E"],
         label!("write, read"),
         &[
-            ("p", PLAIN, Shortcut::Ask(Verb::Put)),
-            ("P", PLAIN, Shortcut::Ask(Verb::Put)),
-            ("e", PLAIN, Shortcut::Ask(Verb::Get)),
-            ("E", PLAIN, Shortcut::Ask(Verb::Get)),
+            ("p", NO_SHIFT, Shortcut::Ask(Verb::Put)),
+            ("P", NO_SHIFT, Shortcut::Ask(Verb::Put)),
+            ("e", NO_SHIFT, Shortcut::Ask(Verb::Get)),
+            ("E", NO_SHIFT, Shortcut::Ask(Verb::Get)),
         ],
     ),
     global(
@@ -281,20 +281,20 @@ const TABLE: &[Row] = &[
         &["X", "Shift X"],
         label!("partition or heal the network"),
         &[
-            ("x", PLAIN, Shortcut::Partition),
-            ("X", PLAIN, Shortcut::Partition),
+            ("x", NO_SHIFT, Shortcut::Partition),
+            ("X", NO_SHIFT, Shortcut::Partition),
             ("X", SHIFT, Shortcut::Heal),
         ],
     ),
     // This row is only for the help. `shortcuts.rs` handles the key itself, because the table cannot express Ctrl.
-    Row { group: Group::Actions, ..browser(&["Ctrl Z"], label!("undo the last action")) },
+    Row { group: Group::Actions, ..help_only(&["Ctrl Z"], label!("undo the last action")) },
     global(
         Group::Actions,
         &["M"],
         label!("show or hide the Mechanisms panel"),
         &[
-            ("m", PLAIN, Shortcut::Mechanisms),
-            ("M", PLAIN, Shortcut::Mechanisms),
+            ("m", NO_SHIFT, Shortcut::Mechanisms),
+            ("M", NO_SHIFT, Shortcut::Mechanisms),
             ("M", SHIFT, Shortcut::Mechanisms),
         ],
     ),
@@ -302,16 +302,16 @@ const TABLE: &[Row] = &[
         Group::Actions,
         &["Esc"],
         label!("deselect all nodes"),
-        &[("Escape", PLAIN, Shortcut::DeselectNodes)],
+        &[("Escape", NO_SHIFT, Shortcut::DeselectNodes)],
     ),
     stage(
         &["\u{2190}", "\u{2191}", "\u{2192}", "\u{2193}"],
         label!("previous or next step, for remotes that send arrow keys"),
         &[
-            ("ArrowLeft", Shortcut::Stride { forward: BACKWARD }),
-            ("ArrowUp", Shortcut::Stride { forward: BACKWARD }),
-            ("ArrowRight", Shortcut::Stride { forward: FORWARD }),
-            ("ArrowDown", Shortcut::Stride { forward: FORWARD }),
+            ("ArrowLeft", Shortcut::RemoteKey { forward: BACKWARD }),
+            ("ArrowUp", Shortcut::RemoteKey { forward: BACKWARD }),
+            ("ArrowRight", Shortcut::RemoteKey { forward: FORWARD }),
+            ("ArrowDown", Shortcut::RemoteKey { forward: FORWARD }),
         ],
     ),
     stage(
@@ -324,11 +324,11 @@ const TABLE: &[Row] = &[
         label!("restart the story (the start button of a remote)"),
         &[("F5", Shortcut::TellStory)],
     ),
-    browser(&["Tab", "Shift Tab"], label!("next or previous control")),
-    browser(&["Enter"], label!("click the focused button or node")),
-    browser(&["Space"], label!("open or toggle the focused list, switch or node")),
-    browser(&["Enter"], label!("write the typed value, or apply the typed seed")),
-    browser(
+    help_only(&["Tab", "Shift Tab"], label!("next or previous control")),
+    help_only(&["Enter"], label!("click the focused button or node")),
+    help_only(&["Space"], label!("open or toggle the focused list, switch or node")),
+    help_only(&["Enter"], label!("write the typed value, or apply the typed seed")),
+    help_only(
         &["\u{2190} \u{2191} \u{2192} \u{2193}"],
         label!("change the focused slider, list or number"),
     ),
@@ -357,7 +357,7 @@ const TABLE: &[Row] = &[
         label!("close the panel, or return from a view to the ring"),
         &[("Escape", Navigation::Leave)],
     ),
-    browser(&["Esc"], label!("close the dialog")),
+    help_only(&["Esc"], label!("close the dialog")),
     scoped(
         KeyScope::Diagram,
         &["\u{2190}", "\u{2192}", "\u{2191}", "\u{2193}"],
@@ -485,7 +485,7 @@ mod tests {
                 Bindings::Stage(bindings) => {
                     bindings.iter().map(|binding| printed(binding.0)).collect()
                 }
-                Bindings::Browser => continue,
+                Bindings::HelpOnly => continue,
             };
             assert_eq!(key_labels, handled, "{}", row.description.english());
         }

@@ -113,28 +113,29 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
                 several => several,
             };
             let origin = |version| origins.find(version, &operations[read.0 as usize]);
-            let (first, version) = match replaced.add(write, versions, initial, origin) {
-                UpdateConflict::SameVersion(first, version) => (first, version),
+            let (earlier_write, version) = match replaced.add(write, versions, initial, origin) {
+                UpdateConflict::SameVersion(earlier_write, version) => (earlier_write, version),
                 other => {
                     report.undecided += u64::from(matches!(other, UpdateConflict::SameValue));
                     continue;
                 }
             };
-            let first_end = operations[first.0 as usize].returned();
+            let earlier_end = operations[earlier_write.0 as usize].returned();
             report.conflicting += 1;
-            let end = first_end.max(operations[write.0 as usize].returned());
+            let both_ended = earlier_end.max(operations[write.0 as usize].returned());
             report.is_lost |= !report.keeps_siblings
-                && last_single_value_read.is_some_and(|invoked| invoked > end);
+                && last_single_value_read.is_some_and(|invoked| invoked > both_ended);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",
                     (false, true) => "so one of the two is lost",
                     (false, false) => "so one of the two is lost, or both are siblings",
                 };
-                let [one, other] = [first, write].map(|id| history.describe(id));
+                let [one, other] = [earlier_write, write].map(|id| history.describe(id));
                 let why = format!("{one} and {other} both replaced {version}, {outcome}");
                 let read_of = |write: OperationId| operations[write.0 as usize].modifies;
-                let involved = [read_of(first), Some(first), Some(read), Some(write)];
+                let involved =
+                    [read_of(earlier_write), Some(earlier_write), Some(read), Some(write)];
                 let mut operations: Vec<OperationId> = involved.into_iter().flatten().collect();
                 operations.sort_unstable();
                 report.witness = Some(UpdateWitness { key: key.clone(), operations, why });
@@ -179,16 +180,16 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
         for value in values {
             let versions = self.0.entry(value).or_default();
             let origin = origin(value);
-            let first = *versions.entry(origin).or_insert(update);
+            let first_update = *versions.entry(origin).or_insert(update);
             // Every delete writes the `initial` value, so a stale read of an old delete looks like a fresh read of a
             // new delete. For that value, even two different origins may therefore be the same version.
             let is_ambiguous = value == initial || versions.contains_key(&None);
             if matches!(conflict, UpdateConflict::SameVersion(..)) {
                 continue;
             }
-            if first != update && origin.is_some() {
-                conflict = UpdateConflict::SameVersion(first, value);
-            } else if is_ambiguous && (first != update || versions.len() > 1) {
+            if first_update != update && origin.is_some() {
+                conflict = UpdateConflict::SameVersion(first_update, value);
+            } else if is_ambiguous && (first_update != update || versions.len() > 1) {
                 conflict = UpdateConflict::SameValue;
             }
         }

@@ -103,9 +103,9 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     // Each latency model assumes one way to split the measured round trips into one-way delays. The output names the
     // latencies first, and then each of these assumptions.
     let assumptions = latencies.models.all.iter().map(|model| model.assumption.clone());
-    let names =
+    let latency_labels =
         [latencies.name.clone()].into_iter().chain(assumptions).filter(|name| !name.is_empty());
-    let names: Vec<String> = names.collect();
+    let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
     // `through` says whether a read uses the same coordinator as the write before it.
@@ -126,7 +126,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let advice = advisor.advice();
     if arguments.json {
         let mut json = advice.json();
-        json["latency"] = names.into();
+        json["latency"] = latency_labels.into();
         json["seed"] = arguments.seed.into();
         print_json(&json)?;
     } else if arguments.csv {
@@ -140,7 +140,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
         let best = best.context("no choice meets the SLO, so there is nothing to run")?;
         print_scenario_link(advisor.deployment().scenario(best)?)?;
     } else {
-        print_wrapped(&format_advice(&advice, &names, arguments))?;
+        print_wrapped(&format_advice(&advice, &latency_labels, arguments))?;
     }
     Ok(if advice.passing_count() > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -184,9 +184,9 @@ const LEGEND: [&str; 3] = [
 
 /// Formats the advice as a text table, followed by details on the best choice. `latency_labels` has the name of the
 /// latency preset or files, followed by the assumption of each latency model.
-fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> String {
-    let met_count = advice.passing_count();
-    let down = match advice.down {
+fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise) -> String {
+    let passing_count = advice.passing_count();
+    let down_note = match advice.down {
         0 => String::new(),
         down => format!(", also with {} down", count(down, "node")),
     };
@@ -199,10 +199,10 @@ fn format_advice(advice: &Advice, names: &[String], arguments: &Advise) -> Strin
         .nodes
         .map_or("", |_| "; a coordinator that is a replica answers itself at once");
     let mut lines = vec![
-        format!("{}; reads ask {read_targets}{coordinator_note}", names.join("; ")),
-        format!("{}{down}", advice.slo),
+        format!("{}; reads ask {read_targets}{coordinator_note}", latency_labels.join("; ")),
+        format!("{}{down_note}", advice.slo),
         format!(
-            "{met_count} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
+            "{passing_count} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
             count(advice.rows.len() as u64, "choice"),
             advice.trials,
             advice.write_every

@@ -104,7 +104,7 @@ pub(crate) fn with_times(answers: &[Answer]) -> Vec<String> {
 type AnswerRow<'answer> = (String, String, Option<&'answer Answer>);
 
 fn timed(answer: &Answer) -> AnswerRow<'_> {
-    (moment(answer.at), answer.question(), Some(answer))
+    (moment(answer.at), answer.describe_request(), Some(answer))
 }
 
 fn table(rows: &[AnswerRow<'_>]) -> Vec<String> {

@@ -37,7 +37,7 @@ const EXIT_UNDECIDED: u8 = 3;
 const ENTRIES_PER_SLICE: u64 = 20_000;
 
 /// The maximum number of slices that `simulation_shows_anomaly` simulates.
-const MAX_OWN_RUN_SLICES: u32 = 250;
+const MAX_SIMULATED_SLICES: u32 = 250;
 
 #[derive(Args, Debug)]
 pub(crate) struct Find {
@@ -126,7 +126,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     if arguments.options.faults() != Faults::default() {
         bail!("--losses, --duplicates, --crashes and --timeouts need --orders");
     }
-    if arguments.options.has_limit() {
+    if arguments.options.has_custom_state_limit() {
         warn("--states has no effect without --orders");
     }
     let query = Query::new(&scenario, condition, arguments.until);
@@ -197,7 +197,7 @@ fn find_by_model_checking(
     // Model checking leaves out parts of the scenario, so it can miss an anomaly that an ordinary simulation shows.
     // "Never" would then be misleading, so report that model checking cannot answer.
     let answer = match answer {
-        ModelCheckResult::Never { scope, .. } if own_run_shows_anomaly(&mut lab, question) => {
+        ModelCheckResult::Never { scope, .. } if simulation_shows_anomaly(&mut lab, question) => {
             ModelCheckResult::Unsupported(format!(
                 "No interleaving of {checked_operations} shows it, but the scenario\u{2019}s own run does. Model checking left out: {}.",
                 scope.left_out.join("; ")
@@ -216,7 +216,7 @@ fn find_by_model_checking(
         ModelCheckResult::Possible { run, .. } => {
             // `run.start` describes the starting state, if that is unusual. `run.moves` has the steps of the
             // interleaving.
-            let step_descriptions = run.moves.iter().map(|(_, description)| description);
+            let step_descriptions = run.steps.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
                 run.start.iter().chain(step_descriptions).map(String::as_str).collect();
             print_wrapped(&format!(
@@ -253,9 +253,9 @@ fn find_by_model_checking(
 
 /// Simulates the scenario in the ordinary way, with its own seed, and returns whether the anomaly of `question` occurs.
 /// The simulation stops after [`MAX_SIMULATED_SLICES`], so only the beginning of a very long run is examined.
-fn own_run_shows_anomaly(lab: &mut Lab, question: Question) -> bool {
+fn simulation_shows_anomaly(lab: &mut Lab, question: Question) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;
-    for _ in 0..MAX_OWN_RUN_SLICES {
+    for _ in 0..MAX_SIMULATED_SLICES {
         // `advance_with` returns true when the run has reached `end`.
         if lab.advance_with(end, ENTRIES_PER_SLICE, &mut |_| {}) || question.is_shown_by(lab) {
             break;
@@ -275,10 +275,10 @@ impl From<Found> for FoundRun {
 /// Returns the scenario that the command line names. A link also holds the commands that a user gave in the app. These
 /// commands become scheduled events of the returned scenario.
 fn read_scenario(source: &Source) -> Result<Scenario> {
-    let Some((mut lab, moment)) = source.open_link()? else {
+    let Some((mut lab, link_time)) = source.open_link()? else {
         return source.validated_scenario();
     };
-    lab.advance_to(moment);
+    lab.advance_to(link_time);
     Ok(scenario_of(&lab))
 }
 
@@ -304,11 +304,11 @@ fn search(
     // A seed is identified by its offset from `first_seed`. `cutoff_offset` is the lowest offset so far whose run has
     // met the condition or returned an error. Seeds from that offset on need no search.
     let next_offset = AtomicU64::new(0);
-    let best_offset = AtomicU64::new(seed_count);
+    let cutoff_offset = AtomicU64::new(seed_count);
     // Returns `Ok(None)` if the seed is abandoned, because of an interrupt or because `cutoff_offset` has dropped.
     let search_seed = |offset: u64| -> Result<Option<Progress>, ScenarioError> {
         let mut run = query.begin(first_seed.wrapping_add(offset))?;
-        while !stop.is_requested() && offset < best_offset.load(Ordering::Relaxed) {
+        while !stop.is_requested() && offset < cutoff_offset.load(Ordering::Relaxed) {
             match query.advance(&mut run, ENTRIES_PER_SLICE)? {
                 Progress::Searching => {}
                 result => return Ok(Some(result)),
@@ -319,12 +319,12 @@ fn search(
     let run_worker = |sender: &mpsc::Sender<(u64, Result<Progress, ScenarioError>)>| {
         loop {
             let offset = next_offset.fetch_add(1, Ordering::Relaxed);
-            if offset >= best_offset.load(Ordering::Relaxed) || stop.is_requested() {
+            if offset >= cutoff_offset.load(Ordering::Relaxed) || stop.is_requested() {
                 return;
             }
             let Some(result) = search_seed(offset).transpose() else { continue };
             if matches!(result, Ok(Progress::Found(_)) | Err(_)) {
-                best_offset.fetch_min(offset, Ordering::Relaxed);
+                cutoff_offset.fetch_min(offset, Ordering::Relaxed);
             }
             // The receiver is gone only if the program is ending.
             if sender.send((offset, result)).is_err() {
@@ -335,7 +335,7 @@ fn search(
     let bar = progress_bar(seed_count);
     // A hit is a run that has met the condition or returned an error. This is the lowest offset with a hit, and its
     // result.
-    let mut found = None;
+    let mut first_hit = None;
     let mut offsets_without_match = Vec::new();
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
@@ -348,8 +348,8 @@ fn search(
         for (offset, result) in receiver {
             match result {
                 Ok(Progress::NotFound | Progress::Searching) => offsets_without_match.push(offset),
-                other if found.as_ref().is_none_or(|(best_offset, _)| offset < *best_offset) => {
-                    found = Some((offset, other));
+                other if first_hit.as_ref().is_none_or(|(hit_offset, _)| offset < *hit_offset) => {
+                    first_hit = Some((offset, other));
                 }
                 _ => {}
             }
@@ -357,10 +357,10 @@ fn search(
         }
     });
     bar.finish_and_clear();
-    let end_offset = found.as_ref().map_or(seed_count, |(offset, _)| *offset);
+    let end_offset = first_hit.as_ref().map_or(seed_count, |(offset, _)| *offset);
     let searched =
         offsets_without_match.iter().filter(|offset| **offset < end_offset).count() as u64;
-    match found {
+    match first_hit {
         // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A match does not
         // count in that case, because the unfinished seed might have matched first.
         _ if searched < end_offset => Ok(SearchResult::Stopped(searched)),

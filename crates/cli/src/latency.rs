@@ -166,17 +166,18 @@ impl ChosenLatencies {
 /// Returns an error that names the invalid file and line, or the missing option.
 pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies> {
     let (first, others) = match &arguments.options.tag[..] {
-        [] => return read_tag(arguments, None),
-        [tag] => return read_tag(arguments, Some(tag)),
+        [] => return read_for_tag(arguments, None),
+        [tag] => return read_for_tag(arguments, Some(tag)),
         [first, others @ ..] => (first, others),
     };
-    let read_centre =
-        |tag: &String| read_tag(arguments, Some(tag)).map(|chosen| chosen.tagged_with_centre(tag));
+    let read_centre = |tag: &String| {
+        read_for_tag(arguments, Some(tag)).map(|chosen| chosen.tagged_with_centre(tag))
+    };
     others.iter().try_fold(read_centre(first)?, |chosen, tag| Ok(chosen.merge(read_centre(tag)?)))
 }
 
 /// Reads the latencies from only the series that `tag` selects, or from all series if `tag` is `None`.
-fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies> {
+fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies> {
     let LatencyArguments { latency, options } = arguments;
     let name = latency.join(" and ");
     let reads_to = options.reads_to.map(|reads_to| match reads_to {
@@ -214,7 +215,7 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLat
         level: options.measured_level,
         reads_to,
     };
-    let models = latencies.models(&setup).map_err(|error| refusal(&name, &error))?;
+    let models = latencies.models(&setup).map_err(|error| file_error(&name, &error))?;
     let format_note = |Note { message: text, setting, .. }: &Note| match setting {
         Some(setting) => format!("{name}: {text} ({})", flag_name(*setting)),
         None => format!("{name}: {text}"),
@@ -223,13 +224,13 @@ fn read_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLat
     // `Legs` means that the file gives one-way delays directly. The options that describe how round trips were measured
     // then have no effect, so add a note for each of them that was given.
     if matches!(latencies.content, LatencyData::Legs(_)) {
-        let given = [
+        let round_trip_options = [
             (Setting::RoundTrip, setup.rtt.is_some()),
             (Setting::MeasuredAt, setup.measured_at.is_some()),
             (Setting::Level, setup.level.is_some()),
         ];
         let unused_flags =
-            given.into_iter().filter(|entry| entry.1).map(|entry| flag_name(entry.0));
+            round_trip_options.into_iter().filter(|entry| entry.1).map(|entry| flag_name(entry.0));
         notes.extend(unused_flags.map(|flag| {
             format!("{name}: {flag} is ignored, because the delays are already one-way")
         }));
@@ -252,7 +253,7 @@ const fn flag_name(setting: Setting) -> &'static str {
 }
 
 /// Builds the error for a file that cannot be used. If an option would fix the problem, the message names that option.
-fn refusal(name: &str, error: &LatencyFileError) -> anyhow::Error {
+fn file_error(name: &str, error: &LatencyFileError) -> anyhow::Error {
     let Some(setting) = error.setting else { return anyhow!("--latency {name}: {error}") };
     let suggested_values = match setting {
         Setting::Format => format!(" {}", error.choices.join(" or ")),
@@ -292,7 +293,7 @@ fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<
         from_s,
         to_s,
     };
-    latencies::read(name, &bytes, &options).map_err(|error| refusal(name, &error))
+    latencies::read(name, &bytes, &options).map_err(|error| file_error(name, &error))
 }
 
 fn parse_format(text: &str) -> Result<Format> {

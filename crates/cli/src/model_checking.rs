@@ -77,7 +77,7 @@ impl ModelCheckOptions {
     }
 
     /// Whether `--states` differs from its default.
-    pub(crate) const fn has_limit(&self) -> bool {
+    pub(crate) const fn has_custom_state_limit(&self) -> bool {
         self.states != DEFAULT_MAX_STATES
     }
 
@@ -86,19 +86,22 @@ impl ModelCheckOptions {
     }
 
     /// Model checks every question in `Question::ALL`, each on its own thread, and returns the answers.
-    pub(crate) fn answers(&self, setting: &ModelSetup) -> Vec<(Question, ModelCheckResult)> {
+    pub(crate) fn check_all_questions(
+        &self,
+        setup: &ModelSetup,
+    ) -> Vec<(Question, ModelCheckResult)> {
         // The searches run at the same time, so each search gets only half of the usual memory limit.
-        let all = self.limits();
-        let limits = Limits { megabytes: all.megabytes / 2, ..all };
+        let usual_limits = self.limits();
+        let limits = Limits { megabytes: usual_limits.megabytes / 2, ..usual_limits };
         std::thread::scope(|scope| {
-            let ask = |question| {
+            let spawn_search = |question| {
                 // An `Inquiry` is the search for one question, and `finish` runs the search to its end.
-                scope.spawn(move || (question, Inquiry::new(setting, question, limits).finish()))
+                scope.spawn(move || (question, Inquiry::new(setup, question, limits).finish()))
             };
-            let answer = |thread: std::thread::ScopedJoinHandle<'_, _>| {
+            let join_search = |thread: std::thread::ScopedJoinHandle<'_, _>| {
                 thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
             };
-            Question::ALL.map(ask).into_iter().map(answer).collect()
+            Question::ALL.map(spawn_search).into_iter().map(join_search).collect()
         })
     }
 }
@@ -107,14 +110,16 @@ impl From<&ModelCheckResult> for ModelCheckSummary {
     fn from(answer: &ModelCheckResult) -> Self {
         let (moves, states, run) = match answer {
             ModelCheckResult::Never { states, .. } => (None, Some(*states), None),
-            ModelCheckResult::Possible { states, moves, run } => {
+            ModelCheckResult::Possible { states, step_count: moves, run } => {
                 (Some(*moves), Some(*states), Some(run))
             }
-            ModelCheckResult::Undecided { states, moves } => (Some(*moves), Some(*states), None),
+            ModelCheckResult::Undecided { states, step_count: moves } => {
+                (Some(*moves), Some(*states), None)
+            }
             ModelCheckResult::Unsupported(_) => (None, None, None),
         };
         let steps =
-            run.map(|run| run.moves.iter().map(|(_, description)| description.clone()).collect());
+            run.map(|run| run.steps.iter().map(|(_, description)| description.clone()).collect());
         let link = run.map(|run| run.url_fragment());
         let descriptions = steps.unwrap_or_else(|| vec![answer.describe()]);
         let start = run.map(|run| run.start.clone()).unwrap_or_default();
@@ -142,7 +147,7 @@ pub(crate) fn summaries(
 
 /// Formats the answers as text, with one line for each question. A "never" is followed by the clauses of its scope.
 /// Clauses that appear in the scope of every "never" are printed only once, at the end.
-pub(crate) fn lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
+pub(crate) fn answer_lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
     let scopes = || answers.iter().filter_map(|(_, answer)| answer.scope());
     let is_shared = |clause: &String| {
         scopes().all(|scope| scope.sections().iter().any(|(_, clauses)| clauses.contains(clause)))

@@ -77,7 +77,7 @@ impl From<SloStatus> for SloWindowOutput {
     fn from(
         SloStatus { window_ms, compression, objectives: slo_targets, alerts }: SloStatus,
     ) -> Self {
-        let output = |alert: Alert| AlertOutput {
+        let to_output = |alert: Alert| AlertOutput {
             ended_by: alert.ended_by.as_ref().map(describe_alert_end),
             alert,
         };
@@ -85,7 +85,7 @@ impl From<SloStatus> for SloWindowOutput {
             window_ms,
             compression,
             slo_targets,
-            alerts: alerts.into_iter().map(output).collect(),
+            alerts: alerts.into_iter().map(to_output).collect(),
         }
     }
 }
@@ -244,7 +244,8 @@ pub(crate) fn warn_of_refusals(lab: &Lab) {
 /// Returns the lines about staleness, convergence and lost updates.
 fn staleness_lines(lab: &Lab) -> Vec<String> {
     let measured = lab.measured();
-    let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
+    let format_ms =
+        |value: Option<f64>| value.map_or("-".to_owned(), |format_ms| format!("{format_ms:.2}"));
     let Measured { staleness, convergence_ms: convergence, debt: backlog, .. } = &measured;
     let rate = match staleness.reads {
         0 => "-".to_owned(),
@@ -261,9 +262,9 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             "{:<12} {:>20} {:>11} {:>11} {:>11}",
             "age",
             format!("{} of {} stale", staleness.stale, staleness.reads),
-            ms(age.p50),
-            ms(age.p95),
-            ms(age.p99)
+            format_ms(age.p50),
+            format_ms(age.p95),
+            format_ms(age.p99)
         ),
         format!("{:<12} {rate:>20}", "stale rate"),
         format!("{:<12} {:>20} {:>11} {:>11} {:>11}", "", "", "p50 ms", "p99 ms", "p99.9 ms"),
@@ -271,9 +272,9 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             "{:<12} {:>20} {:>11} {:>11} {:>11}",
             "convergence",
             format!("{} pending", convergence.pending),
-            ms(convergence.p50),
-            ms(convergence.p99),
-            ms(convergence.p99_9)
+            format_ms(convergence.p50),
+            format_ms(convergence.p99),
+            format_ms(convergence.p99_9)
         ),
         // The backlog counts the pairs of a key and a replica that is out of date for that key. `pairs` is the current
         // count. `accrued` pairs have entered the backlog during the run, and `paid` pairs have been repaired.
@@ -352,12 +353,14 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
     lines
 }
 
-fn operations_line(name: &str, operations_line: &OperationReport) -> String {
-    let ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
-    let latency = &operations_line.latency_ms;
-    let [p50, p99, p99_9] = [ms(latency.p50), ms(latency.p99), ms(latency.p99_9)];
-    let ok = operations_line.ok;
-    let failed = operations_line.failed;
+fn operations_line(name: &str, report: &OperationReport) -> String {
+    let format_ms =
+        |value: Option<f64>| value.map_or("-".to_owned(), |format_ms| format!("{format_ms:.2}"));
+    let latency = &report.latency_ms;
+    let [p50, p99, p99_9] =
+        [format_ms(latency.p50), format_ms(latency.p99), format_ms(latency.p99_9)];
+    let ok = report.ok;
+    let failed = report.failed;
     format!("{name:<12} {ok:>8} {failed:>8} {p50:>11} {p99:>11} {p99_9:>11}")
 }
 

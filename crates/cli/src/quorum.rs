@@ -110,8 +110,8 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     let scenario = scenario_for_model_checking(&facts, arguments)?;
     // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
-    let answers = model_check_setting(scenario, arguments)?
-        .map(|setting| arguments.model_check.answers(&setting));
+    let answers = model_check_setup(scenario, arguments)?
+        .map(|setup| arguments.model_check.check_all_questions(&setup));
     if arguments.json {
         let model_check = answers.as_deref().ok().map(model_checking::summaries);
         let model_check_refusal = answers.err().map(|reason| reason.to_string());
@@ -136,7 +136,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     match answers {
         Ok(answers) => {
             lines.push("Model checking of every interleaving of the messages:".to_owned());
-            lines.extend(model_checking::lines(&answers));
+            lines.extend(model_checking::answer_lines(&answers));
         }
         Err(reason) => lines.push(format!("Not decided. {reason}")),
     }
@@ -179,8 +179,8 @@ fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
     apply_settings(&mut json, settings)?;
     let scenario = Scenario::from_value(json).context("--set")?;
     // `--set` must not change N, R or W, because the rest of the output uses the values of `-n`, `-r` and `-w`.
-    let sizes = scenario.cluster.quorum_in_force().context("--set")?;
-    if [sizes.n(), sizes.r(), sizes.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
+    let quorum = scenario.cluster.quorum_in_force().context("--set")?;
+    if [quorum.n(), quorum.r(), quorum.w()] != [base.cluster.n, base.cluster.r, base.cluster.w] {
         bail!("--set: give N, R and W with -n, -r and -w");
     }
     Ok(scenario)
@@ -192,8 +192,8 @@ fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Resul
     // N may exceed `MAX_NODES`, which would make the scenario invalid, so N, R and W are clamped. This changes no
     // answer, because model checking supports far fewer replicas and refuses the clamped N too.
     let n = facts.n.min(MAX_NODES);
-    let sizes = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
-    let mut base = sizes.scenario()?;
+    let clamped_facts = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
+    let mut base = clamped_facts.scenario()?;
     base.store = Settings::default();
     // Unless `--nodes` is given, use at least 2N nodes, which leaves a possible fallback for every replica.
     let default_nodes = base.cluster.nodes.max(2 * n);
@@ -207,10 +207,10 @@ fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Resul
 
 /// Returns the configuration to model check. The outer error means that `--set` made the scenario invalid. The inner
 /// error means that the scenario is valid, but model checking does not support it.
-fn model_check_setting(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup>> {
+fn model_check_setup(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup>> {
     let lab = Lab::open(scenario).context("--set")?;
     Ok(ModelSetup::of_run(&lab)
-        .and_then(|setting| setting.with_faults(arguments.model_check.faults()))
+        .and_then(|setup| setup.with_faults(arguments.model_check.faults()))
         .map_err(anyhow::Error::from))
 }
 

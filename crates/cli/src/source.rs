@@ -73,11 +73,12 @@ impl Source<'_> {
     pub(crate) fn scenario_json(&self) -> Result<Value> {
         // If the text looks like JSON or is empty, report its JSON error. Otherwise try the text as a typed example.
         // JSON may start with `/`, because scenarios can have comments.
-        let is_json = matches!(self.text.trim_start().chars().next(), Some('{' | '[' | '/') | None);
+        let looks_like_json =
+            matches!(self.text.trim_start().chars().next(), Some('{' | '[' | '/') | None);
         let mut scenario = match read_json(&self.text) {
             Ok(scenario) => scenario,
-            Err(error) if is_json => return Err(self.locate_error(&error)),
-            Err(_) => self.typed_example()?,
+            Err(error) if looks_like_json => return Err(self.locate_error(&error)),
+            Err(_) => self.compile_typed_example()?,
         };
         for warning in duplicate_field_warnings(&self.text) {
             warn(&format!("{}: {warning}", self.name));
@@ -92,7 +93,7 @@ impl Source<'_> {
     /// Compiles the text as a typed example, and returns the resulting scenario as JSON. Any changes of `--set` to the
     /// cluster, store, network or seed are applied before compiling, because they affect the virtual time at which each
     /// line of the example runs.
-    fn typed_example(&self) -> Result<Value> {
+    fn compile_typed_example(&self) -> Result<Value> {
         let name = &self.name;
         // A textbook history lists operations in a notation such as `P1: W(x)a R(x)a`.
         if TextbookHistory::looks_like_history(&self.text) {
@@ -151,10 +152,10 @@ impl Source<'_> {
         if self.workload.is_some() {
             bail!("--workload cannot change a link, because a link describes a complete run");
         }
-        let (lab, moment) = Lab::open_link(link)?;
+        let (lab, link_time) = Lab::open_link(link)?;
         // Install the scenario's node names for all later output.
         lab.scenario().names.display();
-        Ok(Some((lab, moment)))
+        Ok(Some((lab, link_time)))
     }
 
     /// Returns a scenario error with its location: the file, the line and the field.
@@ -164,15 +165,15 @@ impl Source<'_> {
         let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
         // Find the last `--set` that changed the invalid field, or one of its parents or children. If there is such a
         // `--set`, the invalid value is not in the file, so the error gets no line number.
-        let mut paths =
+        let mut set_paths =
             self.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
         let overridden_path =
-            paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
+            set_paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
         // `proposal` suggests a valid `--set` for the path, if it can find one.
-        if let Some(valid_example) =
+        if let Some(suggested_setting) =
             overridden_path.and_then(|path| changes::proposal(path, &self.settings))
         {
-            anyhow!("{name}: {error}. For example: {valid_example}")
+            anyhow!("{name}: {error}. For example: {suggested_setting}")
         } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {
             anyhow!("{name}: {error}")
         } else {
@@ -192,11 +193,11 @@ impl ChosenRun {
     pub(crate) fn open(&self, until: Option<Duration>) -> Result<(Lab, Instant)> {
         let source = self.source()?;
         let until = until.map(|until| Instant::ZERO + until);
-        if let Some((lab, moment)) = source.open_link()? {
+        if let Some((lab, link_time)) = source.open_link()? {
             if self.seed.is_some() {
                 bail!("--seed cannot change a link, because a link describes a complete run");
             }
-            return Ok((lab, until.unwrap_or(moment)));
+            return Ok((lab, until.unwrap_or(link_time)));
         }
         let mut scenario = source.validated_scenario()?;
         scenario.seed = self.seed.unwrap_or(scenario.seed);
@@ -220,10 +221,10 @@ fn has_fragment(text: &str) -> bool {
 /// Returns the end of the error message for an unknown scenario name. The text suggests a built-in scenario if one has
 /// a similar name, and says how to list all built-in scenarios.
 pub(crate) fn suggest_scenario(name: &str) -> String {
-    let lower = name.to_lowercase();
+    let lowercase_name = name.to_lowercase();
     let similarities = BUILT_IN
         .iter()
-        .map(|built_in| (strsim::jaro_winkler(&lower, built_in.name), built_in.name));
+        .map(|built_in| (strsim::jaro_winkler(&lowercase_name, built_in.name), built_in.name));
     let suggestion = match similarities.max_by(|one, other| one.0.total_cmp(&other.0)) {
         Some((similarity, best)) if similarity > MIN_SIMILARITY => {
             format!("; did you mean {best}?")

@@ -49,8 +49,9 @@ fn find(name: &str) -> Result<ImportedWorkload> {
 
 /// Reads a workload, with the profile that its command names if that is in a folder.
 fn read(name: &str, text: &str, folder: &Path) -> Result<ImportedWorkload> {
-    let profile =
-        workload::profile_of(text).map(|path| folder.join(path)).filter(|path| path.is_file());
+    let profile = workload::required_profile_path(text)
+        .map(|path| folder.join(path))
+        .filter(|path| path.is_file());
     let profile = profile.map(|path| input::read(&path)).transpose()?;
-    workload::read_with(name, text, profile.as_deref()).with_context(|| name.to_owned())
+    workload::read_with_profile(name, text, profile.as_deref()).with_context(|| name.to_owned())
 }

@@ -200,8 +200,8 @@ pub fn format_value(unit: Unit, value: f64) -> String {
 }
 
 /// Returns 1, 2 and 5 times each power of ten from 10^`first_exponent` to 10^`last_exponent`.
-fn ones_twos_fives(first: i32, last: i32) -> impl Iterator<Item = f64> {
-    let decades = (first..=last).map(|power| libm::pow(10.0, f64::from(power)));
+fn ones_twos_fives(first_exponent: i32, last_exponent: i32) -> impl Iterator<Item = f64> {
+    let decades = (first_exponent..=last_exponent).map(|power| libm::pow(10.0, f64::from(power)));
     decades.flat_map(|decade| [decade, decade * 2.0, decade * 5.0])
 }
 

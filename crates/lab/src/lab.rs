@@ -242,7 +242,7 @@ impl Lab {
             if command_at.is_none_or(|at| at > until) {
                 return true;
             }
-            self.execute_next();
+            self.execute_next_command();
             self.observe(sink);
         }
     }
@@ -256,7 +256,7 @@ impl Lab {
             // If the cluster has no event before the next command, go to that command and execute it.
             if !self.run.cluster.step(at) {
                 self.run.cluster.advance(at, u64::MAX);
-                self.execute_next();
+                self.execute_next_command();
             }
             true
         } else {
@@ -333,7 +333,7 @@ impl Lab {
     pub(crate) fn checkpoint(&mut self) -> Self {
         let first_entry = self.entries_written().saturating_sub(CHECKPOINT_JOURNAL_CAPACITY);
         Self {
-            run: self.run.copy_since(first_entry),
+            run: self.run.clone_with_journal_from(first_entry),
             checker: self.checker.clone_for_checkpoint(),
             observers: self.observers.clone_for_checkpoint(),
             shares: self.shares.clone(),
@@ -352,7 +352,7 @@ impl Lab {
     }
 
     /// Executes the next command that is scheduled or waiting to be replayed.
-    fn execute_next(&mut self) {
+    fn execute_next_command(&mut self) {
         if let Some(UserCommand { command, request }) = self.run.execute_next() {
             self.observers.checklist.note(&command, request);
         }

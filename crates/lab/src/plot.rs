@@ -147,19 +147,21 @@ impl Plot {
     /// the last value comes first. All lines must have the same x values.
     pub fn table(&self, max_rows: usize) -> Table {
         let names = self.lines.iter().map(|line| line.name.clone());
-        let first_line = self.lines.first().map_or(&[][..], |line| &line.values);
+        let first_line_values = self.lines.first().map_or(&[][..], |line| &line.values);
         let row = |index: usize| {
             let values = self.lines.iter().map(move |line| {
                 let value = line.values.get(index).and_then(|(_, value)| *value);
                 value.map_or(MISSING_VALUE.to_owned(), |value| self.y_axis.format_value(value))
             });
-            std::iter::once(self.x_axis.format_value(first_line[index].0)).chain(values).collect()
+            std::iter::once(self.x_axis.format_value(first_line_values[index].0))
+                .chain(values)
+                .collect()
         };
         Table {
             // Each x value is the end of a measured period, so the first column is headed "until".
             headers: std::iter::once(text!("until").to_owned()).chain(names).collect(),
-            rows: (0..first_line.len()).rev().take(max_rows).map(row).collect(),
-            left_out: first_line.len().saturating_sub(max_rows),
+            rows: (0..first_line_values.len()).rev().take(max_rows).map(row).collect(),
+            left_out: first_line_values.len().saturating_sub(max_rows),
         }
     }
 }

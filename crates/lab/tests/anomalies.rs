@@ -116,7 +116,7 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
 fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
     let mut timeline = open("dropped-update");
     timeline.advance_to(ms(4_500));
-    let lost = marks(&timeline, MarkKind::LostUpdate);
+    let lost = marks(&timeline, MarkKind::LostWrite);
     let [Mark { at, request: Some(request), .. }] = lost[..] else { panic!("{lost:?}") };
     let write = operation(&timeline, request);
     assert_eq!((write.operation, write.value.as_deref()), (Operation::Put, Some("milk, bread")));
@@ -268,9 +268,9 @@ fn there_are_as_many_marks_as_the_counters_say() {
         let sessions = measured.sessions;
         assert_eq!(count(MarkKind::StaleRead), measured.staleness.stale, "{name}");
         assert_eq!(count(MarkKind::BackwardRead), sessions.monotonic_reads, "{name}");
-        assert_eq!(count(MarkKind::MissedWrite), sessions.read_your_writes, "{name}");
+        assert_eq!(count(MarkKind::MissedOwnWrite), sessions.read_your_writes, "{name}");
         assert_eq!(count(MarkKind::Conflict), measured.conflicts.reads, "{name}");
-        assert_eq!(count(MarkKind::LostUpdate), measured.convergence_ms.lost, "{name}");
+        assert_eq!(count(MarkKind::LostWrite), measured.convergence_ms.lost, "{name}");
         let overwritten = timeline.lab().updates().lost;
         assert_eq!(count(MarkKind::Overwritten), overwritten, "{name}");
         assert_eq!(overwritten > 0, name == "lost-update", "{name}");

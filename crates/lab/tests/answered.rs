@@ -46,7 +46,7 @@ fn only_operations_that_both_have_answered_are_measured() {
         let both = here.keys().filter(|request| there.contains_key(request));
         let gets = both.clone().filter(|request| here[request] && there[request]).count() as u64;
         assert_eq!(twin.comparison_counts().0, both.count() as u64);
-        for answered in twin.answered() {
+        for answered in twin.paired_measurements() {
             assert_eq!(answered.staleness.reads, gets);
             assert_eq!(answered.reads.ok, gets);
             assert_eq!(answered.reads.ok + answered.writes.ok, twin.comparison_counts().0);
@@ -71,7 +71,9 @@ fn the_measurements_are_those_of_the_runs_once_all_is_answered() {
     shown.advance_to(Instant::from_us(25_000_000));
     while !twin.follow(&shown) {}
     assert_eq!(twin.unpaired(), [Unpaired::default(); 2]);
-    for (lab, answered) in [shown.lab(), twin.timeline().lab()].into_iter().zip(twin.answered()) {
+    for (lab, answered) in
+        [shown.lab(), twin.timeline().lab()].into_iter().zip(twin.paired_measurements())
+    {
         let measured = lab.measured();
         let report = lab.summary().report();
         assert_eq!(answered.staleness, measured.staleness);
@@ -81,6 +83,6 @@ fn the_measurements_are_those_of_the_runs_once_all_is_answered() {
         assert_eq!((answered.reads.ok, answered.writes.ok), (report.reads.ok, report.writes.ok));
         assert_eq!(answered.reads.p99_ms, report.reads.latency_ms.p99);
     }
-    let [here, there] = twin.answered();
+    let [here, there] = twin.paired_measurements();
     assert!(here.staleness.stale == 0 && there.staleness.stale > 0, "{:?}", there.staleness);
 }

@@ -251,7 +251,7 @@ fn two_forks_differ_from_the_moment_of_their_split() {
     let left = shown.clone();
     shown.seek(ms(5_000));
     shown.command(Command::Quorum { n: 3, r: 1, w: 1 }).expect("possible");
-    let mut beside = Companion::beside(left, &shown);
+    let mut beside = Companion::from_run(left, &shown);
     shown.advance_to(ms(14_000));
     while !beside.follow(&shown) {}
     assert_eq!(beside.timeline().now(), shown.now());
@@ -273,17 +273,18 @@ fn each_setting_can_be_set_to_another_value() {
     let mut digests: Vec<(Digest, TwinSetting)> = Vec::new();
     for setting in settings.iter().flatten() {
         assert_ne!(setting.current(shown.lab()), Some(*setting));
-        assert_eq!(TwinSetting::find(setting.name(), &setting.value()), Some(*setting));
-        let mut twin = Companion::twin(&shown, *setting)
-            .unwrap_or_else(|error| panic!("{} {}: {error}", setting.name(), setting.value()));
-        assert_eq!(twin.setting().map(TwinSetting::value), Some(setting.value()));
+        assert_eq!(TwinSetting::find(setting.url_name(), &setting.url_value()), Some(*setting));
+        let mut twin = Companion::twin(&shown, *setting).unwrap_or_else(|error| {
+            panic!("{} {}: {error}", setting.url_name(), setting.url_value())
+        });
+        assert_eq!(twin.setting().map(TwinSetting::url_value), Some(setting.url_value()));
         let lab = twin.timeline().lab();
         assert_eq!(
             setting.current(lab),
             Some(*setting),
             "{} = {}",
-            setting.name(),
-            setting.value()
+            setting.url_name(),
+            setting.url_value()
         );
         let mut run = shown.clone();
         run.advance_to(ms(6_000));

@@ -39,9 +39,9 @@ fn differences(commands: &[Command]) -> [Vec<String>; 2] {
     let after = frame(&timeline);
     let forth = after.diff_since(&before);
     let back = before.diff_since(&after);
-    assert_eq!((forth.is_backward, forth.apart), (false, Duration::from_ms(3_500)));
-    assert_eq!((back.is_backward, back.apart), (true, Duration::from_ms(3_500)));
-    [forth.parts, back.parts]
+    assert_eq!((forth.is_backward, forth.time_apart), (false, Duration::from_ms(3_500)));
+    assert_eq!((back.is_backward, back.time_apart), (true, Duration::from_ms(3_500)));
+    [forth.phrases, back.phrases]
 }
 
 #[test]
@@ -96,11 +96,11 @@ fn operations_are_counted_and_the_selected_key_is_compared() {
     act(&mut timeline, Command::Get { key: "cart".to_owned(), through: Some(C) });
     timeline.advance_to(ms(3_000));
     let after = frame(&timeline);
-    let FrameDiff { parts, .. } = after.diff_since(&before);
+    let FrameDiff { phrases: parts, .. } = after.diff_since(&before);
     let text = parts.join("; ");
     assert!(text.contains("1 read (1 stale) and 2 writes"), "{text}");
     assert!(text.contains("the replicas of cart no longer agree"), "{text}");
-    let FrameDiff { parts, .. } = before.diff_since(&after);
+    let FrameDiff { phrases: parts, .. } = before.diff_since(&after);
     let text = parts.join("; ");
     assert!(text.contains("1 read (1 stale) and 2 writes were still to come"), "{text}");
     assert!(text.contains("the replicas of cart agreed"), "{text}");
@@ -122,8 +122,8 @@ proptest! {
         let other = frame(&timeline);
         let there = other.diff_since(&one);
         let back = one.diff_since(&other);
-        prop_assert_eq!(there.apart, back.apart);
-        prop_assert_eq!(there.parts.len(), back.parts.len());
-        prop_assert!(one.diff_since(&one).parts.is_empty());
+        prop_assert_eq!(there.time_apart, back.time_apart);
+        prop_assert_eq!(there.phrases.len(), back.phrases.len());
+        prop_assert!(one.diff_since(&one).phrases.is_empty());
     }
 }

@@ -59,8 +59,12 @@ pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], context: &str) {
         assert_eq!(broken.is_some(), count > 0, "{context}: {invariant:?}: {count}");
         broken
     });
-    let kinds =
-        [MarkKind::LostUpdate, MarkKind::StaleRead, MarkKind::MissedWrite, MarkKind::BackwardRead];
+    let kinds = [
+        MarkKind::LostWrite,
+        MarkKind::StaleRead,
+        MarkKind::MissedOwnWrite,
+        MarkKind::BackwardRead,
+    ];
     assert_eq!(broken, kinds.map(first), "{context}");
 }
 

@@ -21,8 +21,9 @@ pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String
     let hints = &report.mechanisms.hints;
     let gone = hints.delivered + hints.expired + hints.dropped;
     assert_eq!(hints.kept, gone + queue.held, "{context}");
-    let is_violation =
-        |kind| matches!(kind, MarkKind::StaleRead | MarkKind::BackwardRead | MarkKind::MissedWrite);
+    let is_violation = |kind| {
+        matches!(kind, MarkKind::StaleRead | MarkKind::BackwardRead | MarkKind::MissedOwnWrite)
+    };
     let violated = marks.iter().filter(|mark| is_violation(mark.kind));
     let violated = violated.map(|mark| &keys[&mark.request.expect("a read")]);
     for key in violated.collect::<BTreeSet<_>>() {

@@ -86,7 +86,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
     for order in [Order::Dotted, Order::Plain] {
         let mut lab = write_both_sides(order);
         let lineage = lab.lineage(KEY, ClientId::at(B));
-        assert_eq!((lineage.versions.len(), lineage.since, lineage.left_out), (3, None, 0));
+        assert_eq!((lineage.versions.len(), lineage.since, lineage.omitted_count), (3, None, 0));
         let [old, left, right] = ["old", "left", "right"].map(|value| of(&lineage, value));
         let edges: BTreeSet<_> = lineage.edges.iter().copied().collect();
         assert_eq!(edges, BTreeSet::from([(old, left), (old, right)]), "{order:?}");
@@ -235,7 +235,7 @@ fn a_long_history_is_bounded_and_reports_its_start() {
         pass(&mut lab, 30);
     }
     let lineage = lab.lineage(KEY, ClientId::USER);
-    assert!(lineage.versions.len() <= 40 && lineage.left_out > 0, "{}", lineage.left_out);
+    assert!(lineage.versions.len() <= 40 && lineage.omitted_count > 0, "{}", lineage.omitted_count);
     assert!(lineage.since.is_some_and(|since| since > Instant::ZERO));
     of(&lineage, "v119");
 }

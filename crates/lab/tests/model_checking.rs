@@ -35,7 +35,7 @@ fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> 
 fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> Option<u32> {
     match ask(sizes, fields, faults, question) {
         ModelCheckResult::Never { .. } => None,
-        ModelCheckResult::Possible { moves, run, .. } => {
+        ModelCheckResult::Possible { step_count: moves, run, .. } => {
             let (mut lab, moment) = Lab::open_link(&run.link).unwrap();
             lab.advance_to(moment);
             assert!(lab.refusals().is_empty(), "{:?}", lab.refusals());
@@ -43,7 +43,7 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
             let kind =
                 format!("{:?}", marks.rfind(|mark| mark.request == run.request).unwrap().kind);
             assert!(
-                ["StaleRead", "BackwardRead", "MissedWrite", "Conflict", "LostUpdate"]
+                ["StaleRead", "BackwardRead", "MissedOwnWrite", "Conflict", "LostWrite"]
                     .contains(&kind.as_str())
             );
             let is_asked =
@@ -55,7 +55,7 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
                     .all(|invariant| broken(&lab).contains(&invariant))
             );
             let timed_story = run.scenario(question).unwrap().time_story().unwrap().unwrap();
-            assert_eq!(timed_story.steps.len(), moves as usize + 1, "{:?}", run.moves);
+            assert_eq!(timed_story.steps.len(), moves as usize + 1, "{:?}", run.steps);
             Some(moves)
         }
         other => panic!("{sizes:?} {fields:?} {faults:?} {question:?}: {other:?}"),
@@ -97,7 +97,7 @@ fn the_shortest_run_is_described_step_by_step() {
         panic!()
     };
     let descriptions: Vec<&str> =
-        run.moves.iter().map(|(_, description)| description.as_str()).collect();
+        run.steps.iter().map(|(_, description)| description.as_str()).collect();
     let expected = [
         "Ben writes yellow through A.",
         "Ann reads through B, before the write reaches it.",
@@ -143,7 +143,7 @@ fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
         Inquiry::new(&ModelSetup::with_defaults(3, 3, 1).unwrap(), Question::BackwardRead, limits)
             .finish();
     assert!(
-        matches!(answer, ModelCheckResult::Undecided { states: 300..330, moves: 3.. }),
+        matches!(answer, ModelCheckResult::Undecided { states: 300..330, step_count: 3.. }),
         "{answer:?}"
     );
     assert_eq!(answer.is_possible(), None);

@@ -33,7 +33,7 @@ fn answers(mut lab: Lab) -> (Vec<String>, u64) {
             answers.push(format!("{} {request:?} {outcome:?}", entry.at));
         }
     });
-    (answers, lab.summary().mechanisms().asking.digests)
+    (answers, lab.summary().mechanisms().read_strategies.digests)
 }
 
 fn all_needs(lab: &Lab) -> Vec<UnmetDependency> {
@@ -47,7 +47,7 @@ fn need(lab: &Lab, of: DependentSetting) -> Option<UnmetDependency> {
 /// Applies the remedy of a setting that needs another one.
 fn apply_remedy(lab: &mut Lab, of: DependentSetting) -> UnmetDependency {
     let need = need(lab, of).expect("it needs another setting");
-    let command = need.command(lab.cluster().settings(), lab.cluster().quorum());
+    let command = need.fix_command(lab.cluster().settings(), lab.cluster().quorum());
     lab.command(command).expect("the remedy is possible");
     need
 }

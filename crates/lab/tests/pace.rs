@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::pace::{Course, Follower, Selection, TimeConverter};
+use ringside_lab::pace::{Follower, FollowerCue, Selection, TimeConverter};
 use ringside_lab::timeline::{MarkKind, Timeline};
 use ringside_lab::{
     BuiltIn, Command, Duration, InFlight, Instant, Lab, MessageId, RequestId, Scenario,
@@ -32,17 +32,17 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
     let mut stride = TimeConverter::default();
     let mut viewing = Viewing::default();
     while timeline.now() < Instant::ZERO + end {
-        match follower.course(timeline.lab(), selection) {
-            Course::Search => {
+        match follower.cue(timeline.lab(), selection) {
+            FollowerCue::Search => {
                 let mut preview = follower.preview(timeline.snapshot());
                 while !preview.advance(1_000) {}
                 follower.follow(preview);
             }
-            Course::Select(request, _) => viewing.selected.push(request),
-            Course::Run(stretch) => {
+            FollowerCue::Select(request, _) => viewing.selected.push(request),
+            FollowerCue::Run(stretch) => {
                 let mut left_ms = TICK_MS;
                 timeline.advance_to(stride.advance(timeline.now(), stretch, &mut left_ms));
-                follower.pass(TICK_MS - left_ms);
+                follower.add_elapsed(TICK_MS - left_ms);
                 viewing.length_ms += TICK_MS - left_ms;
                 let own = |message: &InFlight| viewing.selected.last() == Some(&message.request);
                 for flight in timeline.lab().in_flight().filter(own) {
@@ -95,13 +95,13 @@ fn the_operation_that_the_user_has_selected_comes_first() {
     let mut lab = Lab::open(scenario("healthy")).unwrap();
     let put = Command::Put { key: "k".into(), value: "v".into(), through: None, ttl: None };
     let request = lab.command(put).unwrap().unwrap();
-    let held = Selection::Held(Some(request));
+    let held = Selection::ByUser(Some(request));
     let mut follower = Follower::default();
-    let Course::Run(stretch) = follower.course(&lab, held) else { panic!("it is under way") };
+    let FollowerCue::Run(stretch) = follower.cue(&lab, held) else { panic!("it is under way") };
     // The message to the coordinator takes 3 ms, which are shown in a second.
     assert!((stretch.us_per_ms - 3.0).abs() < 1e-9, "{stretch:?}");
     lab.advance_to(Instant::from_us(1_000_000));
-    assert_eq!(follower.course(&lab, held), Course::Search);
+    assert_eq!(follower.cue(&lab, held), FollowerCue::Search);
 }
 
 #[test]

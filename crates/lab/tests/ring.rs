@@ -42,10 +42,10 @@ fn play(lab: &mut Lab, opening: &mut Opening, reads: u64) -> f64 {
             OpeningCue::Run(stretch) => {
                 let mut left_ms = 100.0;
                 lab.advance_to(stride.advance(lab.now(), stretch, &mut left_ms));
-                opening.pass(100.0 - left_ms);
+                opening.add_elapsed(100.0 - left_ms);
                 real_ms += 100.0 - left_ms;
             }
-            OpeningCue::Act(command) => _ = lab.command(command).expect("it is possible"),
+            OpeningCue::Execute(command) => _ = lab.command(command).expect("it is possible"),
             OpeningCue::Stop => {}
             OpeningCue::End => break,
         }

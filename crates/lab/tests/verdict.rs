@@ -82,7 +82,7 @@ impl Run {
         let mut broken: BTreeMap<String, [bool; 2]> = BTreeMap::new();
         let keys = self.keys();
         for mark in self.lab.take_marks() {
-            let kinds = [MarkKind::MissedWrite, MarkKind::BackwardRead];
+            let kinds = [MarkKind::MissedOwnWrite, MarkKind::BackwardRead];
             let kind = kinds.iter().position(|kind| *kind == mark.kind);
             if let (Some(kind), Some(request)) = (kind, mark.request) {
                 broken.entry(keys[&request].clone()).or_default()[kind] = true;
@@ -127,11 +127,14 @@ pub(crate) fn agree(run: &Run, context: &str) -> (u32, u32) {
     for key in &report.keys {
         let verdict = &verdicts[&text(&key.key)];
         let context = format!("{context}: {:?}\n{verdict:#?}", key.verdict);
-        assert_eq!((verdict.operations, verdict.left_out), (asked(&record.history, &key.key), 0));
+        assert_eq!(
+            (verdict.operations, verdict.unchecked_operations),
+            (asked(&record.history, &key.key), 0)
+        );
         match &key.verdict {
             register::Verdict::Linearizable => {
                 assert_eq!(verdict.linearizable, Some(true), "{context}");
-                assert!(verdict.witness.is_none() && verdict.unknown.is_none(), "{context}");
+                assert!(verdict.witness.is_none() && verdict.unknown_reason.is_none(), "{context}");
                 counts.0 += 1;
             }
             register::Verdict::Violated(witness) => {
@@ -520,7 +523,7 @@ fn an_unnamed_user_of_several_nodes_is_warned_that_they_count_as_several_clients
         for node in 0..2 {
             lab.command(ask("cart".to_owned(), Some(NodeId(node)))).expect("it is possible");
         }
-        lab.verdict("cart").expect("there are operations").clients
+        lab.verdict("cart").expect("there are operations").clients_note
     };
     assert!(warning(|key, through| Command::Get { key, through }).is_some());
     let once_named = |key, through: Option<NodeId>| Command::Get {

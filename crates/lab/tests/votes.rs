@@ -196,14 +196,14 @@ fn an_operation_in_progress_names_who_gives_it_up_and_when() {
     let of_client = TimeLimit {
         waiter: Endpoint::Client(ClientId::of(request)),
         at: begun + client,
-        span: client,
+        timeout: client,
     };
     assert_eq!(limit(&lab), Some(of_client), "no node has the request yet");
     pass(&mut lab, 2);
     let of_coordinator = TimeLimit {
         waiter: Endpoint::Node(A),
         at: begun + Duration::from_ms(1) + coordinator,
-        span: coordinator,
+        timeout: coordinator,
     };
     assert_eq!(limit(&lab), Some(of_coordinator));
     // A paused coordinator gives up nothing, so the client's own patience counts.

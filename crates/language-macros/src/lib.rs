@@ -173,14 +173,14 @@ impl Arguments {
     /// Returns the expression that fills each placeholder of `text`, in the order of the placeholders. Fails if a
     /// positional placeholder has no argument, or if an argument is unused.
     fn values(&self, placeholders: &[Placeholder], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
-        let mut unnamed =
+        let mut positional =
             self.entries.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
         let mut values = Vec::new();
         for placeholder in placeholders {
             let value = match &placeholder.name {
                 // `{}` takes the next positional argument.
                 Name::Next => {
-                    let value = unnamed
+                    let value = positional
                         .next()
                         .ok_or_else(|| syn::Error::new(text.span(), "a value is missing"))?;
                     quote!((#value))
@@ -204,7 +204,7 @@ impl Arguments {
                 None => value,
             });
         }
-        if let Some(surplus) = unnamed.next() {
+        if let Some(surplus) = positional.next() {
             return Err(syn::Error::new_spanned(surplus, "the text has no place for this value"));
         }
         let is_used = |name: &Ident| {

@@ -40,7 +40,7 @@ static LANGUAGE: OnceLock<Language> = OnceLock::new();
 
 thread_local! {
     /// Whether [`in_english`] has turned translation off on this thread.
-    static IS_ENGLISH: Cell<bool> = const { Cell::new(false) };
+    static IS_TRANSLATION_OFF: Cell<bool> = const { Cell::new(false) };
 }
 
 /// A language other than the built-in English.
@@ -65,22 +65,22 @@ pub fn choose(language: Language) {
 /// Calls a function with translation turned off, for texts that are always English, such as a journal or an exported
 /// file.
 pub fn in_english<T>(call: impl FnOnce() -> T) -> T {
-    let was_english = IS_ENGLISH.replace(true);
+    let was_off = IS_TRANSLATION_OFF.replace(true);
     let result = call();
-    IS_ENGLISH.set(was_english);
+    IS_TRANSLATION_OFF.set(was_off);
     result
 }
 
 /// Returns the current language, or `None` for English.
 #[inline(never)]
-fn language() -> Option<&'static Language> {
-    LANGUAGE.get().filter(|_| !IS_ENGLISH.get())
+fn current_language() -> Option<&'static Language> {
+    LANGUAGE.get().filter(|_| !IS_TRANSLATION_OFF.get())
 }
 
 /// Returns the translation of a text, or the text itself if there is none.
 #[inline(never)]
 pub fn translated(text: &str) -> &str {
-    language().and_then(|language| language.texts.get(text)).copied().unwrap_or(text)
+    current_language().and_then(|language| language.texts.get(text)).copied().unwrap_or(text)
 }
 
 /// Returns the translation of a text that has a context. For example, `key` is `Cut [link]` and `text` is `Cut`.
@@ -88,7 +88,7 @@ pub fn translated(text: &str) -> &str {
 #[doc(hidden)]
 #[inline(never)]
 pub fn in_context(key: &'static str, text: &'static str) -> &'static str {
-    language().and_then(|language| language.texts.get(key)).copied().unwrap_or(text)
+    current_language().and_then(|language| language.texts.get(key)).copied().unwrap_or(text)
 }
 
 /// A text that can be stored in a constant, and is translated when [`Label::text`] is called.
@@ -166,7 +166,7 @@ pub fn counted(
     key: &'static str,
     values: &[&dyn Display],
 ) -> String {
-    let translated = language().and_then(|language| {
+    let translated = current_language().and_then(|language| {
         // Prefer the form for the number's plural category, such as `# keys [few]`, to the general plural.
         let category_key = format!("{key} [{}]", (language.category)(number));
         let translation = language.texts.get(category_key.as_str());
@@ -179,7 +179,7 @@ pub fn counted(
 /// Formats a whole number with thousands separators. In English, the separator is a narrow no-break space.
 #[inline(never)]
 pub fn grouped(number: u64) -> String {
-    let separator = language().map_or("\u{202f}", |language| &language.group);
+    let separator = current_language().map_or("\u{202f}", |language| &language.group);
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() * 2);
     for (index, digit) in digits.chars().enumerate() {
@@ -194,7 +194,7 @@ pub fn grouped(number: u64) -> String {
 /// Replaces the decimal point in a formatted number, such as `2.5`, with the decimal separator of the current language.
 #[inline(never)]
 pub fn number(digits: &str) -> String {
-    match language() {
+    match current_language() {
         Some(language) => digits.replace('.', &language.decimal),
         None => digits.to_owned(),
     }

@@ -176,32 +176,34 @@ impl Explorer {
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
         // The deliveries that need no further try: those in the sleep set, and then those that the loop below has tried
         // and found invisible. A delivery is invisible if it changes neither the history nor the time.
-        let mut tried: SmallVec<[u32; 8]> =
+        let mut tried_deliveries: SmallVec<[u32; 8]> =
             sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
             let message =
                 if let CompactStep::Deliver(message) = step { Some(message) } else { None };
-            if message.is_some_and(|message| tried.contains(&message)) {
+            if message.is_some_and(|message| tried_deliveries.contains(&message)) {
                 continue;
             }
-            let next = self.space.after(&state, step);
-            let invisible_delivery = message
-                .filter(|_| (next.history, next.elapsed_us) == (state.history, state.elapsed_us));
+            let successor = self.space.after(&state, step);
+            let invisible_delivery = message.filter(|_| {
+                (successor.history, successor.elapsed_us) == (state.history, state.elapsed_us)
+            });
             // After an invisible delivery, the successor's sleep set holds the tried deliveries that commute with it.
             // After any other step, the sleep set is empty.
             let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {
-                    tried.contains(&other) && self.receiver(other) != self.receiver(message)
+                    tried_deliveries.contains(&other)
+                        && self.receiver(other) != self.receiver(message)
                 };
                 let commuting_messages =
-                    next.in_flight.iter().zip(0..32).filter(|(other, _)| commutes(**other));
+                    successor.in_flight.iter().zip(0..32).filter(|(other, _)| commutes(**other));
                 commuting_messages.fold(0, |set, (_, index)| set | 1 << index)
             });
-            tried.extend(invisible_delivery);
+            tried_deliveries.extend(invisible_delivery);
             self.steps_tried += 1;
             self.add_successor(
                 &state,
-                next,
+                successor,
                 Origin { parent: self.next_state as u32, step, sleep_set },
             );
         }
@@ -240,8 +242,8 @@ impl Explorer {
         let StateSpace { plan, interner, .. } = &self.space;
         let mut disk_contents = SmallVec::new();
         if plan.watches_disks {
-            for (id, node) in (0..).map(NodeId).zip(&state.nodes) {
-                let contents = (plan.replicas.contains(&id), interner.disk_id(*node));
+            for (id, node_state_id) in (0..).map(NodeId).zip(&state.node_state_ids) {
+                let contents = (plan.replicas.contains(&id), interner.disk_id(*node_state_id));
                 if let Err(index) = disk_contents.binary_search(&contents) {
                     disk_contents.insert(index, contents);
                 }
@@ -269,7 +271,7 @@ impl Explorer {
         // Every message sent so far. The first element is its interned ID while it is in flight, and `None` after that.
         let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
         for (parent, step) in path.into_iter().rev() {
-            let mut find_in_flight = |message: u32, stays_in_flight: bool| {
+            let mut take_in_flight = |message: u32, stays_in_flight: bool| {
                 let (id, sent) = messages.iter_mut().find(|entry| entry.0 == Some(message))?;
                 *id = id.filter(|_| stays_in_flight);
                 Some(*sent)
@@ -279,12 +281,12 @@ impl Explorer {
                     Some(RunStep::Begin { operation: operation.into(), through })
                 }
                 CompactStep::Deliver(message) => {
-                    find_in_flight(message, false).map(RunStep::Deliver)
+                    take_in_flight(message, false).map(RunStep::Deliver)
                 }
                 CompactStep::Duplicate(message) => {
-                    find_in_flight(message, true).map(RunStep::Duplicate)
+                    take_in_flight(message, true).map(RunStep::Duplicate)
                 }
-                CompactStep::Lose(message) => find_in_flight(message, false).map(RunStep::Lose),
+                CompactStep::Lose(message) => take_in_flight(message, false).map(RunStep::Lose),
                 CompactStep::Crash(node, is_wiped) => Some(RunStep::Crash { node, is_wiped }),
                 CompactStep::Timeout => Some(RunStep::Timeout),
             });

@@ -76,7 +76,7 @@ pub(crate) enum Input {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Effect {
     /// The ID of the node's new state.
-    pub(crate) node: u32,
+    pub(crate) node_state_id: u32,
     /// The IDs of the messages that the node sent.
     pub(crate) sent: SmallVec<[u32; 4]>,
     /// The indices of the operations that end, with their answers.
@@ -89,7 +89,7 @@ pub(crate) struct Effect {
 /// The node states and messages found so far. An ID is an index into one of the tables.
 #[derive(Debug, Default)]
 pub(crate) struct Interner {
-    nodes: HashTable<Fingerprint, NodeState>,
+    node_states: HashTable<Fingerprint, NodeState>,
     messages: HashTable<Fingerprint, Envelope>,
     /// The distinct contents of disks.
     disks: HashTable<Fingerprint, ()>,
@@ -103,12 +103,12 @@ impl Interner {
     pub(crate) fn add_node(&mut self, plan: &Plan, node: Node) -> u32 {
         let mut fingerprint = Fingerprint(Vec::with_capacity(512));
         node.fingerprint(&plan.key, &mut fingerprint);
-        if let Some(id) = self.nodes.get_index_of(&fingerprint) {
+        if let Some(id) = self.node_states.get_index_of(&fingerprint) {
             return id as u32;
         }
-        let coordinates = |operation: &u8| node.is_coordinating(request_of(*operation));
+        let is_coordinating = |operation: &u8| node.is_coordinating(request_of(*operation));
         let open_operations = (0..plan.operations.len() as u8)
-            .filter(coordinates)
+            .filter(is_coordinating)
             .fold(0, |set, operation| set | 1 << operation);
         let mut disk_fingerprint = Fingerprint::default();
         node.disk().get(&plan.key).hash(&mut disk_fingerprint);
@@ -117,7 +117,8 @@ impl Interner {
             .of_key(&plan.key)
             .for_each(|(_, hint, _)| hint.hash(&mut disk_fingerprint));
         let disk_id = self.disks.insert_full(disk_fingerprint, ()).0 as u32;
-        self.nodes.insert_full(fingerprint, NodeState { node, open_operations, disk_id }).0 as u32
+        self.node_states.insert_full(fingerprint, NodeState { node, open_operations, disk_id }).0
+            as u32
     }
 
     pub(crate) fn envelope(&self, message_id: u32) -> &Envelope {
@@ -125,23 +126,23 @@ impl Interner {
     }
 
     /// Returns the ID of the disk contents in a node state.
-    pub(crate) fn disk_id(&self, node: u32) -> u32 {
-        self.nodes[node as usize].disk_id
+    pub(crate) fn disk_id(&self, node_state_id: u32) -> u32 {
+        self.node_states[node_state_id as usize].disk_id
     }
 
     /// Whether a node in this state is coordinating any operation.
-    pub(crate) fn is_busy(&self, node: u32) -> bool {
-        self.nodes[node as usize].open_operations != 0
+    pub(crate) fn is_busy(&self, node_state_id: u32) -> bool {
+        self.node_states[node_state_id as usize].open_operations != 0
     }
 
     /// Whether a message answers an operation that its receiver is no longer coordinating. `node_state_ids` is indexed
     /// by node.
-    pub(crate) fn is_late_answer(&self, message_id: u32, nodes: &[u32]) -> bool {
+    pub(crate) fn is_late_answer(&self, message_id: u32, node_state_ids: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Envelope { to, message, .. } = self.envelope(message_id);
         // The second condition tests the operation's bit in the receiver's `open_operations`.
         matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
-            && self.nodes[nodes[to.index()] as usize].open_operations
+            && self.node_states[node_state_ids[to.index()] as usize].open_operations
                 >> operation_of(message.cause())
                 & 1
                 == 0
@@ -150,7 +151,7 @@ impl Interner {
     /// An estimate of the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         // A node state takes roughly 4,000 bytes, and a cached effect roughly 150.
-        self.nodes.len() as u64 * 4_000 + self.effects.len() as u64 * 150
+        self.node_states.len() as u64 * 4_000 + self.effects.len() as u64 * 150
     }
 
     /// Returns the effect of an input on a node, from the cache if possible. `cache_key` is the node's state ID, the
@@ -172,10 +173,10 @@ impl Interner {
         &mut self,
         plan: &Plan,
         contexts: &[Context],
-        (node, input, time): (u32, Input, u64),
+        (node_state_id, input, elapsed_us): (u32, Input, u64),
     ) -> Effect {
-        let mut node = self.nodes[node as usize].node.clone();
-        let now = plan.now + Duration::from_us(time);
+        let mut node = self.node_states[node_state_id as usize].node.clone();
+        let now = plan.now + Duration::from_us(elapsed_us);
         match input {
             Input::Request(operation, _) => {
                 let index = usize::from(operation);
@@ -219,7 +220,7 @@ impl Interner {
         node.drain_changes().for_each(drop);
         node.take_hint_changes();
         let advances_clock = assigns_dot && writes_version && node.compares_times();
-        Effect { node: self.add_node(plan, node), advances_clock, ..effect }
+        Effect { node_state_id: self.add_node(plan, node), advances_clock, ..effect }
     }
 
     /// Interns a message, and returns its ID. Returns `None` for a message of a background task, such as gossip,

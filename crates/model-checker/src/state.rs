@@ -19,14 +19,14 @@ pub(crate) struct State {
     /// The ID of the history. The empty history has ID 0.
     pub(crate) history: u32,
     /// How many faults of each kind may still happen.
-    faults: Faults,
+    remaining_faults: Faults,
     /// The nodes that have coordinated an operation, as a bit mask. Unused nodes that differ only in their names are
     /// interchangeable, so the search tries just one of them as a coordinator.
     used_coordinators: u32,
     /// The microseconds since the plan's beginning.
     pub(crate) elapsed_us: u64,
     /// The ID of each node's state, indexed by node.
-    pub(crate) nodes: SmallVec<[u32; 4]>,
+    pub(crate) node_state_ids: SmallVec<[u32; 4]>,
     /// The IDs of the messages in flight, sorted.
     pub(crate) in_flight: SmallVec<[u32; 8]>,
 }
@@ -35,12 +35,15 @@ impl Hash for State {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         // Two `u32` fields are packed into one `u64`, so that the hasher has one word less to process.
         (
-            self.faults,
+            self.remaining_faults,
             self.elapsed_us,
             u64::from(self.history) << 32 | u64::from(self.used_coordinators),
         )
             .hash(hasher);
-        self.nodes.iter().chain(&self.in_flight).for_each(|id| hasher.write_u64(u64::from(*id)));
+        self.node_state_ids
+            .iter()
+            .chain(&self.in_flight)
+            .for_each(|id| hasher.write_u64(u64::from(*id)));
     }
 }
 
@@ -73,14 +76,15 @@ impl StateSpace {
     /// Returns the state space of a plan, and its initial state.
     pub(crate) fn new(plan: Plan) -> (Self, State) {
         let mut interner = Interner::default();
-        let nodes = plan.nodes.iter().map(|node| interner.add_node(&plan, node.clone())).collect();
+        let node_state_ids =
+            plan.nodes.iter().map(|node| interner.add_node(&plan, node.clone())).collect();
         let in_flight = SmallVec::new();
         let state = State {
             history: 0,
-            faults: plan.faults,
+            remaining_faults: plan.faults,
             used_coordinators: 0,
             elapsed_us: 0,
-            nodes,
+            node_state_ids,
             in_flight,
         };
         (Self { histories: Histories::new(&plan), plan, interner, sent: Vec::new() }, state)
@@ -106,17 +110,17 @@ impl StateSpace {
         }
         // `in_flight` is sorted, so equal messages are adjacent.
         let distinct_messages = || state.in_flight.chunk_by(u32::eq).map(|equal| equal[0]);
-        let Faults { losses, duplicates, crashes, timeouts } = state.faults;
+        let Faults { losses, duplicates, crashes, timeouts } = state.remaining_faults;
         steps.extend(distinct_messages().map(CompactStep::Deliver));
         steps.extend(distinct_messages().filter(|_| duplicates > 0).map(CompactStep::Duplicate));
         steps.extend(distinct_messages().filter(|_| losses > 0).map(CompactStep::Lose));
-        for node in (0..state.nodes.len() as u16).map(NodeId).filter(|_| crashes > 0) {
+        for node in (0..state.node_state_ids.len() as u16).map(NodeId).filter(|_| crashes > 0) {
             steps.push(CompactStep::Crash(node, false));
             steps.extend(plan.watches_disks.then_some(CompactStep::Crash(node, true)));
         }
         let has_open_operation = || {
             clients.begun != clients.ended
-                || state.nodes.iter().any(|node| self.interner.is_busy(*node))
+                || state.node_state_ids.iter().any(|node| self.interner.is_busy(*node))
         };
         steps.extend((timeouts > 0 && has_open_operation()).then_some(CompactStep::Timeout));
         steps
@@ -139,36 +143,38 @@ impl StateSpace {
                 self.apply_input(&mut next, node, Input::Request(operation, state.history));
             }
             CompactStep::Deliver(message) | CompactStep::Duplicate(message) => {
-                next.faults.duplicates -= u8::from(matches!(step, CompactStep::Duplicate(_)));
+                next.remaining_faults.duplicates -=
+                    u8::from(matches!(step, CompactStep::Duplicate(_)));
                 self.apply_input(
                     &mut next,
                     self.interner.envelope(message).to,
                     Input::Message(message),
                 );
             }
-            CompactStep::Lose(_) => next.faults.losses -= 1,
+            CompactStep::Lose(_) => next.remaining_faults.losses -= 1,
             CompactStep::Crash(node, is_wiped) => {
-                next.faults.crashes -= 1;
+                next.remaining_faults.crashes -= 1;
                 self.apply_input(&mut next, node, Input::Crash(is_wiped));
             }
             CompactStep::Timeout => self.time_out(&mut next),
         }
         // A coordinator ignores answers to an operation that it has ended. Dropping them now saves states.
-        next.in_flight.retain(|message| !self.interner.is_late_answer(*message, &next.nodes));
+        next.in_flight
+            .retain(|message| !self.interner.is_late_answer(*message, &next.node_state_ids));
         next
     }
 
     /// Lets every coordinator time out. An operation that is still open after that has lost its coordinator in a crash,
     /// so its client gives up, and the operation fails.
     fn time_out(&mut self, state: &mut State) {
-        state.faults.timeouts -= 1;
+        state.remaining_faults.timeouts -= 1;
         state.elapsed_us += self.plan.timeout.as_us();
-        for node in (0..state.nodes.len() as u16).map(NodeId) {
+        for node in (0..state.node_state_ids.len() as u16).map(NodeId) {
             self.apply_input(state, node, Input::Timeout);
         }
         let clients = self.histories.clients(state.history);
-        let open = clients.begun & !clients.ended;
-        for operation in (0..8).filter(|operation| open >> operation & 1 == 1) {
+        let open_operations = clients.begun & !clients.ended;
+        for operation in (0..8).filter(|operation| open_operations >> operation & 1 == 1) {
             let failed = Some(&Answer::Failed);
             state.history = self.histories.after(&self.plan, state.history, operation, failed);
         }
@@ -177,9 +183,9 @@ impl StateSpace {
     /// Passes an input to a node, and updates `state` with the node's new state, its messages and its answers.
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
         let contexts = &self.histories.clients(state.history).contexts;
-        let cache_key = (state.nodes[node.index()], input, state.elapsed_us);
+        let cache_key = (state.node_state_ids[node.index()], input, state.elapsed_us);
         let effect = self.interner.effect(&self.plan, contexts, cache_key);
-        state.nodes[node.index()] = effect.node;
+        state.node_state_ids[node.index()] = effect.node_state_id;
         // One microsecond is enough to give the next write a later timestamp.
         state.elapsed_us += u64::from(effect.advances_clock);
         for &message in &effect.sent {

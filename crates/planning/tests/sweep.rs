@@ -27,7 +27,7 @@ fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
 static WHOLE: LazyLock<(Sweep, FinishedCells)> = LazyLock::new(|| {
     let plan = plan(&["cluster.r=1..2", "load.rate=50,200"], 3);
     let sweep = Sweep::new(plan).expect("possible");
-    let cells = run_cells(&sweep, 0..sweep.cells());
+    let cells = run_cells(&sweep, 0..sweep.cell_count());
     (sweep, cells)
 });
 
@@ -89,7 +89,7 @@ fn a_run_can_be_stopped() {
 fn seeds_start_at_the_seed_of_the_scenario_and_end_at_the_largest_number() {
     let describe_cells = |plan| {
         let sweep = Sweep::new(plan).expect("possible");
-        (0..sweep.cells()).map(|cell| sweep.describe_cell(cell)).collect::<Vec<_>>()
+        (0..sweep.cell_count()).map(|cell| sweep.describe_cell(cell)).collect::<Vec<_>>()
     };
     let own = describe_cells(SweepPlan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
     assert_eq!(own, ["cluster.r=2 seed 1", "cluster.r=2 seed 2"]);
@@ -99,14 +99,14 @@ fn seeds_start_at_the_seed_of_the_scenario_and_end_at_the_largest_number() {
     assert_eq!(Sweep::new(past).map(|_| ()), Err(PlanError::Seeds));
     assert_eq!(Sweep::new(plan(&[], 0)).map(|_| ()), Err(PlanError::Seeds));
     let many = Sweep::new(plan(&["cluster.request_timeout=1s,2s"], 500_001)).map(|_| ());
-    assert_eq!(many, Err(PlanError::TooMany));
+    assert_eq!(many, Err(PlanError::TooManyCells));
 }
 
 #[test]
 fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
     let base = || plan(&["cluster.r=1..2"], 2);
     let sweep = |plan| Sweep::new(plan).expect("possible");
-    let difference = |plan| sweep(base()).difference(&sweep(plan));
+    let difference = |plan| sweep(base()).differing_input(&sweep(plan));
     let set = |path: &str, value: &str| {
         let mut plan = SweepPlan { first_seed: Some(1), ..base() };
         ringside_lab::scenario::set(&mut plan.scenario, path, value).expect("a path");
@@ -132,7 +132,7 @@ fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
     assert_eq!(difference(set("store.read_repair", "off")), scenario);
     assert_eq!(difference(SweepPlan { until: None, ..base() }), Some("--until"));
     let of_duration = |duration| sweep(SweepPlan { until: None, ..set("duration", duration) });
-    assert_eq!(of_duration("1s").difference(&of_duration("2s")), scenario);
+    assert_eq!(of_duration("1s").differing_input(&of_duration("2s")), scenario);
 }
 
 #[test]
@@ -144,8 +144,8 @@ fn a_shard_file_says_which_program_made_which_runs() {
     let old = program("0.1.0");
     let new = program("0.2.0");
     let mut cells = FinishedCells::default();
-    cells.read(&new, &run_cells(&old, [0, 3]).text(&old)).expect("a part of it");
-    for number in cells.missing(&new) {
+    cells.add_shard_file(&new, &run_cells(&old, [0, 3]).text(&old)).expect("a part of it");
+    for number in cells.missing_cells(&new) {
         let cell = new.run(number, &|| false).expect("possible").expect("not stopped");
         cells.add(&new, number, cell).expect("a valid cell");
     }
@@ -154,11 +154,11 @@ fn a_shard_file_says_which_program_made_which_runs() {
     assert_eq!(headers, [true, false, false, true, false, false]);
     assert!(cells.programs().into_iter().eq(["0.1.0", "0.2.0"]));
     let mut again = FinishedCells::default();
-    again.read(&old, &text).expect("its own text");
+    again.add_shard_file(&old, &text).expect("its own text");
     assert_eq!(again, cells);
     // The same run with other results is refused, whichever program made it.
     let other = run_cells(&new, [0]).text(&new).replacen("\"failed\":0", "\"failed\":1", 1);
-    let error = cells.read(&new, &other).expect_err("two results of one run").to_string();
+    let error = cells.add_shard_file(&new, &other).expect_err("two results of one run").to_string();
     assert!(error.ends_with("with different results, from ringside 0.1.0 and 0.2.0"), "{error}");
 }
 
@@ -190,7 +190,7 @@ proptest! {
         let mut joined = FinishedCells::default();
         for shard in order {
             files[shard].push_str(torn.map_or("", |length| &lines[0][..length]));
-            let read = joined.read(sweep, &files[shard]);
+            let read = joined.add_shard_file(sweep, &files[shard]);
             prop_assert!(read.is_ok(), "{:?}", read);
         }
         prop_assert_eq!(joined.text(sweep), whole.text(sweep));

@@ -192,8 +192,9 @@ fn a_command_of_cassandra_stress_needs_a_profile_only_for_its_own_queries() {
         );
     }
     let command = "cassandra-stress user profile=a.yaml 'ops(insert=1,latest=3)'";
-    assert_eq!(workload::profile_of(command).as_deref(), Some("a.yaml"));
-    let read = workload::read_with("x", command, Some("queries:\n  latest:\n    cql: SELECT 1"));
+    assert_eq!(workload::required_profile_path(command).as_deref(), Some("a.yaml"));
+    let read =
+        workload::read_with_profile("x", command, Some("queries:\n  latest:\n    cql: SELECT 1"));
     assert_eq!(read.map(|workload| workload.settings.read_share), Ok(0.75));
 }
 

@@ -79,11 +79,11 @@ impl Latency {
     ///
     /// Returns an error for the first invalid parameter.
     pub fn check(&self) -> Result<(), LatencyError> {
-        self.check_at(0)
+        self.check_at_depth(0)
     }
 
     /// Checks a model that is nested inside `depth` mixtures.
-    fn check_at(&self, depth: usize) -> Result<(), LatencyError> {
+    fn check_at_depth(&self, depth: usize) -> Result<(), LatencyError> {
         match self {
             Self::Constant { us } => check_not_too_long("the delay", *us as f64),
             Self::Uniform { min_us, max_us } if min_us > max_us => {
@@ -103,7 +103,7 @@ impl Latency {
             Self::Mixture(parts) if parts.is_empty() => Err(LatencyError::EmptyMixture),
             Self::Mixture(parts) => parts.iter().try_for_each(|(weight, part)| {
                 check_positive("weight", *weight)?;
-                part.check_at(depth + 1)
+                part.check_at_depth(depth + 1)
             }),
         }
     }
@@ -118,21 +118,21 @@ impl Latency {
                 min_us.saturating_add(draws.below(max_us.saturating_sub(*min_us).saturating_add(1)))
             }
             // Inverse transform sampling. `unit` is uniform in (0, 1], so its logarithm is finite.
-            Self::Exponential { mean_us } => whole_us(-mean_us * libm::log(draws.unit())),
+            Self::Exponential { mean_us } => round_to_us(-mean_us * libm::log(draws.unit())),
             Self::Pareto { scale_us, shape } => {
-                whole_us(scale_us * libm::pow(draws.unit(), -1.0 / shape))
+                round_to_us(scale_us * libm::pow(draws.unit(), -1.0 / shape))
             }
             Self::Mixture(parts) => {
                 let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
                 let mut remaining_weight = draws.unit() * total;
-                let last = parts.last();
+                let last_part = parts.last();
                 let chosen = parts.iter().find(|(weight, _)| {
                     remaining_weight -= weight;
                     remaining_weight <= 0.0
                 });
                 // Rounding errors can leave a little weight after the last part, so that no part is chosen. In that
                 // case, use the last part.
-                chosen.or(last).map_or(0, |(_, part)| part.sample_us(draws))
+                chosen.or(last_part).map_or(0, |(_, part)| part.sample_us(draws))
             }
         }
     }
@@ -166,7 +166,7 @@ fn check_not_too_long(field: &'static str, us: f64) -> Result<(), LatencyError> 
 }
 
 /// Rounds to whole microseconds, capped at [`MAX_US`]. NaN also becomes [`MAX_US`].
-fn whole_us(us: f64) -> u64 {
+fn round_to_us(us: f64) -> u64 {
     (us.min(MAX_US) + 0.5) as u64
 }
 

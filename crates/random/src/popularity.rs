@@ -74,7 +74,7 @@ impl Popularity {
     ///
     /// Refuses zero keys, more than a million keys, and an exponent outside 0 to 10.
     pub fn zipf(keys: u32, exponent: f64) -> Result<Self, PopularityError> {
-        Self::by_rank(keys, exponent, false)
+        Self::new_zipf(keys, exponent, false)
     }
 
     /// Creates a Zipf distribution in which the highest key number is the most popular, so each added key becomes the
@@ -84,10 +84,10 @@ impl Popularity {
     ///
     /// As [`Popularity::zipf`].
     pub fn latest(keys: u32, exponent: f64) -> Result<Self, PopularityError> {
-        Self::by_rank(keys, exponent, true)
+        Self::new_zipf(keys, exponent, true)
     }
 
-    fn by_rank(keys: u32, exponent: f64, newest_first: bool) -> Result<Self, PopularityError> {
+    fn new_zipf(keys: u32, exponent: f64, newest_first: bool) -> Result<Self, PopularityError> {
         // This call only validates the number of keys.
         Self::uniform(keys)?;
         if !(0.0..=10.0).contains(&exponent) {
@@ -138,17 +138,18 @@ impl Popularity {
             Shape::Uniform => 1.0 / f64::from(self.keys),
             Shape::Zipf { cumulative, newest_first, .. } => {
                 let rank = if *newest_first { self.keys - 1 - key } else { key };
-                let up_to = |rank: u32| cumulative.get(rank as usize).copied().unwrap_or_default();
-                let lower_total = rank.checked_sub(1).map_or(0.0, up_to);
-                (up_to(rank) - lower_total) / up_to(self.keys - 1)
+                let weight_up_to =
+                    |rank: u32| cumulative.get(rank as usize).copied().unwrap_or_default();
+                let weight_before = rank.checked_sub(1).map_or(0.0, weight_up_to);
+                (weight_up_to(rank) - weight_before) / weight_up_to(self.keys - 1)
             }
-            Shape::Hotspot { hot_key_share: share, hot_draw_share: draws } => {
-                let hot = hot_key_count(self.keys, *share);
+            Shape::Hotspot { hot_key_share: share, hot_draw_share: hot_draws } => {
+                let hot_count = hot_key_count(self.keys, *share);
                 // If there are no cold keys, the hot keys get all samples.
-                match (key < hot, self.keys - hot) {
-                    (true, 0) => 1.0 / f64::from(hot),
-                    (true, _) => draws / f64::from(hot),
-                    (false, cold) => (1.0 - draws) / f64::from(cold),
+                match (key < hot_count, self.keys - hot_count) {
+                    (true, 0) => 1.0 / f64::from(hot_count),
+                    (true, _) => hot_draws / f64::from(hot_count),
+                    (false, cold_count) => (1.0 - hot_draws) / f64::from(cold_count),
                 }
             }
         }
@@ -167,11 +168,11 @@ impl Popularity {
                 if *newest_first { keys - 1 - rank } else { rank }
             }
             Shape::Hotspot { hot_key_share: share, hot_draw_share: hot_draws } => {
-                let hot = hot_key_count(keys, *share);
-                if draws.happens(*hot_draws) || hot == keys {
-                    draws.below(u64::from(hot)) as u32
+                let hot_count = hot_key_count(keys, *share);
+                if draws.happens(*hot_draws) || hot_count == keys {
+                    draws.below(u64::from(hot_count)) as u32
                 } else {
-                    hot + draws.below(u64::from(keys - hot)) as u32
+                    hot_count + draws.below(u64::from(keys - hot_count)) as u32
                 }
             }
         }
@@ -270,14 +271,14 @@ mod tests {
 
     #[test]
     fn a_hot_set_takes_its_share_of_the_draws() {
-        for (keys, hot_keys, hot_draws, hot) in
+        for (keys, hot_keys, hot_draws, hot_count) in
             [(50, 0.2, 0.8, 10), (7, 0.5, 0.1, 3), (10, 0.0, 0.5, 1), (10, 1.0, 0.3, 10)]
         {
             let popularity = Popularity::hotspot(keys, hot_keys, hot_draws).expect("possible");
-            let weight = |key: u32| match key < hot {
-                _ if hot == keys => 1.0,
-                true => hot_draws / f64::from(hot),
-                false => (1.0 - hot_draws) / f64::from(keys - hot),
+            let weight = |key: u32| match key < hot_count {
+                _ if hot_count == keys => 1.0,
+                true => hot_draws / f64::from(hot_count),
+                false => (1.0 - hot_draws) / f64::from(keys - hot_count),
             };
             assert_chooses(&popularity, &naive(keys, weight));
         }

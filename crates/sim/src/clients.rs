@@ -52,7 +52,7 @@ struct Session {
     /// If the key is a set: each member that the client has added, with the set's clock after that add.
     added: Vec<(Value, VersionVector)>,
     /// The replica that answered first in the client's last read of the key. It can be preferred as a coordinator.
-    fastest: Option<NodeId>,
+    fastest_replica: Option<NodeId>,
 }
 
 /// All clients of a cluster.
@@ -66,14 +66,14 @@ pub(crate) struct Clients {
     sessions: HashTable<SessionKey, Session>,
     /// The writes that were offered to each client, by key. Requests do not use them until [`Clients::inform`] adds
     /// them to the client's session.
-    shareable_writes: BTreeMap<(ClientId, Key), Context>,
+    offered_writes: BTreeMap<(ClientId, Key), Context>,
     /// The number of requests that each of the user's clients has made.
     request_counts: BTreeMap<ClientId, u64>,
 }
 
 impl Clients {
     /// Allocates the id of this client's next request.
-    pub(crate) fn next_request(&mut self, client: ClientId) -> RequestId {
+    pub(crate) fn allocate_request_id(&mut self, client: ClientId) -> RequestId {
         let ordinal = self.request_counts.entry(client).or_default();
         let request = client.request(*ordinal);
         *ordinal += 1;
@@ -101,8 +101,8 @@ impl Clients {
     /// Returns the context that a client would have after [`Clients::inform`], without changing its session.
     pub(crate) fn informed_context(&self, client: ClientId, key: &Key) -> Context {
         let mut seen = self.context(client, key);
-        if let Some(shared) = self.shareable_writes.get(&(client, key.clone())) {
-            seen.merge(shared);
+        if let Some(offered) = self.offered_writes.get(&(client, key.clone())) {
+            seen.merge(offered);
         }
         seen
     }
@@ -110,15 +110,15 @@ impl Clients {
     /// Adds the writes to `key` that were offered to a client to its session. Returns those writes, or `None` if none
     /// were offered.
     pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
-        let shared = self.shareable_writes.get(&(client, key.clone()))?;
+        let offered = self.offered_writes.get(&(client, key.clone()))?;
         let session = SessionKey { client, key: key.clone() };
-        self.sessions.entry(session).or_default().seen.merge(shared);
-        Some(shared.clone())
+        self.sessions.entry(session).or_default().seen.merge(offered);
+        Some(offered.clone())
     }
 
     /// Offers the writes in `seen` to a client. They enter its session at the next [`Clients::inform`].
     pub(crate) fn offer_writes(&mut self, client: ClientId, key: &Key, seen: &Context) {
-        self.shareable_writes.entry((client, key.clone())).or_default().merge(seen);
+        self.offered_writes.entry((client, key.clone())).or_default().merge(seen);
     }
 
     /// Whether a client waits for the answer to a write of a key.
@@ -132,12 +132,12 @@ impl Clients {
     }
 
     /// Returns the replica that answered first in a client's last read of a key, or `None` if there was no read.
-    pub(crate) fn fastest(&self, client: ClientId, key: &Key) -> Option<NodeId> {
-        self.sessions.get(&SessionKey { client, key: key.clone() })?.fastest
+    pub(crate) fn fastest_replica(&self, client: ClientId, key: &Key) -> Option<NodeId> {
+        self.sessions.get(&SessionKey { client, key: key.clone() })?.fastest_replica
     }
 
     /// Returns the id that this client's next request will have, without allocating it.
-    pub(crate) fn peek_next_request(&self, client: ClientId) -> RequestId {
+    pub(crate) fn peek_request_id(&self, client: ClientId) -> RequestId {
         client.request(self.request_counts.get(&client).copied().unwrap_or_default())
     }
 
@@ -164,7 +164,7 @@ impl Clients {
 
     /// Returns the next node to ask, with the request, and counts that node as tried. Returns `None` if all candidates
     /// have been tried, or if the operation is no longer pending.
-    pub(crate) fn next_candidate(&mut self, id: RequestId) -> Option<(NodeId, Request)> {
+    pub(crate) fn take_next_candidate(&mut self, id: RequestId) -> Option<(NodeId, Request)> {
         let pending = self.pending.get_mut(&id)?;
         let node = *pending.candidates.get(pending.tried_count)?;
         pending.tried_count += 1;
@@ -184,15 +184,15 @@ impl Clients {
         response: &Response,
     ) {
         // A failure teaches the client nothing. Neither does a read that names no version and no fastest replica.
-        let first = match response {
+        let fastest_replica = match response {
             Response::Found { siblings, first } if !siblings.is_empty() || first.is_some() => {
                 *first
             }
             Response::Stored { .. } => None,
             _ => return,
         };
-        let session = SessionKey { client: ClientId::of(id), key: request.key().clone() };
-        let session = self.sessions.entry(session).or_default();
+        let session_key = SessionKey { client: ClientId::of(id), key: request.key().clone() };
+        let session = self.sessions.entry(session_key).or_default();
         add_response_writes(&mut session.seen, response);
         if let (Request::Update { update: Update::Add(member), .. }, Response::Stored { version }) =
             (request, response)
@@ -202,7 +202,7 @@ impl Clients {
                 None => session.added.push((member.clone(), version.past.to_vector())),
             }
         }
-        session.fastest = first.or(session.fastest);
+        session.fastest_replica = fastest_replica.or(session.fastest_replica);
     }
 
     /// Returns the time at which the client gives up on an operation, or `None` if the operation has ended or has no

@@ -99,9 +99,9 @@ impl ClientId {
     /// Given the ID of the put of a read-modify-write, returns the ID of its get. Returns `None` for any other request.
     pub const fn modified_by(request: RequestId) -> Option<RequestId> {
         let client = Self::of(request);
-        let modifies = request.0 & Self::MODIFICATION_BIT != 0;
+        let has_modification_bit = request.0 & Self::MODIFICATION_BIT != 0;
         // Only the workload's clients make read-modify-writes.
-        if modifies && !client.is_user() && !client.is_background() {
+        if has_modification_bit && !client.is_user() && !client.is_background() {
             Some(RequestId(request.0 & !Self::MODIFICATION_BIT))
         } else {
             None

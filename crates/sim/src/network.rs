@@ -39,8 +39,9 @@ pub struct Channels {
 impl Channels {
     /// Returns the latency model for a message on a link without an override, and the extra delay between regions.
     fn default_latency(&self, kind: MessageKind, from: NodeId, to: NodeId) -> (&Latency, Duration) {
-        let is_far = |regions: &Regions| regions.of(from) != regions.of(to);
-        let extra = self.regions.filter(is_far).map_or(Duration::ZERO, |regions| regions.apart);
+        let crosses_regions = |regions: &Regions| regions.of(from) != regions.of(to);
+        let extra =
+            self.regions.filter(crosses_regions).map_or(Duration::ZERO, |regions| regions.apart);
         (self.legs.latency_for(kind).unwrap_or(&self.latency), extra)
     }
 }
@@ -123,11 +124,11 @@ const REORDERING_CHANCE: u64 = 3 << 32;
 impl Identity {
     /// Derives this message's seed from `base_seed`. Callers pass a different base seed for each purpose, such as
     /// network delays or service times.
-    pub(crate) const fn seed(&self, purpose: Seed) -> Seed {
+    pub(crate) const fn seed(&self, base_seed: Seed) -> Seed {
         // Pack the kind, the sender and the receiver into one label, with 20 bits for each endpoint.
-        let leg =
+        let kind_and_endpoints =
             (self.kind.number() as u64) << 40 | self.from.identity() << 20 | self.to.identity();
-        let mut seed = purpose.child(self.request.0).child(leg);
+        let mut seed = base_seed.child(self.request.0).child(kind_and_endpoints);
         if self.step != 0 {
             seed = seed.child(self.step as u64);
         }

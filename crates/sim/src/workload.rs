@@ -193,17 +193,17 @@ impl Workload {
 
     /// Returns the operation and value to send in place of a put or delete if the key is a counter or a set. A put adds
     /// 1 to a counter, or adds one of eight members to a set. A delete subtracts 1, or removes such a member.
-    pub(crate) fn update(
+    pub(crate) fn counter_or_set_update(
         data_type: DataType,
         kind: ArrivalKind,
         ordinal: u64,
     ) -> (Operation, Value) {
         const MEMBERS: u64 = 8;
-        let (opposite, value) = match data_type {
+        let (removal, value) = match data_type {
             DataType::Counter => (Operation::Subtract, Value::new("1")),
             DataType::Set => (Operation::Remove, Self::value(ordinal % MEMBERS)),
         };
-        (if kind == ArrivalKind::Delete { opposite } else { Operation::Add }, value)
+        (if kind == ArrivalKind::Delete { removal } else { Operation::Add }, value)
     }
 
     /// Returns the value that a read-modify-write puts after it has read `siblings`: the operation's usual value,
@@ -212,8 +212,10 @@ impl Workload {
     /// With several siblings, the highest count is used. So a lost update makes the count too low, as with any
     /// counter that is read and written back.
     pub(crate) fn modified_value(ordinal: u64, siblings: &Siblings) -> Value {
-        let count = |value: &Value| value.as_str().rsplit_once('+')?.1.parse::<u64>().ok();
-        let previous_count = siblings.values().filter_map(count).max().unwrap_or_default();
+        let modification_count =
+            |value: &Value| value.as_str().rsplit_once('+')?.1.parse::<u64>().ok();
+        let previous_count =
+            siblings.values().filter_map(modification_count).max().unwrap_or_default();
         Value::new(&format!(
             "{}+{}",
             Self::value(ordinal).as_str(),
@@ -235,8 +237,8 @@ impl Arrivals {
             PopularKeys::First if exponent == 0.0 => Popularity::uniform(keys)?,
             PopularKeys::First => Popularity::zipf(keys, exponent)?,
             PopularKeys::Newest => Popularity::latest(keys, exponent)?,
-            PopularKeys::Hotspot { keys: hot, operations } => {
-                Popularity::hotspot(keys, hot, operations)?
+            PopularKeys::Hotspot { keys: hot_share, operations } => {
+                Popularity::hotspot(keys, hot_share, operations)?
             }
         };
         let key_cache = vec![None; workload.keys as usize];

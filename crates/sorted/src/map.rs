@@ -110,7 +110,7 @@ impl<K, V> SortedMap<K, V> {
 
 impl<K: Ord, V> SortedMap<K, V> {
     /// Returns `Ok` with the index of a key, or `Err` with the index at which to insert the key.
-    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
+    fn search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
@@ -122,7 +122,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let index = self.find(key).ok()?;
+        let index = self.search(key).ok()?;
         Some(&self.entries[index].1)
     }
 
@@ -131,7 +131,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let index = self.find(key).ok()?;
+        let index = self.search(key).ok()?;
         Some(&mut self.entries[index].1)
     }
 
@@ -140,12 +140,12 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).is_ok()
+        self.search(key).is_ok()
     }
 
     /// Sets the value of a key, and returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.find(&key) {
+        match self.search(&key) {
             Ok(index) => Some(std::mem::replace(&mut self.entries[index].1, value)),
             Err(index) => {
                 self.entries.insert(index, (key, value));
@@ -167,13 +167,13 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let index = self.find(key).ok()?;
+        let index = self.search(key).ok()?;
         Some(self.entries.remove(index))
     }
 
     /// Returns the entry for a key, through which its value can be read, changed or inserted.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        Entry { search_result: self.find(&key), key, map: self }
+        Entry { search_result: self.search(&key), key, map: self }
     }
 
     /// Iterates over the entries whose keys lie within bounds.
@@ -181,7 +181,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.entries[self.index_range(&bounds)].iter().map(|(key, value)| (key, value))
+        self.entries[self.indices_within(&bounds)].iter().map(|(key, value)| (key, value))
     }
 
     /// Iterates over the entries whose keys lie within bounds, with mutable references to the values.
@@ -192,12 +192,12 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let indices = self.index_range(&bounds);
+        let indices = self.indices_within(&bounds);
         self.entries[indices].iter_mut().map(|(key, value)| (&*key, value))
     }
 
     /// Returns the indices of the keys within bounds.
-    fn index_range<Q: Ord + ?Sized>(&self, bounds: &impl RangeBounds<Q>) -> Range<usize>
+    fn indices_within<Q: Ord + ?Sized>(&self, bounds: &impl RangeBounds<Q>) -> Range<usize>
     where
         K: Borrow<Q>,
     {

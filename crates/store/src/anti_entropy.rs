@@ -109,11 +109,11 @@ impl Node {
         // The first round begins after 1/8 to 8/8 of a period, depending on the node's id. A round that is already
         // scheduled keeps its time, but is brought forward if the period has become shorter.
         let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER;
-        let first =
+        let first_round =
             now + Duration::from_us((settings.period.as_us() / STAGGER).max(1) * stagger_slot);
-        let latest = now + settings.period;
+        let latest_round = now + settings.period;
         self.exchanges.next_round =
-            Some(self.exchanges.next_round.map_or(first, |next| next.min(latest)));
+            Some(self.exchanges.next_round.map_or(first_round, |next| next.min(latest_round)));
     }
 
     /// Builds trees for the ranges that the node holds now.
@@ -123,7 +123,7 @@ impl Node {
         if !settings.on {
             return;
         }
-        let ranges: Vec<Range> = self.find_shared_ranges();
+        let ranges: Vec<Range> = self.update_shared_ranges();
         let storage = &self.replica.disk.storage;
         let order = self.replica.order;
         match &mut self.replica.forest {
@@ -135,7 +135,7 @@ impl Node {
     }
 
     /// Recomputes `shared_ranges`, and returns all ranges that this node replicates.
-    fn find_shared_ranges(&mut self) -> Vec<Range> {
+    fn update_shared_ranges(&mut self) -> Vec<Range> {
         let mut own_ranges = Vec::new();
         let mut shared: SortedMap<NodeId, Vec<Range>> = SortedMap::new();
         for (range, replicas) in self.cluster_view.ring().arcs(self.config.quorum.n()) {
@@ -183,7 +183,7 @@ impl Node {
     /// Begins one exchange with a peer now, even if anti-entropy is off. Does nothing if the two nodes share no range.
     pub fn exchange_with(&mut self, now: Instant, peer: NodeId) {
         if self.exchanges.shared_ranges.is_none() {
-            self.find_shared_ranges();
+            self.update_shared_ranges();
         }
         self.begin_exchange(now, peer);
     }
@@ -206,12 +206,12 @@ impl Node {
             "a Merkle root must match its keys, but {} sends {peer} a stale root for this range",
             self.replica.id
         );
-        let ranges = trees.len() as u32;
+        let range_count = trees.len() as u32;
         // `begin_task` allocates a new id, which identifies the exchange in all its messages.
         let exchange = self.replica.begin_task();
         let deadline = now + silence_timeout(self.config.request_timeout);
         self.exchanges.active.insert(exchange, Exchange { peer, deadline });
-        self.replica.emit(Event::ExchangeBegan { exchange, peer, ranges });
+        self.replica.emit(Event::ExchangeBegan { exchange, peer, ranges: range_count });
         self.replica.send(peer, Message::TreeHashes { exchange, step: 0, trees });
     }
 
@@ -238,7 +238,7 @@ impl Node {
 
     /// Extends the deadline of an exchange. Returns `false` if this node did not initiate the exchange, or has ended
     /// it.
-    fn refresh_exchange(&mut self, now: Instant, exchange: RequestId) -> bool {
+    fn extend_deadline(&mut self, now: Instant, exchange: RequestId) -> bool {
         let deadline = now + silence_timeout(self.config.request_timeout);
         let active = self.exchanges.active.get_mut(&exchange);
         active.map(|active| active.deadline = deadline).is_some()
@@ -254,7 +254,7 @@ impl Node {
         step: u32,
         their_trees: &Trees,
     ) {
-        let is_initiator = self.refresh_exchange(now, exchange);
+        let is_initiator = self.extend_deadline(now, exchange);
         // An empty list is the peer's reply that no hashes differed.
         if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
@@ -267,7 +267,7 @@ impl Node {
         let mut compared = Vec::new();
         let mut children = Trees::new();
         let mut buckets = Buckets::new();
-        for (range, nodes) in their_trees {
+        for (range, tree_nodes) in their_trees {
             let ad_hoc;
             let stored_tree = self.replica.forest.as_ref().and_then(|forest| forest.tree(*range));
             let tree = if let Some(tree) = stored_tree {
@@ -277,18 +277,18 @@ impl Node {
                 &ad_hoc
             };
             let mut differing_children = Vec::new();
-            for &(node, theirs) in nodes {
-                let mine = tree.hash(node);
-                compared.push(HashPair { range: *range, node, mine, theirs });
+            for &(tree_node, theirs) in tree_nodes {
+                let mine = tree.hash(tree_node);
+                compared.push(HashPair { range: *range, node: tree_node, mine, theirs });
                 // `leaf` is `None` for an inner tree node, and the tree node itself for a leaf. If the peer's trees are
                 // deeper, it also sends tree nodes below our leaves. We have no hashes for those, so we treat them as
                 // differing, and `leaf` is our leaf above them.
-                let leaf = tree.leaf_above(node);
+                let leaf = tree.leaf_above(tree_node);
                 match leaf.and_then(|leaf| tree.leaf_range(leaf)) {
                     // The hashes are comparable and equal, so nothing below this tree node differs.
-                    _ if mine == theirs && leaf.is_none_or(|leaf| leaf == node) => {}
+                    _ if mine == theirs && leaf.is_none_or(|leaf| leaf == tree_node) => {}
                     // An inner tree node differs, so descend to its children.
-                    None if leaf.is_none() => differing_children.extend(tree.children(node)),
+                    None if leaf.is_none() => differing_children.extend(tree.children(tree_node)),
                     // A leaf differs, so list the keys of its bucket, once.
                     Some(bucket) if !buckets.iter().any(|(listed, _)| *listed == bucket) => {
                         buckets.push((bucket, self.keys_in(bucket)));
@@ -337,7 +337,7 @@ impl Node {
         step: u32,
         buckets: &Buckets,
     ) {
-        let is_initiator = self.refresh_exchange(now, exchange);
+        let is_initiator = self.extend_deadline(now, exchange);
         // Ignore a late answer to an exchange that this node began and has abandoned.
         if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
@@ -387,7 +387,7 @@ impl Node {
         items: &[(Key, Siblings)],
         wanted: &[Key],
     ) {
-        self.refresh_exchange(now, exchange);
+        self.extend_deadline(now, exchange);
         for (key, siblings) in items {
             let Change { changed, siblings } = self.replica.merge(now, key, siblings);
             let key = key.clone();

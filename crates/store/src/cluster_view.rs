@@ -16,7 +16,7 @@ use crate::{Config, Duration, Instant, NodeId, Position, PreferenceList, Request
 /// changes of membership have spread.
 #[derive(Clone, Debug)]
 pub(crate) struct ClusterView {
-    pub(crate) own: NodeId,
+    pub(crate) own_id: NodeId,
     pub(crate) ring: Arc<Ring>,
     /// The nodes that are joining or leaving, with the joining nodes first. Each comes with the ring that would result
     /// from its transition alone.
@@ -34,7 +34,7 @@ pub(crate) struct ClusterView {
     /// The number of changes of membership or of N that this node has heard of.
     pub(crate) status_changes: u32,
     /// The peers that are known to have heard of all the changes that `status_changes` counts.
-    pub(crate) agreed: SortedSet<NodeId>,
+    pub(crate) informed_peers: SortedSet<NodeId>,
     /// The id of the last gossip message that this node sent, and the value of `status_changes` at that time.
     pub(crate) last_gossip: Option<(RequestId, u32)>,
     /// The time from which key ranges may move between nodes, or `None` while a change is still spreading. By this
@@ -48,7 +48,7 @@ pub(crate) struct ClusterView {
 impl ClusterView {
     pub(crate) fn new(config: &Config, disk: &Disk) -> Self {
         let mut cluster_view = Self {
-            own: disk.node(),
+            own_id: disk.node(),
             ring: config.ring(&[]),
             transitions: Vec::new(),
             past_rings: Vec::new(),
@@ -57,7 +57,7 @@ impl ClusterView {
             gone: SortedSet::new(),
             removed: SortedSet::new(),
             status_changes: 0,
-            agreed: SortedSet::new(),
+            informed_peers: SortedSet::new(),
             last_gossip: None,
             settles_at: None,
             round: 0,
@@ -90,8 +90,8 @@ impl ClusterView {
         let mut targets = PreferenceList::new();
         let rings = self.transitions.iter().map(|(_, ring)| ring).chain(&self.past_rings);
         for node in rings.flat_map(|ring| ring.preference_list(position, n)) {
-            let counts = !primaries.contains(&node) && !self.removed.contains(&node);
-            if counts && !targets.contains(&node) {
+            let is_eligible = !primaries.contains(&node) && !self.removed.contains(&node);
+            if is_eligible && !targets.contains(&node) {
                 targets.push(node);
             }
         }
@@ -100,7 +100,7 @@ impl ClusterView {
 
     /// Whether the node believes that a peer is up. It always believes that of itself.
     pub(crate) fn believes_up(&self, peer: NodeId) -> bool {
-        peer == self.own || !(self.suspects.contains(&peer) || self.gone.contains(&peer))
+        peer == self.own_id || !(self.suspects.contains(&peer) || self.gone.contains(&peer))
     }
 
     /// Whether key ranges may move between nodes, because `settles_at` has passed.
@@ -110,12 +110,14 @@ impl ClusterView {
 
     /// Returns the time since the last new heartbeat of a peer, or zero if its heartbeats are not tracked.
     pub(crate) fn silence(&self, peer: NodeId, now: Instant) -> Duration {
-        self.peers.get(&peer).map_or(Duration::ZERO, |beats| now.since(beats.last_heard()))
+        self.peers
+            .get(&peer)
+            .map_or(Duration::ZERO, |heartbeats| now.since(heartbeats.last_heard()))
     }
 
     /// Returns the suspicion level of a peer, or zero if its heartbeats are not tracked.
     pub(crate) fn phi(&self, peer: NodeId, now: Instant) -> f64 {
-        self.peers.get(&peer).map_or(0.0, |beats| beats.phi(now))
+        self.peers.get(&peer).map_or(0.0, |heartbeats| heartbeats.phi(now))
     }
 
     /// Returns the time at which the next round of gossip is due.
@@ -130,22 +132,23 @@ impl ClusterView {
         // The current ring consists of the nodes that serve reads: the normal nodes and the leaving nodes.
         let nodes = membership.nodes(Status::is_read);
         let ring = config.ring(&nodes);
-        let transition = |mover: NodeId| {
-            let mut after = nodes.clone();
+        let transition = |moving_node: NodeId| {
+            let mut nodes_after = nodes.clone();
             // A node that is on the ring is leaving, and any other node is joining.
-            match after.binary_search(&mover) {
-                Ok(index) => _ = after.remove(index),
-                Err(index) => after.insert(index, mover),
+            match nodes_after.binary_search(&moving_node) {
+                Ok(index) => _ = nodes_after.remove(index),
+                Err(index) => nodes_after.insert(index, moving_node),
             }
-            (mover, config.ring(&after))
+            (moving_node, config.ring(&nodes_after))
         };
         let transitions: Vec<(NodeId, Arc<Ring>)> =
             membership.joining_or_leaving().into_iter().map(transition).collect();
         let ring_changed = self.ring.nodes() != ring.nodes();
-        let movers = |transitions: &[(NodeId, Arc<Ring>)]| -> Vec<NodeId> {
-            transitions.iter().map(|(mover, _)| *mover).collect()
+        let moving_nodes = |transitions: &[(NodeId, Arc<Ring>)]| -> Vec<NodeId> {
+            transitions.iter().map(|(moving_node, _)| *moving_node).collect()
         };
-        let transitions_changed = ring_changed || movers(&self.transitions) != movers(&transitions);
+        let transitions_changed =
+            ring_changed || moving_nodes(&self.transitions) != moving_nodes(&transitions);
         if ring_changed {
             self.past_rings.push(std::mem::replace(&mut self.ring, ring));
         }
@@ -154,24 +157,29 @@ impl ClusterView {
     }
 
     /// Records a new change, of which no peer is known to have heard yet. The view is no longer settled.
-    pub(crate) fn unsettle(&mut self) {
+    pub(crate) fn record_change(&mut self) {
         self.status_changes += 1;
-        self.agreed.clear();
+        self.informed_peers.clear();
         self.settles_at = None;
     }
 
     /// Whether all peers that are up are known to have heard of all changes.
     pub(crate) fn has_spread(&self) -> bool {
-        let has_heard = |peer| self.agreed.contains(peer) || self.suspects.contains(peer);
+        let has_heard = |peer| self.informed_peers.contains(peer) || self.suspects.contains(peer);
         self.peers.keys().all(has_heard)
     }
 
     /// Returns the peers from which a round of gossip chooses its receiver. Usually these are all peers. While a change
     /// is spreading, every second round chooses only from the peers that are up and may not have heard of it.
     pub(crate) fn gossip_targets(&self) -> Vec<NodeId> {
-        let is_new = |peer: &NodeId| !(self.agreed.contains(peer) || self.suspects.contains(peer));
-        let spreads = self.settles_at.is_none() && self.round % 2 == 1;
-        let fresh: Vec<NodeId> = self.peers.keys().copied().filter(is_new).collect();
-        if spreads && !fresh.is_empty() { fresh } else { self.peers.keys().copied().collect() }
+        let is_uninformed =
+            |peer: &NodeId| !(self.informed_peers.contains(peer) || self.suspects.contains(peer));
+        let prefers_uninformed = self.settles_at.is_none() && self.round % 2 == 1;
+        let uninformed: Vec<NodeId> = self.peers.keys().copied().filter(is_uninformed).collect();
+        if prefers_uninformed && !uninformed.is_empty() {
+            uninformed
+        } else {
+            self.peers.keys().copied().collect()
+        }
     }
 }

@@ -8,7 +8,7 @@ impl Node {
     pub(crate) fn collect_expired(&mut self, now: Instant) {
         let wall = self.replica.wall(now);
         while let Some(key) = self.replica.disk.storage.pop_expired(wall) {
-            let change = self.replica.change(&key, |disk| disk.storage.expire(&key, wall));
+            let change = self.replica.change_key(&key, |disk| disk.storage.expire(&key, wall));
             if change.changed {
                 self.replica.emit(Event::Expired { key });
             }
@@ -22,7 +22,7 @@ impl Node {
             let Some(held) = self.replica.disk.get(&key) else { continue };
             let since = held.iter().filter_map(|version| version.dead_since()).max();
             if let (true, Some(since)) = (self.replica.all_dead_for(held, grace, now), since) {
-                self.replica.change(&key, |disk| disk.storage.forget(&key));
+                self.replica.change_key(&key, |disk| disk.storage.drop_versions(&key));
                 self.replica.emit(Event::TombstoneCollected { key, since });
             }
         }

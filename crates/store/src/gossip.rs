@@ -25,7 +25,7 @@ impl Node {
         let id = self.replica.id;
         // The disk shows an earlier life if the node has begun a background task or recorded the ranges that it owns.
         let has_run_before = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
-        if has_run_before && let Some(own) = self.replica.disk.membership.entry(id) {
+        if has_run_before && let Some(own) = self.replica.disk.membership.get_mut(id) {
             own.begin_incarnation();
         }
     }
@@ -39,21 +39,23 @@ impl Node {
         } else if self.cluster_view.next_round.is_none() {
             // Wait for a random fraction of a period, so that the nodes do not all gossip at once. `u64::MAX` selects
             // random bits that no round uses, and the shift scales them to `0..period`.
-            let draw = self.draw(u64::MAX);
+            let random_bits = self.random_bits(u64::MAX);
             let period = self.config.settings.gossip.period;
-            let wait = (u128::from(period.as_us()) * u128::from(draw)) >> 64;
-            self.cluster_view.next_round = Some(now + Duration::from_us(wait as u64 + 1));
+            let wait_us = (u128::from(period.as_us()) * u128::from(random_bits)) >> 64;
+            self.cluster_view.next_round = Some(now + Duration::from_us(wait_us as u64 + 1));
             self.track_peers(now);
         }
     }
 
     /// Starts to track the heartbeats of new members, and stops tracking members that are gone.
     fn track_peers(&mut self, now: Instant) {
-        let expected = self.config.settings.gossip.period.as_us().saturating_mul(EXPECTED_ROUNDS);
+        let expected_interval_us =
+            self.config.settings.gossip.period.as_us().saturating_mul(EXPECTED_ROUNDS);
         for member in self.replica.disk.membership.iter() {
             if member.node != self.replica.id && !member.status.is_gone() {
-                let fresh = || Heartbeats::new(now, Duration::from_us(expected));
-                self.cluster_view.peers.entry(member.node).or_insert_with(fresh);
+                let new_heartbeats =
+                    || Heartbeats::new(now, Duration::from_us(expected_interval_us));
+                self.cluster_view.peers.entry(member.node).or_insert_with(new_heartbeats);
             }
         }
         let gone = &self.cluster_view.gone;
@@ -68,7 +70,7 @@ impl Node {
         }
         let gossip = self.config.settings.gossip;
         self.cluster_view.next_round = Some(now + gossip.period);
-        match self.replica.disk.membership.entry(self.replica.id) {
+        match self.replica.disk.membership.get_mut(self.replica.id) {
             Some(own) => own.heartbeat += 1,
             // A hidden node that only coordinates one person's requests is not a member, so it has no heartbeat. It
             // still gossips, to learn the members' heartbeats from the answers.
@@ -78,11 +80,13 @@ impl Node {
         }
         self.cluster_view.round += 1;
         self.suspect_silent_peers(now);
-        self.check_agreement(now);
+        self.settle_if_spread(now);
         let peers = self.cluster_view.gossip_targets();
-        let draw = u128::from(self.draw(self.cluster_view.round));
+        let random_bits = u128::from(self.random_bits(self.cluster_view.round));
         // Scale the 64 random bits to an index in `0..peers.len()`.
-        let Some(&to) = peers.get(((draw * peers.len() as u128) >> 64) as usize) else { return };
+        let Some(&to) = peers.get(((random_bits * peers.len() as u128) >> 64) as usize) else {
+            return;
+        };
         // `begin_task` allocates a new id, which the peer repeats in its answer.
         let cause = self.replica.begin_task();
         let members = self.replica.disk.membership.iter().copied().collect();
@@ -116,7 +120,7 @@ impl Node {
         if !self.config.settings.gossip.on {
             return;
         }
-        if suspected && let Some(own) = self.replica.disk.membership.entry(self.replica.id) {
+        if suspected && let Some(own) = self.replica.disk.membership.get_mut(self.replica.id) {
             let peer_entry = members.iter().find(|member| member.node == own.node);
             // Begin a new incarnation only if the peer suspects the current one. If the peer knows only an older
             // incarnation, our answer already ends its suspicion.
@@ -152,14 +156,14 @@ impl Node {
 
     /// Records that a peer has heard of all status changes that this node knows of.
     fn note_agreement(&mut self, now: Instant, peer: NodeId) {
-        self.cluster_view.agreed.insert(peer);
-        self.check_agreement(now);
+        self.cluster_view.informed_peers.insert(peer);
+        self.settle_if_spread(now);
     }
 
     /// Checks whether all peers that are up have heard of all changes. If so, no peer starts to read from an old ring
     /// any more, so the old rings are dropped. Key ranges may move one request timeout later, when the operations in
     /// progress have ended.
-    fn check_agreement(&mut self, now: Instant) {
+    fn settle_if_spread(&mut self, now: Instant) {
         if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);
             self.cluster_view.past_rings.clear();
@@ -172,11 +176,11 @@ impl Node {
         if !self.config.settings.gossip.on {
             return;
         }
-        let mut changed = false;
+        let mut any_status_changed = false;
         for entry in members {
             let mut entry = *entry;
             if entry.node == self.replica.id {
-                if let Some(own) = self.replica.disk.membership.entry(entry.node) {
+                if let Some(own) = self.replica.disk.membership.get_mut(entry.node) {
                     // An entry about this node can be ahead of its own entry only if it dates from before the disk was
                     // wiped. Raise our incarnation until our entry is the newer one. Then copy our counters into
                     // `entry`, so that the merge below can change only our status.
@@ -191,7 +195,7 @@ impl Node {
             }
             let change = self.replica.disk.membership.merge(&entry);
             if change.status_changed {
-                changed = true;
+                any_status_changed = true;
                 let member = entry.node;
                 let status = entry.status;
                 self.replica.emit(Event::MemberChanged { member, status });
@@ -207,7 +211,7 @@ impl Node {
                 }
             }
         }
-        if changed {
+        if any_status_changed {
             self.change_rings(now, self.config.quorum.n());
         }
     }
@@ -225,10 +229,10 @@ impl Node {
     /// over.
     pub fn leave(&mut self, now: Instant) {
         let id = self.replica.id;
-        let normal = self.replica.disk.membership.nodes(|status| status == Status::Normal);
+        let normal_nodes = self.replica.disk.membership.nodes(|status| status == Status::Normal);
         match self.own_status() {
             Some(Status::Joining) => self.set_status(now, id, Status::Left),
-            Some(Status::Normal) if normal.iter().any(|&node| node != id) => {
+            Some(Status::Normal) if normal_nodes.iter().any(|&node| node != id) => {
                 self.set_status(now, id, Status::Leaving);
             }
             _ => {}
@@ -256,7 +260,7 @@ impl Node {
     /// administrator's changes of the status, stays the same.
     pub(crate) fn advance_status(&mut self, now: Instant, status: Status) {
         let member = self.replica.id;
-        let Some(own) = self.replica.disk.membership.entry(member) else {
+        let Some(own) = self.replica.disk.membership.get_mut(member) else {
             debug_assert!(
                 false,
                 "only a member completes a join or leave, but {member} is not one"
@@ -275,30 +279,30 @@ impl Node {
 
     /// Updates the rings, the transfers of key ranges and the Merkle trees after a change of membership or of N.
     /// `old_n` is the value of N before the change.
-    pub(crate) fn change_rings(&mut self, now: Instant, n: u16) {
-        self.record_initial_ranges(n);
-        self.cluster_view.unsettle();
+    pub(crate) fn change_rings(&mut self, now: Instant, old_n: u16) {
+        self.record_initial_ranges(old_n);
+        self.cluster_view.record_change();
         let (ring_changed, transitions_changed) =
             self.cluster_view.update(&self.config, &self.replica.disk.membership);
         let past = self.cluster_view.past_rings.iter().map(|ring| ring.nodes().to_vec());
         self.replica.disk.past_rings = past.collect();
         self.track_peers(now);
-        let resized = n != self.config.quorum.n();
-        if transitions_changed || resized {
+        let n_changed = old_n != self.config.quorum.n();
+        if transitions_changed || n_changed {
             self.plan_streams(now, ring_changed);
         }
-        if ring_changed || resized {
+        if ring_changed || n_changed {
             self.rebuild_trees();
         }
     }
 
     /// Returns 64 pseudorandom bits: a hash of the seed, the node's id, the number of disks that it has had, and
     /// `ordinal`.
-    fn draw(&self, ordinal: u64) -> u64 {
-        let mut identity = [0; 16];
-        identity[..2].copy_from_slice(&self.replica.id.0.to_le_bytes());
-        identity[2..4].copy_from_slice(&self.replica.disk.generation().to_le_bytes());
-        identity[8..].copy_from_slice(&ordinal.to_le_bytes());
-        XxHash3_64::oneshot_with_seed(self.config.seed, &identity)
+    fn random_bits(&self, ordinal: u64) -> u64 {
+        let mut hash_input = [0; 16];
+        hash_input[..2].copy_from_slice(&self.replica.id.0.to_le_bytes());
+        hash_input[2..4].copy_from_slice(&self.replica.disk.generation().to_le_bytes());
+        hash_input[8..].copy_from_slice(&ordinal.to_le_bytes());
+        XxHash3_64::oneshot_with_seed(self.config.seed, &hash_input)
     }
 }

@@ -20,7 +20,7 @@ struct PendingHandoff {
     key: Key,
     siblings: Siblings,
     /// Whether the versions were kept as a hint. Otherwise the key is misplaced, and the target is one of its owners.
-    hint: bool,
+    is_hint: bool,
     /// The time at which the message counts as lost, and the key may be sent again.
     deadline: Instant,
 }
@@ -92,11 +92,11 @@ impl Node {
         let max_hints = self.config.settings.hints.most_per_target;
         let hints = &mut self.replica.disk.hints;
         let is_kept = hints.keep(target, key, siblings, now, max_hints, self.replica.order);
-        let held = hints.len();
+        let hint_count = hints.len();
         let bytes = hints.bytes();
         let key = key.clone();
         self.replica.emit(if is_kept {
-            Event::HintKept { request, key, target, held, bytes }
+            Event::HintKept { request, key, target, held: hint_count, bytes }
         } else {
             Event::HintRefused { request, key, target, why: HintRefusal::Full }
         });
@@ -240,16 +240,21 @@ impl Node {
         target: NodeId,
         key: Key,
         siblings: Siblings,
-        hint: bool,
+        is_hint: bool,
     ) {
         // `begin_task` allocates a new id, which the target repeats in its acknowledgement.
         let cause = self.replica.begin_task();
-        let silence_timeout = self.config.request_timeout.as_us().saturating_mul(2);
-        let deadline = now + Duration::from_us(silence_timeout);
-        self.replica.emit(Event::HandingOff { cause, key: key.clone(), target, hint });
+        let timeout_us = self.config.request_timeout.as_us().saturating_mul(2);
+        let deadline = now + Duration::from_us(timeout_us);
+        self.replica.emit(Event::HandingOff { cause, key: key.clone(), target, hint: is_hint });
         self.handoffs.in_flight.insert((target, key.clone()));
-        let pending =
-            PendingHandoff { target, key: key.clone(), siblings: siblings.clone(), hint, deadline };
+        let pending = PendingHandoff {
+            target,
+            key: key.clone(),
+            siblings: siblings.clone(),
+            is_hint,
+            deadline,
+        };
         self.handoffs.pending.insert(cause, pending);
         self.handoffs.debug_assert_consistent();
         self.replica.send(target, Message::HandOff { cause, key, siblings });
@@ -273,26 +278,26 @@ impl Node {
     /// it was sent. A misplaced key is also kept if this node owns it again.
     pub(crate) fn complete_handoff(&mut self, from: NodeId, cause: RequestId) {
         let Some(pending) = self.handoffs.pending.remove(&cause) else { return };
-        let PendingHandoff { target, key, siblings, hint, .. } = pending;
+        let PendingHandoff { target, key, siblings, is_hint, .. } = pending;
         self.handoffs.in_flight.remove(&(target, key.clone()));
         self.handoffs.debug_assert_consistent();
         assert_eq!(from, target, "only the target acknowledges a handoff");
         let order = self.replica.order;
-        if hint {
+        if is_hint {
             if !self.replica.disk.hints.drop_delivered(target, &key, &siblings, order) {
                 return;
             }
         } else {
             let is_own =
                 self.own_positions().is_some_and(|positions| positions.contains(key.position()));
-            let held = self.replica.disk.get(&key);
-            if is_own || held.is_none_or(|held| !siblings.covers(held, order)) {
+            let stored = self.replica.disk.get(&key);
+            if is_own || stored.is_none_or(|stored| !siblings.covers(stored, order)) {
                 return;
             }
             // `change` also updates the Merkle trees.
-            self.replica.change(&key, |disk| disk.storage.forget(&key));
+            self.replica.change_key(&key, |disk| disk.storage.drop_versions(&key));
         }
         let hint_count = self.replica.disk.hints.len();
-        self.replica.emit(Event::HandedOff { cause, key, target, hint, held: hint_count });
+        self.replica.emit(Event::HandedOff { cause, key, target, hint: is_hint, held: hint_count });
     }
 }

@@ -147,9 +147,9 @@ impl HintStore {
     }
 
     /// Merges the versions of all hints for a key into `merged`.
-    pub(crate) fn merge_into(&self, key: &Key, found: &mut Siblings, order: Order) {
+    pub(crate) fn merge_into(&self, key: &Key, merged: &mut Siblings, order: Order) {
         for hint in self.by_target.values().filter_map(|hints| hints.get(key)) {
-            found.merge(&hint.siblings, order);
+            merged.merge(&hint.siblings, order);
         }
     }
 
@@ -211,8 +211,8 @@ impl HintStore {
 
 /// Returns the size of a hint in bytes: the name of its key, and its values.
 fn size_bytes(key: &Key, siblings: &Siblings) -> u64 {
-    let values: usize = siblings.values().map(|value| value.as_str().len()).sum();
-    (key.name().len() + values) as u64
+    let value_bytes: usize = siblings.values().map(|value| value.as_str().len()).sum();
+    (key.name().len() + value_bytes) as u64
 }
 
 #[cfg(test)]

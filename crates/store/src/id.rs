@@ -50,10 +50,10 @@ impl NodeId {
     /// Returns the node's default name: 0 is `A`, 25 is `Z`, and 26 is `AA`.
     pub(crate) fn letters(self) -> String {
         let mut letters = String::new();
-        let mut left = u32::from(self.0) + 1;
-        while left > 0 {
-            letters.insert(0, char::from(b'A' + ((left - 1) % 26) as u8));
-            left = (left - 1) / 26;
+        let mut remaining = u32::from(self.0) + 1;
+        while remaining > 0 {
+            letters.insert(0, char::from(b'A' + ((remaining - 1) % 26) as u8));
+            remaining = (remaining - 1) / 26;
         }
         letters
     }
@@ -81,7 +81,7 @@ impl fmt::Display for NodeId {
 pub struct ParseNodeIdError {
     text: String,
     /// The names of the first three nodes, as examples of valid names.
-    first: [String; 3],
+    first_names: [String; 3],
 }
 
 impl ParseNodeIdError {
@@ -92,13 +92,13 @@ impl ParseNodeIdError {
 
     /// Returns the names of the first three nodes, as examples of valid names.
     pub const fn first_names(&self) -> &[String; 3] {
-        &self.first
+        &self.first_names
     }
 }
 
 impl fmt::Display for ParseNodeIdError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names = self.first.join(", ");
+        let names = self.first_names.join(", ");
         write!(f, "{:?} is not a node name: nodes are called {names} and so on", self.text)
     }
 }
@@ -114,7 +114,7 @@ impl FromStr for NodeId {
         Names::of_file(|names| {
             names.find(text).ok_or_else(|| ParseNodeIdError {
                 text: text.chars().take(40).collect(),
-                first: [0, 1, 2].map(|number| names.of(Self(number))),
+                first_names: [0, 1, 2].map(|number| names.of(Self(number))),
             })
         })
     }
@@ -160,16 +160,16 @@ impl RequestId {
 
     /// Returns the id of a node's background task number `ordinal`.
     pub(crate) const fn background(node: NodeId, generation: u16, ordinal: u64) -> Self {
-        let owner = (Self::BACKGROUND | node.0) as u64;
-        Self(owner << 48 | (generation as u64) << 32 | (ordinal & 0xFFFF_FFFF))
+        let upper_bits = (Self::BACKGROUND | node.0) as u64;
+        Self(upper_bits << 48 | (generation as u64) << 32 | (ordinal & 0xFFFF_FFFF))
     }
 
     /// Returns the node that began this background task, or `None` if the id belongs to a client's request.
     pub const fn own_work(self) -> Option<NodeId> {
-        let owner = (self.0 >> 48) as u16;
+        let upper_bits = (self.0 >> 48) as u16;
         // Compare the top two bits.
-        match owner & 0xC000 {
-            Self::BACKGROUND => Some(NodeId(owner & !Self::BACKGROUND)),
+        match upper_bits & 0xC000 {
+            Self::BACKGROUND => Some(NodeId(upper_bits & !Self::BACKGROUND)),
             _ => None,
         }
     }

@@ -107,11 +107,11 @@ impl Membership {
     /// numbers that it used on earlier disks.
     pub(crate) fn new(
         members: impl IntoIterator<Item = NodeId>,
-        own: NodeId,
+        own_id: NodeId,
         generation: u16,
     ) -> Self {
         let members = members.into_iter().map(|node| {
-            let incarnation = if node == own { u32::from(generation) << 16 } else { 0 };
+            let incarnation = if node == own_id { u32::from(generation) << 16 } else { 0 };
             (node, Member { incarnation, ..Member::new(node, Status::Normal) })
         });
         Self { members: members.collect() }
@@ -148,7 +148,7 @@ impl Membership {
     }
 
     /// Returns a mutable reference to a member's entry. A node should use this only for its own entry.
-    pub(crate) fn entry(&mut self, node: NodeId) -> Option<&mut Member> {
+    pub(crate) fn get_mut(&mut self, node: NodeId) -> Option<&mut Member> {
         self.members.get_mut(&node)
     }
 
@@ -185,9 +185,9 @@ impl Membership {
     /// Lists the nodes that are joining or leaving, in the order in which they proceed. Joining nodes come first,
     /// because a leaving node may have to hand its keys to them.
     pub(crate) fn joining_or_leaving(&self) -> Vec<NodeId> {
-        let mut movers = self.nodes(Status::is_moving);
-        sort_few_by_key(&mut movers, |node| self.get(*node).map(|member| member.status));
-        movers
+        let mut nodes = self.nodes(Status::is_moving);
+        sort_few_by_key(&mut nodes, |node| self.get(*node).map(|member| member.status));
+        nodes
     }
 
     /// Lists the nodes whose status satisfies `predicate`.

@@ -175,7 +175,7 @@ mod tests {
                 let before = digest(&storage);
                 match step {
                     Step::Write { counter, .. } => _ = storage.merge(&key, &set(counter), order),
-                    _ => _ = storage.forget(&key),
+                    _ => _ = storage.drop_versions(&key),
                 }
                 forest.change(&key, before, digest(&storage));
             }

@@ -181,7 +181,7 @@ impl Node {
                 replica.store(now, &Write { request, key, dot, siblings });
                 replica.send(from, Message::WriteAck { request });
             }
-            Message::WriteAck { request } => self.count_write(now, request, from),
+            Message::WriteAck { request } => self.handle_write_ack(now, request, from),
             Message::Read { request, key, digest } => {
                 let siblings = replica.read(now, &key);
                 let answer = if digest {
@@ -192,10 +192,10 @@ impl Node {
                 replica.send(from, answer);
             }
             Message::ReadAnswer { request, siblings } => {
-                self.count_read(now, request, from, ReadAnswer::Versions(siblings));
+                self.handle_read_answer(now, request, from, ReadAnswer::Versions(siblings));
             }
             Message::DigestAnswer { request, digest } => {
-                self.count_read(now, request, from, ReadAnswer::Digest(digest));
+                self.handle_read_answer(now, request, from, ReadAnswer::Digest(digest));
             }
             Message::Repair { request, key, siblings, ack } => {
                 replica.repair(now, request, key, &siblings);
@@ -203,7 +203,7 @@ impl Node {
                     replica.send(from, Message::RepairAck { request });
                 }
             }
-            Message::RepairAck { request } => self.count_write_back(now, request, from),
+            Message::RepairAck { request } => self.handle_repair_ack(now, request, from),
             Message::Hint { request, key, target, siblings, ack } => {
                 if self.keep_hint(now, request, &key, target, &siblings) && ack {
                     self.replica.send(from, Message::WriteAck { request });
@@ -262,7 +262,7 @@ impl Node {
         self.replica.settings = Arc::clone(&settings);
         self.handoffs.set_rates(&settings, now);
         self.exchanges.set_rate(&settings, now);
-        self.streams.set_rate(&settings, now);
+        self.streams.update_throttle_rate(&settings, now);
         if old_config.quorum.n() != self.config.quorum.n() && settings.gossip.on {
             self.change_rings(now, old_config.quorum.n());
         }
@@ -290,17 +290,17 @@ impl Node {
     pub fn poll_timeout(&self) -> Option<Instant> {
         // This runs after every message, so it computes the minimum by hand, which is faster than an iterator.
         let mut next = self.deadlines.next();
-        let mut add = |at: Option<Instant>| {
+        let mut keep_earlier = |at: Option<Instant>| {
             if let Some(at) = at {
                 next = Some(next.map_or(at, |next| next.min(at)));
             }
         };
-        add(self.speculations.next());
-        add(self.next_collection());
-        add(self.cluster_view.next_round());
-        add(self.handoffs.next_check());
-        add(self.exchanges.next_timeout());
-        add(self.streams.next_timeout());
+        keep_earlier(self.speculations.next());
+        keep_earlier(self.next_collection());
+        keep_earlier(self.cluster_view.next_round());
+        keep_earlier(self.handoffs.next_check());
+        keep_earlier(self.exchanges.next_timeout());
+        keep_earlier(self.streams.next_timeout());
         next
     }
 

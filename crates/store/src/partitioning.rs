@@ -84,12 +84,12 @@ const SPACING: usize = 2;
 
 /// Divides the ring into equal partitions, and returns a token at the end of each partition, in clockwise order.
 fn equal_partitions(nodes: &[NodeId], partitions: u32) -> Vec<Token> {
-    let owners = owners(nodes, partitions as usize);
+    let owners = assign_owners(nodes, partitions as usize);
     // The number of tokens that each node has so far, which is also the ordinal of its next token.
-    let mut ordinals = vec![0; nodes.len()];
+    let mut token_counts = vec![0; nodes.len()];
     let tokens = (0_u32..).zip(owners).map(|(partition, owner)| {
-        let ordinal = ordinals[owner];
-        ordinals[owner] += 1;
+        let ordinal = token_counts[owner];
+        token_counts[owner] += 1;
         Token { position: last_position(partition, partitions), node: nodes[owner], ordinal }
     });
     tokens.collect()
@@ -110,7 +110,7 @@ const fn last_position(partition: u32, partitions: u32) -> Position {
 /// In measurements with up to 30 nodes and at least 8 partitions per node, a join or a leave moved about twice as many
 /// partitions as necessary, and always fewer than three times as many. With 100 nodes and 10 partitions per node, it
 /// moved up to five times as many.
-fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
+fn assign_owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
     if nodes.is_empty() {
         return Vec::new();
     }
@@ -140,20 +140,23 @@ fn owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
 
 /// Lists all pairs of a node's index and a partition, sorted by their pseudo-random rank, lowest first.
 fn ranked_pairs(nodes: &[NodeId], partitions: usize) -> Vec<(usize, usize)> {
-    let mut keys = Vec::with_capacity(nodes.len() * partitions);
+    let mut packed_pairs = Vec::with_capacity(nodes.len() * partitions);
     for (index, node) in nodes.iter().enumerate() {
-        let mut name = *b"ringside partitions ..";
+        let mut seed_bytes = *b"ringside partitions ..";
         // Overwrite the two dots with the node's ID, so that each node gets its own sequence of ranks.
-        name[20..].copy_from_slice(&node.0.to_le_bytes());
-        let mut ranks = Ranks(XxHash3_64::oneshot(&name));
+        seed_bytes[20..].copy_from_slice(&node.0.to_le_bytes());
+        let mut ranks = Ranks(XxHash3_64::oneshot(&seed_bytes));
         // Pack the rank (bits 32 to 63), the node's index (bits 16 to 31) and the partition (bits 0 to 15) into one
         // number, which sorts several times faster than a tuple. If ranks tie, the node that is listed first wins.
-        keys.extend((0..partitions).map(|partition| {
+        packed_pairs.extend((0..partitions).map(|partition| {
             (ranks.next() & (u64::MAX << 32)) | (index as u64) << 16 | partition as u64
         }));
     }
-    keys.sort_unstable();
-    keys.into_iter().map(|key| (usize::from((key >> 16) as u16), usize::from(key as u16))).collect()
+    packed_pairs.sort_unstable();
+    packed_pairs
+        .into_iter()
+        .map(|key| (usize::from((key >> 16) as u16), usize::from(key as u16)))
+        .collect()
 }
 
 /// Generates a node's random rank for each partition in turn, using `SplitMix64` (Steele et al., OOPSLA 2014).
@@ -177,7 +180,7 @@ struct Assignment {
     /// The number of partitions that every node gets at least: the number of partitions per node, rounded down.
     share: usize,
     /// The number of nodes that may still get one partition more than `share`.
-    extra: usize,
+    extra_partitions_left: usize,
     unassigned: usize,
 }
 
@@ -190,7 +193,7 @@ impl Assignment {
             owners: vec![UNOWNED; partitions],
             counts: vec![0; nodes],
             share: partitions / nodes,
-            extra: partitions % nodes,
+            extra_partitions_left: partitions % nodes,
             unassigned: partitions,
         }
     }
@@ -199,12 +202,13 @@ impl Assignment {
     /// and the node owns none of the `spacing` partitions on either side.
     fn try_assign(&mut self, node: usize, partition: usize, spacing: usize) {
         let count = self.counts[node];
-        let has_room = count < self.share || (count == self.share && self.extra > 0);
+        let has_room =
+            count < self.share || (count == self.share && self.extra_partitions_left > 0);
         if self.owners[partition] != UNOWNED || !has_room || self.is_near(node, partition, spacing)
         {
             return;
         }
-        self.extra -= usize::from(count == self.share);
+        self.extra_partitions_left -= usize::from(count == self.share);
         self.counts[node] += 1;
         self.owners[partition] = node;
         self.unassigned -= 1;

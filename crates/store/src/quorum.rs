@@ -135,14 +135,14 @@ impl Needed {
     }
 
     /// Requires one more answer from a replica's data centre, unless answers from that data centre do not count.
-    pub(crate) fn add(&mut self, replica: NodeId) {
+    pub(crate) fn require_one_more(&mut self, replica: NodeId) {
         let group = self.group(replica);
         let needed = &mut self.groups_mut()[group];
         *needed += u16::from(*needed > 0);
     }
 
     /// Requires one answer fewer from a replica's data centre. Returns `false` if no answer was needed from there.
-    pub(crate) fn take(&mut self, replica: NodeId) -> bool {
+    pub(crate) fn require_one_fewer(&mut self, replica: NodeId) -> bool {
         let group = self.group(replica);
         let needed = &mut self.groups_mut()[group];
         let was_needed = *needed > 0;

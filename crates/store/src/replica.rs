@@ -40,12 +40,12 @@ impl Replica {
     /// Returns all versions of a key that this node knows. With a sloppy quorum, they include the versions in the hints
     /// that this node keeps for other replicas. Expired values are returned as tombstones.
     pub(crate) fn read(&self, now: Instant, key: &Key) -> Siblings {
-        let mut found = self.disk.get(key).cloned().unwrap_or_default();
+        let mut versions = self.disk.get(key).cloned().unwrap_or_default();
         if self.settings.quorum.sloppy && !self.disk.hints.is_empty() {
-            self.disk.hints.merge_into(key, &mut found, self.order);
+            self.disk.hints.merge_into(key, &mut versions, self.order);
         }
-        found.expire(self.wall(now));
-        found
+        versions.expire(self.wall(now));
+        versions
     }
 
     /// Merges versions into a key, and updates the Merkle trees. Values that have expired are stored as tombstones.
@@ -74,34 +74,38 @@ impl Replica {
             self.disk.storage.note_write_times(key, versions);
         }
         let order = self.order;
-        self.change(key, |disk| disk.storage.merge(key, versions, order))
+        self.change_key(key, |disk| disk.storage.merge(key, versions, order))
     }
 
     /// Runs `change`, which modifies `key` on the disk. Then updates the Merkle trees and `recorded_changes` to match.
-    pub(crate) fn change(&mut self, key: &Key, change: impl FnOnce(&mut Disk) -> Change) -> Change {
-        let changed = match &mut self.forest {
+    pub(crate) fn change_key(
+        &mut self,
+        key: &Key,
+        change: impl FnOnce(&mut Disk) -> Change,
+    ) -> Change {
+        let outcome = match &mut self.forest {
             None => change(&mut self.disk),
             Some(forest) => {
                 let digest =
                     |disk: &Disk| disk.get(key).map_or(0, |siblings| siblings.digest(self.order));
                 let before = digest(&self.disk);
-                let changed = change(&mut self.disk);
+                let outcome = change(&mut self.disk);
                 let after = digest(&self.disk);
                 debug_assert!(
-                    changed.changed || before == after,
+                    outcome.changed || before == after,
                     "a change must be reported, but the digest of {key} silently went from {before:x} to {after:x}"
                 );
                 // Replace the key's old digest with its new digest in the Merkle trees.
                 if before != after {
                     forest.change(key, before, after);
                 }
-                changed
+                outcome
             }
         };
-        if let (true, Some(recorded_changes)) = (changed.changed, &mut self.recorded_changes) {
+        if let (true, Some(recorded_changes)) = (outcome.changed, &mut self.recorded_changes) {
             recorded_changes.push((key.clone(), self.disk.get(key).cloned().unwrap_or_default()));
         }
-        changed
+        outcome
     }
 
     /// Stores the versions of a write.

@@ -25,11 +25,11 @@ pub struct Token {
 impl Token {
     /// Returns the pseudo-random position of a node's token, which is a hash of the node's ID and the token's ordinal.
     pub(crate) fn random_position(node: NodeId, ordinal: u16) -> Position {
-        let mut name = *b"ringside token ....";
+        let mut hash_input = *b"ringside token ....";
         // Overwrite the four dots with the node's ID and the ordinal.
-        name[15..17].copy_from_slice(&node.0.to_le_bytes());
-        name[17..19].copy_from_slice(&ordinal.to_le_bytes());
-        XxHash3_64::oneshot(&name)
+        hash_input[15..17].copy_from_slice(&node.0.to_le_bytes());
+        hash_input[17..19].copy_from_slice(&ordinal.to_le_bytes());
+        XxHash3_64::oneshot(&hash_input)
     }
 }
 
@@ -118,7 +118,7 @@ impl Ring {
     /// With a placement, these are the first `n` replicas that the placement chooses. If `n` exceeds the number of
     /// replicas that the placement asks for, the list is filled up with the remaining nodes in clockwise order.
     pub fn preference_list(&self, position: Position, n: u16) -> PreferenceList {
-        self.preference_list_from(self.token_after(position), n)
+        self.preference_list_from(self.token_index_at_or_after(position), n)
     }
 
     /// Returns the first `count` distinct nodes that satisfy `is_eligible` on the walk clockwise from a
@@ -131,7 +131,7 @@ impl Ring {
         mut is_eligible: impl FnMut(NodeId) -> bool,
         count: usize,
     ) -> PreferenceList {
-        let start = self.token_after(position);
+        let start = self.token_index_at_or_after(position);
         if let Some(RingPlacement { placement, vacancies }) = &self.placed {
             let eligible: Vec<NodeId> =
                 self.nodes.iter().copied().filter(|node| is_eligible(*node)).collect();
@@ -159,7 +159,7 @@ impl Ring {
 
     /// Returns the arc that contains a position, or `None` if the ring has no tokens.
     pub fn arc_of(&self, position: Position) -> Option<Range> {
-        let index = self.token_after(position);
+        let index = self.token_index_at_or_after(position);
         self.arc(if index == self.tokens.len() { 0 } else { index })
     }
 
@@ -210,7 +210,7 @@ impl Ring {
 
     /// Returns the index of the first token at or after a position, or the number of tokens if there is no such
     /// token.
-    fn token_after(&self, position: Position) -> usize {
+    fn token_index_at_or_after(&self, position: Position) -> usize {
         self.tokens.partition_point(|token| token.position < position)
     }
 

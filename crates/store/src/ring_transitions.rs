@@ -59,15 +59,16 @@ impl Node {
     pub(crate) fn plan_streams(&mut self, now: Instant, ring_changed: bool) {
         let id = self.replica.id;
         let n = self.config.quorum.n();
-        let current = RangeSet::of(self.cluster_view.ring().arcs_of(id, n));
+        let current_positions = RangeSet::of(self.cluster_view.ring().arcs_of(id, n));
         let transitions = self.cluster_view.transitions().iter();
-        let own_positions = transitions.fold(current.clone(), |own_positions, (_, after)| {
-            own_positions.union(&RangeSet::of(after.arcs_of(id, n)))
-        });
+        let own_positions = transitions
+            .fold(current_positions.clone(), |own_positions, (_, after)| {
+                own_positions.union(&RangeSet::of(after.arcs_of(id, n)))
+            });
         // Data that was fetched for a transition stays valid only if that transition completes. If another transition
         // completes first, the data may have to be fetched again from another node. So after a change of the ring, only
         // positions that this node replicates on the new ring still count as held.
-        let retained_positions = if ring_changed { &current } else { &own_positions };
+        let retained_positions = if ring_changed { &current_positions } else { &own_positions };
         let mut held =
             self.replica.disk.owned.take().unwrap_or_default().intersection(retained_positions);
         let mut old_jobs = std::mem::take(&mut self.streams.jobs);
@@ -114,8 +115,8 @@ impl Node {
         if self.streams.next_check.is_none_or(|check_at| now < check_at) {
             return;
         }
-        let next = now + self.config.settings.gossip.period;
-        self.streams.next_check = self.has_transition().then_some(next);
+        let next_check_at = now + self.config.settings.gossip.period;
+        self.streams.next_check = self.has_transition().then_some(next_check_at);
         self.start_streams(now);
         self.notify_leaver(now);
         self.finish_transition(now);
@@ -137,11 +138,11 @@ impl Node {
         }
         self.streams.next_notice = now + silence_timeout(self.config.request_timeout);
         let changes = self.current_changes().into_iter();
-        let fetched = changes
+        let fetched_changes = changes
             .filter(|change| change.before.contains(&leaver) && change.after.contains(&own_id));
-        let fetched: Vec<Range> =
-            RangeSet::of(fetched.map(|change| change.range)).ranges().collect();
-        for range in fetched {
+        let fetched_ranges: Vec<Range> =
+            RangeSet::of(fetched_changes.map(|change| change.range)).ranges().collect();
+        for range in fetched_ranges {
             let stream = self.replica.begin_task();
             let after = None;
             // A stream request with `done: true` asks for nothing. It only reports that the range has been fetched.
@@ -155,9 +156,9 @@ impl Node {
     /// having their keys, and fetches the keys once streaming is turned on.
     pub(crate) fn finish_transition(&mut self, now: Instant) {
         let must_stream = self.config.settings.streaming.on;
-        let current_mover = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
+        let node_in_transition = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
         // The view is settled once all running nodes have heard of the transition.
-        if current_mover != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
+        if node_in_transition != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
             return;
         }
         match self.own_status() {

@@ -78,7 +78,7 @@ impl Storage {
     }
 
     /// Returns the record of a key, and creates it if it is missing.
-    fn record(&mut self, key: &Key) -> &mut Record {
+    fn record_or_insert(&mut self, key: &Key) -> &mut Record {
         self.records.entry(key.clone()).or_insert_with(|| {
             self.keys.insert(key.clone());
             Record::default()
@@ -87,7 +87,7 @@ impl Storage {
 
     /// Assigns a dot to a new write of the key. A dot is never reused.
     pub(crate) fn next_dot(&mut self, actor: Actor, key: &Key) -> Dot {
-        let record = self.record(key);
+        let record = self.record_or_insert(key);
         record.last_counter += 1;
         record.newest_dot(actor, key)
     }
@@ -95,7 +95,7 @@ impl Storage {
     /// Like [`Storage::next_dot`], but the new dot's counter is also greater than `clock_counter`. Callers pass the actor's
     /// entry in the key's vector clock, which may be ahead of `last_counter`.
     pub(crate) fn next_dot_above(&mut self, actor: Actor, key: &Key, clock_counter: u64) -> Dot {
-        let record = self.record(key);
+        let record = self.record_or_insert(key);
         record.last_counter = record.last_counter.max(clock_counter) + 1;
         record.newest_dot(actor, key)
     }
@@ -119,7 +119,7 @@ impl Storage {
             "a dot must never be reused, but the update {} of {key} is not above this node's previous update",
             version.dot
         );
-        self.record(key).last_update = Some(Arc::clone(version));
+        self.record_or_insert(key).last_update = Some(Arc::clone(version));
     }
 
     /// Merges versions into a key.
@@ -133,7 +133,7 @@ impl Storage {
     }
 
     /// Drops all versions of a key, but keeps its dot counter.
-    pub(crate) fn forget(&mut self, key: &Key) -> Change {
+    pub(crate) fn drop_versions(&mut self, key: &Key) -> Change {
         self.change(key, |siblings| !std::mem::take(siblings).is_empty())
     }
 
@@ -183,7 +183,7 @@ impl Storage {
 
     /// Records, for the actor of each version, the time of its latest write to the key.
     pub(crate) fn note_write_times(&mut self, key: &Key, versions: &Siblings) {
-        let write_times = &mut self.record(key).write_times;
+        let write_times = &mut self.record_or_insert(key).write_times;
         for version in versions.iter() {
             let actor = version.dot.actor;
             let written = version.written;
@@ -391,7 +391,7 @@ mod tests {
                 prop_assert_eq!(usize::from(change.siblings), held.len());
                 assert_indexed(&storage)?;
             }
-            storage.forget(&name(forgotten % 6));
+            storage.drop_versions(&name(forgotten % 6));
             prop_assert!(storage.get(&name(forgotten % 6)).is_none());
             assert_indexed(&storage)?;
             // Time passes: values become tombstones in the order of their expiry.
@@ -452,7 +452,7 @@ mod tests {
                 };
                 prop_assert!(dot.counter > last.max(known.unwrap_or(0)));
                 last = dot.counter;
-                storage.forget(&key);
+                storage.drop_versions(&key);
             }
         }
     }

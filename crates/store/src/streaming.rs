@@ -124,7 +124,7 @@ impl Streams {
         }
     }
 
-    pub(crate) fn set_rate(&mut self, settings: &Settings, now: Instant) {
+    pub(crate) fn update_throttle_rate(&mut self, settings: &Settings, now: Instant) {
         self.throttle.set_rate(settings.streaming.keys_per_second, now);
     }
 
@@ -238,14 +238,14 @@ impl Node {
         items: &[(Key, Siblings)],
         last: bool,
     ) {
-        let matches = |job: &FetchJob| {
+        let awaits_this_part = |job: &FetchJob| {
             job.running.is_some_and(|running| {
                 (running.stream, running.source) == (stream, from)
                     && (running.first_step..=running.step).contains(&step)
             })
         };
-        let found = self.streams.jobs.iter_mut().find(|(_, job)| matches(job));
-        let Some((&range, job)) = found else { return };
+        let matching_job = self.streams.jobs.iter_mut().find(|(_, job)| awaits_this_part(job));
+        let Some((&range, job)) = matching_job else { return };
         job.note_answer();
         let Some(running) = &mut job.running else {
             debug_assert!(
@@ -261,13 +261,13 @@ impl Node {
         }
         let step = running.step + 1;
         (running.first_step, running.step) = (step, step);
-        let mut changed = 0;
+        let mut changed_keys = 0;
         for (key, siblings) in items {
-            changed += u32::from(self.replica.merge(now, key, siblings).changed);
+            changed_keys += u32::from(self.replica.merge(now, key, siblings).changed);
         }
         let keys = items.len() as u32;
         let source = from;
-        self.replica.emit(Event::Streamed { stream, range, source, keys, changed });
+        self.replica.emit(Event::Streamed { stream, range, source, keys, changed: changed_keys });
         if let Some((key, _)) = items.last() {
             self.replica.disk.progress.insert(range, key.clone());
         }
@@ -296,10 +296,10 @@ impl Node {
         let PartRequest { from, stream, step, range, .. } = request;
         self.streams.now = now;
         // A new request replaces any unanswered request from the same node for the same range.
-        let matches = |request: &PartRequest| (request.from, request.range) == (from, range);
-        let index = self.streams.requests.iter().position(matches);
+        let is_same_fetch = |request: &PartRequest| (request.from, request.range) == (from, range);
+        let index = self.streams.requests.iter().position(is_same_fetch);
         if done {
-            self.streams.requests.retain(|request| !matches(request));
+            self.streams.requests.retain(|request| !is_same_fetch(request));
             self.streams.fetched.entry(from).or_default().insert(range);
             return self.finish_transition(now);
         }
@@ -308,7 +308,7 @@ impl Node {
             None => self.streams.requests.push_back(request),
         }
         self.send_ready_parts(now);
-        if self.streams.requests.iter().any(matches) {
+        if self.streams.requests.iter().any(is_same_fetch) {
             // The request could not be answered yet. Send an empty part, so that the requester knows that this node is up.
             let keep_alive = Message::StreamPart { stream, step, items: Vec::new(), last: false };
             self.replica.send(from, keep_alive);

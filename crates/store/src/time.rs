@@ -170,9 +170,9 @@ impl fmt::Display for Duration {
             return f.write_str("0s");
         }
         // `UNITS[5]` is the microsecond, which divides every duration, so the fallback is never needed.
-        let (unit, length) =
-            UNITS.iter().find(|(_, length)| self.0.is_multiple_of(*length)).unwrap_or(&UNITS[5]);
-        write!(f, "{}{unit}", self.0 / length)
+        let (unit, unit_us) =
+            UNITS.iter().find(|(_, unit_us)| self.0.is_multiple_of(*unit_us)).unwrap_or(&UNITS[5]);
+        write!(f, "{}{unit}", self.0 / unit_us)
     }
 }
 
@@ -247,7 +247,7 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     let text = text.trim();
     let split = text.find(|character: char| !character.is_ascii_digit() && character != '.')?;
     let (number, unit) = text.split_at(split);
-    let (_, length) = UNITS.iter().find(|(name, _)| *name == unit.trim())?;
+    let (_, unit_us) = UNITS.iter().find(|(name, _)| *name == unit.trim())?;
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     if whole.is_empty() || fraction.len() > 6 || fraction.contains('.') {
         return None;
@@ -255,8 +255,8 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     // Pad the decimals to six digits, so that ".5" becomes 500,000 millionths of the unit. This avoids floating point.
     let millionths: u64 = format!("{fraction:0<6}").parse().ok()?;
     // `whole` has only digits, so parsing it fails only on overflow. From here on, `None` means overflow.
-    let us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*length));
-    let us = us.zip(millionths.checked_mul(*length));
+    let us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*unit_us));
+    let us = us.zip(millionths.checked_mul(*unit_us));
     let us = us.and_then(|(us, fraction_scaled)| us.checked_add(fraction_scaled / 1_000_000));
     Some(us.map(Duration).ok_or(TooLong))
 }

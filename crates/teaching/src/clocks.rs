@@ -168,19 +168,22 @@ impl Clocks {
     /// Returns an error if both clocks are empty, or if they need too many writes.
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
         let [first, second] = &self.vectors;
-        let nodes = self.names.len().max(2) as u16;
+        let node_count = self.names.len().max(2) as u16;
         let common = common_ancestor(first, second);
-        let ahead = [writes_ahead(first, &common), writes_ahead(second, &common)];
-        let writes: u64 =
-            counters(&common).chain(ahead.iter().flatten().copied()).map(|entry| entry.1).sum();
-        if writes == 0 {
+        let exclusive_writes = [writes_ahead(first, &common), writes_ahead(second, &common)];
+        let write_count: u64 = counters(&common)
+            .chain(exclusive_writes.iter().flatten().copied())
+            .map(|entry| entry.1)
+            .sum();
+        if write_count == 0 {
             let reason = text!("both clocks are empty, so there is no write to show");
             return Err(ScenarioError::new("clock", reason));
         }
-        if writes > MAX_WRITES {
+        if write_count > MAX_WRITES {
             let reason = text!(
                 "these clocks need {writes} writes, but a run can show at most {most}",
-                most = MAX_WRITES
+                most = MAX_WRITES,
+                writes = write_count
             );
             return Err(ScenarioError::new("clock", reason));
         }
@@ -188,27 +191,33 @@ impl Clocks {
         let base = BuiltIn::find("versions-d1-d5").map(BuiltIn::scenario);
         let mut scenario =
             base.ok_or_else(|| ScenarioError::new("", "the scenario is missing"))??;
-        let mut schedule =
-            ScheduleBuilder { next_at: Duration::from_ms(500), events: Vec::new(), draft_count: 0 };
-        let is_conflict = ahead.iter().all(|branch| !branch.is_empty());
+        let mut schedule = ScheduleBuilder {
+            next_at: Duration::from_ms(500),
+            events: Vec::new(),
+            filler_count: 0,
+        };
+        let is_conflict = exclusive_writes.iter().all(|branch| !branch.is_empty());
         // Without a conflict, one clock includes the other, so the last common write is itself one of the two versions.
         // It is the second version if the second clock has no further writes, and otherwise the first version.
-        let last_common_value = (!is_conflict).then(|| VALUES[usize::from(ahead[1].is_empty())]);
+        let last_common_value =
+            (!is_conflict).then(|| VALUES[usize::from(exclusive_writes[1].is_empty())]);
         schedule.push_writes(&counters(&common).collect::<Vec<_>>(), last_common_value);
         if is_conflict {
-            schedule.push(Command::Partition(ahead[0].iter().map(|entry| entry.0).collect()));
+            schedule.push(Command::Partition(
+                exclusive_writes[0].iter().map(|entry| entry.0).collect(),
+            ));
         }
-        for (branch, value) in ahead.iter().zip(VALUES) {
+        for (branch, value) in exclusive_writes.iter().zip(VALUES) {
             schedule.push_writes(branch, Some(value));
         }
         if is_conflict {
             schedule.push(Command::Heal);
         }
-        schedule.push(Command::Quorum { n: nodes, r: nodes, w: 1 });
+        schedule.push(Command::Quorum { n: node_count, r: node_count, w: 1 });
         schedule.push(Command::Get { key: KEY.to_owned(), through: Some(NodeId(0)) });
         scenario.title = format!("{} and {}", self.format_clock(0), self.format_clock(1));
         self.explanation().english().clone_into(&mut scenario.description);
-        (scenario.cluster.nodes, scenario.cluster.n) = (nodes, nodes);
+        (scenario.cluster.nodes, scenario.cluster.n) = (node_count, node_count);
         (scenario.cluster.r, scenario.cluster.w) = (1, 1);
         scenario.cluster.tokens = Tokens::Random(8);
         scenario.duration =
@@ -236,19 +245,19 @@ impl Clocks {
             stop: false,
         };
         // The indices of the versions, in the order in which they are written. Equal clocks are a single version.
-        let order: &[usize] = match self.relation() {
+        let write_order: &[usize] = match self.relation() {
             Relation::Before | Relation::Concurrent => &[0, 1],
             Relation::After => &[1, 0],
             Relation::Equal => &[1],
         };
         // An empty clock means that nothing was written, so it gets no step.
-        let nonempty = order.iter().filter(|index| !self.vectors[**index].is_empty());
+        let nonempty = write_order.iter().filter(|index| !self.vectors[**index].is_empty());
         let mut steps: Vec<Step> = nonempty.map(|index| write_step(*index)).collect();
         steps.push(Step {
             when: Moment::Succeeds(OperationFilter {
                 operation: Some(Operation::Get),
                 through: Some(NodeId(0)),
-                value: Some(VALUES[*order.last().unwrap_or(&0)].to_owned()),
+                value: Some(VALUES[*write_order.last().unwrap_or(&0)].to_owned()),
                 ..OperationFilter::default()
             }),
             caption: text!("A read asks all replicas. {answer}", answer = self.describe()),
@@ -282,7 +291,7 @@ struct ScheduleBuilder {
     next_at: Duration,
     events: Vec<Event>,
     /// The number of filler values ("draft 1", "draft 2", ...) written so far.
-    draft_count: u32,
+    filler_count: u32,
 }
 
 impl ScheduleBuilder {
@@ -303,8 +312,8 @@ impl ScheduleBuilder {
             self.push(Command::Get { key: key.clone(), through });
             let final_value = last_value.filter(|_| write_number == total).map(ToOwned::to_owned);
             let value = final_value.unwrap_or_else(|| {
-                self.draft_count += 1;
-                format!("draft {}", self.draft_count)
+                self.filler_count += 1;
+                format!("draft {}", self.filler_count)
             });
             self.push(Command::Put { key, value, through, ttl: None });
         }

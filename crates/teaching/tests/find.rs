@@ -19,8 +19,8 @@ fn scan(query: Query, from: u64, seeds: u32, slice: u64) -> (Option<Found>, u32)
     loop {
         match scan.advance(slice).expect("a possible scenario") {
             Progress::Searching => {}
-            Progress::Found(found) => return (Some(found), scan.searched()),
-            Progress::NotFound => return (None, scan.searched()),
+            Progress::Found(found) => return (Some(found), scan.seeds_searched()),
+            Progress::NotFound => return (None, scan.seeds_searched()),
         }
     }
 }

@@ -345,8 +345,8 @@ pub enum Shortcut {
         forward: bool,
     },
     /// The forward or back key of a presenter's remote. It moves through the open lesson, story, example or tour.
-    /// Otherwise it steps by the chosen `Stride`, except that the forward key takes an offered action if there is one.
-    Stride {
+    /// Otherwise it steps by the chosen `RemoteKey`, except that the forward key takes an offered action if there is one.
+    RemoteKey {
         /// Whether the direction is forward.
         forward: bool,
     },

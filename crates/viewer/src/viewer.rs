@@ -98,7 +98,7 @@ impl Viewer {
                 self.paint();
             }
             _ => {
-                self.refresh();
+                self.rebuild_model();
                 self.paint();
             }
         }
@@ -121,11 +121,11 @@ impl Viewer {
         let needs_own_frame =
             self.session.is_playing() && self.animation.work_ms > MAX_SHARED_FRAME_MS;
         // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
-        let advances = !(is_snapshot_due && needs_own_frame);
-        if advances {
+        let should_advance = !(is_snapshot_due && needs_own_frame);
+        if should_advance {
             let began_ms = self.session.now_ms();
-            let is_waiting = self.is_busy();
-            self.session.advance(now_ms, budget_ms, is_waiting);
+            let is_feature_busy = self.is_busy();
+            self.session.advance(now_ms, budget_ms, is_feature_busy);
             self.work(budget_ms);
             let work_ms = self.session.now_ms() - began_ms;
             // An exponential moving average, in which this frame has a weight of 0.1.
@@ -133,9 +133,9 @@ impl Viewer {
         }
         let has_snapshot = is_snapshot_due || self.session.is_model_outdated;
         if has_snapshot {
-            self.refresh();
+            self.rebuild_model();
         }
-        if advances && self.is_paint_due(now_ms) {
+        if should_advance && self.is_paint_due(now_ms) {
             self.animation.painted_ms = now_ms;
             self.paint();
         }
@@ -165,7 +165,7 @@ impl Viewer {
                 self.waiting_messages.push(message);
             }
         }
-        self.refresh();
+        self.rebuild_model();
         self.paint();
         self.request_work();
     }
@@ -197,7 +197,7 @@ impl Viewer {
         while self.is_busy() {
             self.work(WORK_BUDGET_MS);
         }
-        self.refresh();
+        self.rebuild_model();
         self.paint();
         self.request_work();
     }
@@ -231,7 +231,7 @@ impl Viewer {
     fn deliver(&mut self, message: Message) {
         let Some(part) = message.part() else {
             if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
-                self.drop_waiting(part);
+                self.drop_waiting_messages(part);
             }
             return self.session.handle(message);
         };
@@ -239,7 +239,7 @@ impl Viewer {
             feature.handle(&mut self.session, message);
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
-                self.session.url_state.is_changing = true;
+                self.session.url_state.is_navigation_pending = true;
                 // The user has navigated with the browser, so drop the queued requests to open a run. They would add
                 // history entries on top of the one that she went to. Only `Start` is kept.
                 self.waiting_messages.retain(|earlier| match earlier {
@@ -253,11 +253,11 @@ impl Viewer {
     }
 
     /// Drops the messages that wait for a part that could not be downloaded, and tells the user.
-    fn drop_waiting(&mut self, part: Part) {
+    fn drop_waiting_messages(&mut self, part: Part) {
         let count_before = self.waiting_messages.len();
         self.waiting_messages.retain(|message| message.part() != Some(part));
         // Without the navigation code, a pending change of the URL will never be followed.
-        self.session.url_state.is_changing &= part != Part::Navigation;
+        self.session.url_state.is_navigation_pending &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
             && matches!(self.session.playback, Playback::PreparingStory(..));
         if is_story_waiting {
@@ -294,12 +294,12 @@ impl Viewer {
         let now_ms = self.session.now_ms();
         let entry_count = self.session.lab().entries_written();
         if !self.is_busy() || self.animation.snapshot_rate.is_due(now_ms, entry_count, false) {
-            self.refresh();
+            self.rebuild_model();
         }
     }
 
     /// Builds a new view model. During a seek it keeps the last snapshot, because intermediate states would flash by.
-    fn refresh(&mut self) {
+    fn rebuild_model(&mut self) {
         if !self.session.is_seeking() {
             for (_, feature) in &mut self.features {
                 feature.update(&mut self.session);

@@ -19,7 +19,7 @@ pub(crate) fn playwright(
 ) -> Result<()> {
     let project = &context.project;
     node::ensure()?;
-    let chromium = CHROMIUM.find(project)?.ok_or_else(|| anyhow!(CHROMIUM.missing()))?;
+    let chromium = CHROMIUM.find(project)?.ok_or_else(|| anyhow!(CHROMIUM.not_found_message()))?;
     node::install_packages(project)?;
     // Not npx: if a package is missing, npx downloads one instead of failing.
     let playwright = Invocation::new(project, "node")
@@ -27,9 +27,9 @@ pub(crate) fn playwright(
         // In one argument: Playwright takes every word after a bare `--project` as the name of one.
         .args(["test".to_owned(), format!("--project={name}")])
         .in_folder(project, "tests")
-        .env(CHROMIUM.variable, chromium)
+        .env(CHROMIUM.path_variable, chromium)
         // Some tests compare the app with the command line.
-        .env("RINGSIDE_COMMAND", checks::program(context, "ringside")?);
+        .env("RINGSIDE_COMMAND", checks::build_binary(context, "ringside")?);
     context
         .times
         .test(with(playwright), "The failures are above; screenshots are in tests/results.")
@@ -42,7 +42,7 @@ pub(crate) fn playwright(
 /// [`Unavailable`] if the engine is not on this machine.
 pub(crate) fn smoke(context: &Context, name: &str, engine: &Program) -> Result<()> {
     let Some(program) = engine.find(&context.project)? else {
-        bail!(Unavailable(engine.missing()))
+        bail!(Unavailable(engine.not_found_message()))
     };
-    playwright(context, name, |playwright| playwright.env(engine.variable, program))
+    playwright(context, name, |playwright| playwright.env(engine.path_variable, program))
 }

@@ -45,7 +45,7 @@ const APP: [&str; 8] = [
 
 /// The files that build the static site. A change here can break the app in just one browser, or break just the build
 /// that packs the app into one HTML file.
-const BUILDER: [&str; 6] = [
+const SITE_BUILD_FILES: [&str; 6] = [
     "index.html",
     "crates/xtask/src/trunk.rs",
     "Trunk.toml",
@@ -81,80 +81,83 @@ impl Changes {
             base.to_owned()
         };
         let changed = git(&["diff", "--name-only", &base, "--"])?;
-        let new = git(&["ls-files", "--others", "--exclude-standard"])?;
-        Ok(Self { files: changed.lines().chain(new.lines()).map(str::to_owned).collect() })
+        let untracked = git(&["ls-files", "--others", "--exclude-standard"])?;
+        Ok(Self { files: changed.lines().chain(untracked.lines()).map(str::to_owned).collect() })
     }
 
     /// Whether the path of a changed file starts with one of `paths`, or a build setting has changed.
-    fn touch(&self, paths: &[&str]) -> bool {
-        self.any(|file| is_at(file, paths))
+    fn touches_any(&self, paths: &[&str]) -> bool {
+        self.any_file_matches(|file| starts_with_any(file, paths))
     }
 
     /// Whether `is_relevant` accepts a changed file, or a build setting has changed.
-    fn any(&self, is_relevant: impl Fn(&str) -> bool) -> bool {
-        self.files.iter().any(|file| is_relevant(file) || is_at(file, &BUILD_SETTINGS))
+    fn any_file_matches(&self, is_relevant: impl Fn(&str) -> bool) -> bool {
+        self.files.iter().any(|file| is_relevant(file) || starts_with_any(file, &BUILD_SETTINGS))
     }
 
     /// Whether a Rust file or the configuration of rustfmt has changed.
-    pub(crate) fn rust(&self) -> bool {
-        self.any(|file| has_extension(file, "rs") || file == "rustfmt.toml")
+    pub(crate) fn affects_formatting(&self) -> bool {
+        self.any_file_matches(|file| has_extension(file, "rs") || file == "rustfmt.toml")
     }
 
     /// Whether a file in [`CORE`] has changed.
-    pub(crate) fn core(&self) -> bool {
-        self.touch(&CORE)
+    pub(crate) fn affects_core(&self) -> bool {
+        self.touches_any(&CORE)
     }
 
     /// Whether a package outside `web/` has changed.
-    pub(crate) fn packages(&self) -> bool {
-        self.touch(&["crates/", "tests/src/", "tests/tests/", "tests/Cargo.toml"])
+    pub(crate) fn affects_packages(&self) -> bool {
+        self.touches_any(&["crates/", "tests/src/", "tests/tests/", "tests/Cargo.toml"])
     }
 
     /// Whether a change can break the tests of a package outside `web/`. Some of these tests read the documentation or
     /// the translations, so those files count too.
-    pub(crate) fn package_tests(&self) -> bool {
-        self.packages() || self.touch(&["docs/", "README.md", "tests/compatibility/", LANGUAGES])
+    pub(crate) fn affects_package_tests(&self) -> bool {
+        self.affects_packages()
+            || self.touches_any(&["docs/", "README.md", "tests/compatibility/", LANGUAGES])
     }
 
     /// Whether a change can break any native test, including the tests in `web/`.
-    pub(crate) fn tests(&self) -> bool {
-        self.package_tests() || self.touch(&["web/"])
+    pub(crate) fn affects_native_tests(&self) -> bool {
+        self.affects_package_tests() || self.touches_any(&["web/"])
     }
 
     /// Whether any package has changed.
-    pub(crate) fn code(&self) -> bool {
-        self.packages() || self.touch(&["web/"])
+    pub(crate) fn affects_code(&self) -> bool {
+        self.affects_packages() || self.touches_any(&["web/"])
     }
 
     /// Whether a change can affect the translatable texts in the code, or their translations.
-    pub(crate) fn texts(&self) -> bool {
-        self.code() || self.touch(&[LANGUAGES])
+    pub(crate) fn affects_translations(&self) -> bool {
+        self.affects_code() || self.touches_any(&[LANGUAGES])
     }
 
     /// Whether a change can affect the Prometheus alert rules that Ringside exports.
-    pub(crate) fn rules(&self) -> bool {
-        self.any(|file| {
+    pub(crate) fn affects_alert_rules(&self) -> bool {
+        self.any_file_matches(|file| {
             file.starts_with("crates/") && (file.contains("/export") || file.contains("/rules"))
         })
     }
 
     /// Whether a file in [`APP`] or a file that builds the site has changed. A change to a library crate does not
     /// count.
-    pub(crate) fn app(&self) -> bool {
-        self.touch(&APP) || self.builder()
+    pub(crate) fn affects_app(&self) -> bool {
+        self.touches_any(&APP) || self.affects_site_build()
     }
 
     /// Whether a change can affect the built site, either directly or through a crate that is compiled into the app.
-    pub(crate) fn site(&self) -> bool {
-        let is_outside_site =
-            |file: &str| is_at(file, &BUILD_TOOLS) || is_at(file, &["crates/cli/"]);
-        self.app() || self.any(|file| file.starts_with("crates/") && !is_outside_site(file))
+    pub(crate) fn affects_site(&self) -> bool {
+        let is_outside_site = |file: &str| {
+            starts_with_any(file, &BUILD_TOOLS) || starts_with_any(file, &["crates/cli/"])
+        };
+        self.affects_app()
+            || self.any_file_matches(|file| file.starts_with("crates/") && !is_outside_site(file))
     }
 
     /// Whether a file in [`SITE_BUILD_FILES`] or a script in `static/` has changed.
-    pub(crate) fn builder(&self) -> bool {
+    pub(crate) fn affects_site_build(&self) -> bool {
         let is_script = |file: &str| file.starts_with("static/") && has_extension(file, "js");
-        self.touch(&BUILDER) || self.any(is_script)
+        self.touches_any(&SITE_BUILD_FILES) || self.any_file_matches(is_script)
     }
 }
 
@@ -162,7 +165,7 @@ fn has_extension(file: &str, extension: &str) -> bool {
     Path::new(file).extension().is_some_and(|actual| actual == extension)
 }
 
-fn is_at(file: &str, paths: &[&str]) -> bool {
+fn starts_with_any(file: &str, paths: &[&str]) -> bool {
     paths.iter().any(|path| file.starts_with(path))
 }
 
@@ -187,34 +190,50 @@ mod tests {
     #[test]
     fn a_change_of_the_app_leaves_the_packages_alone() {
         let app = changes("web/src/app.rs");
-        assert!(app.code() && app.app() && app.site() && app.rust());
-        assert!(app.tests() && !app.package_tests());
-        assert!(!app.packages() && !app.core() && !app.builder());
+        assert!(
+            app.affects_code()
+                && app.affects_app()
+                && app.affects_site()
+                && app.affects_formatting()
+        );
+        assert!(app.affects_native_tests() && !app.affects_package_tests());
+        assert!(!app.affects_packages() && !app.affects_core() && !app.affects_site_build());
     }
 
     #[test]
     fn a_change_of_the_store_reaches_the_site_but_not_the_app() {
         let store = changes("crates/store/src/ring.rs");
-        assert!(store.core() && store.packages() && store.site() && !store.app());
+        assert!(
+            store.affects_core()
+                && store.affects_packages()
+                && store.affects_site()
+                && !store.affects_app()
+        );
     }
 
     #[test]
     fn a_document_is_read_by_tests_and_compiled_into_nothing() {
         let document = changes("docs/concepts.md");
-        assert!(document.tests() && document.package_tests());
-        assert!(!document.code() && !document.site());
+        assert!(document.affects_native_tests() && document.affects_package_tests());
+        assert!(!document.affects_code() && !document.affects_site());
     }
 
     #[test]
     fn exported_rules_depend_on_their_writers() {
-        assert!(changes("crates/planning/src/rules/prometheus.rs").rules());
-        assert!(changes("crates/cli/src/export.rs").rules());
-        assert!(!changes("crates/planning/src/advisor/row.rs").rules());
+        assert!(changes("crates/planning/src/rules/prometheus.rs").affects_alert_rules());
+        assert!(changes("crates/cli/src/export.rs").affects_alert_rules());
+        assert!(!changes("crates/planning/src/advisor/row.rs").affects_alert_rules());
     }
 
     #[test]
     fn the_lock_can_break_everything() {
         let lock = changes("Cargo.lock");
-        assert!(lock.core() && lock.packages() && lock.site() && lock.builder() && lock.rules());
+        assert!(
+            lock.affects_core()
+                && lock.affects_packages()
+                && lock.affects_site()
+                && lock.affects_site_build()
+                && lock.affects_alert_rules()
+        );
     }
 }

@@ -24,57 +24,57 @@ use crate::trunk;
 use crate::wars;
 
 /// The environment variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
-const PROPERTY_SEED: &str = "PROPTEST_RNG_SEED";
+const PROPTEST_SEED_VARIABLE: &str = "PROPTEST_RNG_SEED";
 
 /// The environment variable that makes the viewer's random tests, which simulate a user, run a thousand cases each
 /// instead of a few.
-const THOROUGH: &str = "RINGSIDE_THOROUGH";
+const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
 
 /// The name of the cargo profile in which the tests are compiled.
-pub(crate) const CHECKED: &str = "checked";
+pub(crate) const TEST_PROFILE: &str = "checked";
 
 #[derive(Clone, Copy)]
 struct Check {
     /// The name for `--only` and for the report.
     name: &'static str,
     /// A few words that say what is checked.
-    what: &'static str,
+    description: &'static str,
     /// The names of the checks that must pass before this check can run.
     needs: &'static [&'static str],
     /// The external programs that the check needs, besides cargo and Node.js.
     programs: &'static [Program],
     /// Returns whether the changed files can break the check. With `--changed`, the check is skipped if they cannot.
-    broken_by: fn(&Changes) -> bool,
+    is_affected_by: fn(&Changes) -> bool,
     run: fn(&Context) -> Result<()>,
 }
 
 /// All checks, in the order in which they run. Each check comes after the checks that it `needs`.
 #[rustfmt::skip]
 const CHECKS: [Check; 20] = [
-    Check { name: "tidy", what: "the house rules", needs: &[], programs: &[], broken_by: |_| true, run: check_tidy },
-    Check { name: "format", what: "rustfmt", needs: &[], programs: &[], broken_by: Changes::rust, run: check_format },
-    Check { name: "clippy", what: "lints, natively", needs: &[], programs: &[], broken_by: Changes::packages, run: check_clippy },
-    Check { name: "tests", what: "unit, property and whole-cluster tests", needs: &[], programs: &[], broken_by: Changes::tests, run: check_tests },
-    Check { name: "doctests", what: "the examples in the docs", needs: &[], programs: &[], broken_by: Changes::packages, run: check_doctests },
-    Check { name: "swarm", what: "random clusters under random faults", needs: &[], programs: &[], broken_by: Changes::core, run: swarm::check },
-    Check { name: "prediction-accuracy", what: "the cluster against its prediction", needs: &[], programs: &[], broken_by: Changes::core, run: wars::check },
-    Check { name: "languages", what: "the texts that a language lacks, listed", needs: &[], programs: &[], broken_by: Changes::texts, run: check_languages },
-    Check { name: "rules", what: "the exported alert rules in promtool", needs: &[], programs: &[PROMTOOL], broken_by: Changes::rules, run: promtool::check },
-    Check { name: "clippy-wasm", what: "lints, for wasm", needs: &[], programs: &[], broken_by: Changes::code, run: check_clippy_wasm },
-    Check { name: "docs", what: "rustdoc", needs: &[], programs: &[], broken_by: Changes::code, run: check_docs },
-    Check { name: "wasm", what: "the tests in wasm, under node", needs: &[], programs: &[], broken_by: Changes::packages, run: check_wasm },
-    Check { name: "site", what: "the app in release", needs: &[], programs: &[], broken_by: Changes::site, run: check_site },
-    Check { name: "bundle-size", what: "what a visitor downloads", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: bench::check_weight },
-    Check { name: "browser", what: "the app in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::site, run: check_browser },
-    Check { name: "smoke", what: "only the smoke test of the site in Chromium", needs: &["site"], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_smoke },
-    Check { name: "trunk", what: "the smoke test of the app that trunk builds", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: trunk::check },
-    Check { name: "single-file", what: "the smoke test of the app in one file", needs: &[], programs: &[CHROMIUM], broken_by: Changes::builder, run: check_single_file },
-    Check { name: "firefox", what: "the smoke test of the app in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], broken_by: Changes::builder, run: check_firefox },
-    Check { name: "webkit", what: "the smoke test of the app in WebKit", needs: &["site"], programs: &[CHROMIUM, WEBKIT], broken_by: Changes::builder, run: check_webkit },
+    Check { name: "tidy", description: "the house rules", needs: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
+    Check { name: "format", description: "rustfmt", needs: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
+    Check { name: "clippy", description: "lints, natively", needs: &[], programs: &[], is_affected_by: Changes::affects_packages, run: check_clippy },
+    Check { name: "tests", description: "unit, property and whole-cluster tests", needs: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
+    Check { name: "doctests", description: "the examples in the docs", needs: &[], programs: &[], is_affected_by: Changes::affects_packages, run: check_doctests },
+    Check { name: "swarm", description: "random clusters under random faults", needs: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
+    Check { name: "prediction-accuracy", description: "the cluster against its prediction", needs: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
+    Check { name: "languages", description: "the texts that a language lacks, listed", needs: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
+    Check { name: "rules", description: "the exported alert rules in promtool", needs: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: promtool::check },
+    Check { name: "clippy-wasm", description: "lints, for wasm", needs: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_clippy_wasm },
+    Check { name: "docs", description: "rustdoc", needs: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_docs },
+    Check { name: "wasm", description: "the tests in wasm, under node", needs: &[], programs: &[], is_affected_by: Changes::affects_packages, run: check_wasm },
+    Check { name: "site", description: "the app in release", needs: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_site },
+    Check { name: "bundle-size", description: "what a visitor downloads", needs: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: bench::check_weight },
+    Check { name: "browser", description: "the app in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_browser },
+    Check { name: "smoke", description: "only the smoke test of the site in Chromium", needs: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_smoke },
+    Check { name: "trunk", description: "the smoke test of the app that trunk builds", needs: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: trunk::check },
+    Check { name: "single-file", description: "the smoke test of the app in one file", needs: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
+    Check { name: "firefox", description: "the smoke test of the app in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], is_affected_by: Changes::affects_site_build, run: check_firefox },
+    Check { name: "webkit", description: "the smoke test of the app in WebKit", needs: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
 ];
 
 /// The checks that run only with `--all`, or by name.
-const LONG: [&str; 11] = [
+const OPTIONAL_CHECKS: [&str; 11] = [
     "doctests",
     "prediction-accuracy",
     "languages",
@@ -102,20 +102,20 @@ const ALIASES: [(&str, &[&str]); 3] = [
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
-            let when = if LONG.contains(&check.name) { " (with --all)" } else { "" };
-            println!("{:12} {}{when}", check.name, check.what);
+            let when = if OPTIONAL_CHECKS.contains(&check.name) { " (with --all)" } else { "" };
+            println!("{:12} {}{when}", check.name, check.description);
         }
         return Ok(true);
     }
-    let mut checks = selected(&options.only, options.all)?;
+    let mut checks = select_checks(&options.only, options.all)?;
     if let Some(base) = &options.changed {
         let changes = Changes::since(&context.project, base)?;
-        checks = affected(checks, &changes);
+        checks = affected_checks(checks, &changes);
         // Some checks read the changes from the context later, to run fewer tests.
         context.narrow(changes);
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
-    let has_agreed = programs::install_missing(&context.project, &programs)?;
+    let may_install = programs::install_missing(&context.project, &programs)?;
     // Start to build the site in the background while the earlier checks run. With --fail-fast this could be wasted
     // work, because a failure may stop the run before the check `site`.
     if !options.fail_fast && checks.iter().any(|check| check.name == "site") {
@@ -123,12 +123,13 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     }
     let mut report = Report::default();
     for check in checks {
-        let missing = check.programs.iter().find(|program| !program.is_installed(&context.project));
+        let missing_program =
+            check.programs.iter().find(|program| !program.is_installed(&context.project));
         if options.fail_fast && report.has_failure() {
             report.not_run(check.name, "an earlier check failed");
         } else if let Some(need) = check.needs.iter().find(|need| !report.has_passed(need)) {
             report.not_run(check.name, &format!("it needs {need}"));
-        } else if let Some(program) = missing.filter(|_| !has_agreed) {
+        } else if let Some(program) = missing_program.filter(|_| !may_install) {
             report.not_run(
                 check.name,
                 &format!("{} is missing, and you declined to install it", program.title),
@@ -136,7 +137,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
         } else {
             let run = || (check.run)(context);
             // Runs the check, and records its outcome and its duration.
-            report.time(check.name, check.what, &context.times, run);
+            report.time(check.name, check.description, &context.times, run);
         }
     }
     // Prints the summary, and returns whether no check failed.
@@ -144,10 +145,10 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
 }
 
 /// Returns the checks that the changes can break, with their prerequisites, and prints the skipped checks.
-fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
-    let broken = checks.iter().filter(|check| (check.broken_by)(changes));
+fn affected_checks(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
+    let affected = checks.iter().filter(|check| (check.is_affected_by)(changes));
     let needed: Vec<&str> =
-        broken.flat_map(|check| check.needs.iter().chain([&check.name])).copied().collect();
+        affected.flat_map(|check| check.needs.iter().chain([&check.name])).copied().collect();
     let (kept, skipped): (Vec<_>, Vec<_>) =
         checks.into_iter().partition(|check| needed.contains(&check.name));
     let skipped: Vec<&str> = skipped.iter().map(|check| check.name).collect();
@@ -158,9 +159,12 @@ fn affected(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
 
 /// Returns the named checks and their prerequisites, in order. If `names` is empty, returns the default checks, or
 /// every check if `all` is set.
-fn selected(names: &[String], all: bool) -> Result<Vec<Check>> {
+fn select_checks(names: &[String], all: bool) -> Result<Vec<Check>> {
     if names.is_empty() {
-        return Ok(CHECKS.into_iter().filter(|check| all || !LONG.contains(&check.name)).collect());
+        return Ok(CHECKS
+            .into_iter()
+            .filter(|check| all || !OPTIONAL_CHECKS.contains(&check.name))
+            .collect());
     }
     let mut wanted: Vec<&str> = Vec::new();
     for name in names {
@@ -222,15 +226,15 @@ fn check_clippy_wasm(context: &Context) -> Result<()> {
 }
 
 fn check_tests(context: &Context) -> Result<()> {
-    native_tests(context, None, SEE_ABOVE)
+    run_native_tests(context, None, SEE_ABOVE)
 }
 
 /// Runs the native tests, in parallel where cargo-nextest is installed.
 ///
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
-pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
+pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
     let app = &context.packages()?.app()?.name;
-    let is_only_app = context.changes().is_some_and(|changes| !changes.package_tests());
+    let is_only_app = context.changes().is_some_and(|changes| !changes.affects_package_tests());
     let targets: &[&str] = if is_only_app { &["--bin", app] } else { &["--tests"] };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let (test, profile): (&[&str], _) = if has_nextest {
@@ -239,20 +243,20 @@ pub(crate) fn native_tests(context: &Context, seed: Option<u64>, advice: &str) -
         (&["test"], "--profile")
     };
     let cargo = || {
-        let cargo = Invocation::cargo(&context.project).args(test).args([profile, CHECKED]);
+        let cargo = Invocation::cargo(&context.project).args(test).args([profile, TEST_PROFILE]);
         cargo.arg("--workspace").args(targets)
     };
     context.times.compile(cargo().arg("--no-run"), SEE_ABOVE)?;
-    let mut tests = cargo().env(THOROUGH, "1");
+    let mut tests = cargo().env(THOROUGH_VARIABLE, "1");
     if let Some(seed) = seed {
-        tests = tests.env(PROPERTY_SEED, seed.to_string());
+        tests = tests.env(PROPTEST_SEED_VARIABLE, seed.to_string());
     }
     context.times.test(tests, advice)
 }
 
 /// Compiles a binary in the profile of the tests, and returns its path. `name` is `ringside` or a binary in
 /// `tests/src/bin`.
-pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
+pub(crate) fn build_binary(context: &Context, name: &str) -> Result<PathBuf> {
     // Cargo builds a package's binaries whenever it builds one of the package's integration tests. So build one such
     // test: `ringside` for the command line, or `golden` for the package in `tests/`. With `--workspace`, the
     // dependencies get the same features as in `run_native_tests`, so nothing is compiled twice.
@@ -262,24 +266,24 @@ pub(crate) fn program(context: &Context, name: &str) -> Result<PathBuf> {
         "--workspace",
         "--no-run",
         "--profile",
-        CHECKED,
+        TEST_PROFILE,
         "--test",
         test,
     ]);
     context.times.compile(cargo, SEE_ABOVE)?;
-    let program = context.packages()?.target.join(CHECKED).join(name);
+    let program = context.packages()?.target.join(TEST_PROFILE).join(name);
     Ok(program.with_extension(env::consts::EXE_EXTENSION))
 }
 
 /// Lists the texts that lack a translation. Only a release needs every text in every language.
 fn check_languages(context: &Context) -> Result<()> {
-    Invocation::new(&context.project, program(context, "languages")?).run(SEE_ABOVE)
+    Invocation::new(&context.project, build_binary(context, "languages")?).run(SEE_ABOVE)
 }
 
 fn check_doctests(context: &Context) -> Result<()> {
     let cargo = Invocation::cargo(&context.project)
         // Use the same packages and profile as the native tests, so that the compiled libraries are reused.
-        .args(["test", "--workspace", "--doc", "--profile", CHECKED]);
+        .args(["test", "--workspace", "--doc", "--profile", TEST_PROFILE]);
     context.times.test(cargo, SEE_ABOVE)
 }
 
@@ -305,7 +309,7 @@ fn check_wasm(context: &Context) -> Result<()> {
     let runner = context.tools()?.test_runner();
     let cargo = || {
         Invocation::cargo(&context.project)
-            .args(["--config", &runner, "test", "--target", WASM, "--profile", CHECKED])
+            .args(["--config", &runner, "test", "--target", WASM, "--profile", TEST_PROFILE])
             .arg("--tests")
             .args(&packages)
             .quiet_env("WASM_BINDGEN_TEST_ONLY_NODE", "1")
@@ -321,7 +325,7 @@ fn check_site(context: &Context) -> Result<()> {
 
 fn check_browser(context: &Context) -> Result<()> {
     // The content of the app is tested natively, so the smoke test is enough if only a library has changed.
-    let is_only_library = context.changes().is_some_and(|changes| !changes.app());
+    let is_only_library = context.changes().is_some_and(|changes| !changes.affects_app());
     browser::playwright(context, "chromium", |playwright| {
         playwright.args(is_only_library.then_some("browser/smoke.spec.mjs"))
     })
@@ -344,7 +348,7 @@ fn check_single_file(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("single-file");
     // The check `trunk` has already compiled the libraries in this profile, so using it again saves time.
     site::build_single_in(context, Profile::SERVED, &folder)?;
-    let app = format!("file://{}", folder.join(site::SINGLE).display());
+    let app = format!("file://{}", folder.join(site::SINGLE_FILE_NAME).display());
     browser::playwright(context, "chromium", |playwright| {
         playwright.arg("engines/").env("RINGSIDE_PAGE", app)
     })
@@ -356,7 +360,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|&name| name.to_owned()).collect();
-        selected(&only, false).unwrap().iter().map(|check| check.name).collect()
+        select_checks(&only, false).unwrap().iter().map(|check| check.name).collect()
     }
 
     #[test]
@@ -390,11 +394,11 @@ mod tests {
             "browser",
         ];
         assert_eq!(names(&[]), default);
-        assert_eq!(selected(&[], true).unwrap().len(), CHECKS.len());
+        assert_eq!(select_checks(&[], true).unwrap().len(), CHECKS.len());
     }
 
     #[test]
     fn an_unknown_check_is_refused() {
-        assert!(selected(&["browsers".to_owned()], false).is_err());
+        assert!(select_checks(&["browsers".to_owned()], false).is_err());
     }
 }

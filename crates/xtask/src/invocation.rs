@@ -89,7 +89,7 @@ impl Invocation {
     pub(crate) fn run(mut self, advice: &str) -> Result<()> {
         self.echo();
         let status = self.command.status();
-        self.check(status, advice)
+        self.check_status(status, advice)
     }
 
     /// Runs the program with its output on the screen, and returns its standard output.
@@ -101,7 +101,7 @@ impl Invocation {
         self.echo();
         let mut child = match self.command.stdout(Stdio::piped()).spawn() {
             Ok(child) => child,
-            Err(error) => return self.check(Err(error), advice).map(|()| String::new()),
+            Err(error) => return self.check_status(Err(error), advice).map(|()| String::new()),
         };
         let mut text = String::new();
         for line in child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines()) {
@@ -111,7 +111,7 @@ impl Invocation {
             text.push('\n');
         }
         let status = child.wait();
-        self.check(status, advice).map(|()| text)
+        self.check_status(status, advice).map(|()| text)
     }
 
     /// Runs the program with its output on the screen, and calls `on_line` with each line of stdout and stderr.
@@ -126,22 +126,22 @@ impl Invocation {
     ) -> Result<()> {
         self.echo();
         // Stdout and stderr share one pipe, which keeps their lines in order.
-        let (output, input) = io::pipe()?;
-        let child = self.command.stdout(input.try_clone()?).stderr(input).spawn();
+        let (pipe_reader, pipe_writer) = io::pipe()?;
+        let child = self.command.stdout(pipe_writer.try_clone()?).stderr(pipe_writer).spawn();
         // `self.command` still holds the write ends of the pipe. Drop them, or the loop below would never reach the end
         // of the output.
         self.command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut child = match child {
             Ok(child) => child,
-            Err(error) => return self.check(Err(error), advice),
+            Err(error) => return self.check_status(Err(error), advice),
         };
-        for line in BufReader::new(output).lines() {
+        for line in BufReader::new(pipe_reader).lines() {
             let Ok(line) = line else { break };
             println!("{line}");
             on_line(&line);
         }
         let status = child.wait();
-        self.check(status, advice)
+        self.check_status(status, advice)
     }
 
     /// Runs a cargo build, and shows its progress in the bar `progress`, which concurrent builds share. Without a
@@ -158,10 +158,10 @@ impl Invocation {
         // then needs an explicit width, because it has no terminal to measure.
         self.command.env("CARGO_TERM_PROGRESS_WHEN", "always");
         self.command.env("CARGO_TERM_PROGRESS_WIDTH", "120").env("CARGO_TERM_COLOR", "always");
-        let build = progress.add();
+        let build_index = progress.add();
         let mut child = match self.command.stderr(Stdio::piped()).spawn() {
             Ok(child) => child,
-            Err(error) => return self.check(Err(error), advice),
+            Err(error) => return self.check_status(Err(error), advice),
         };
         let mut text = Vec::new();
         for byte in child.stderr.take().into_iter().flat_map(|out| BufReader::new(out).bytes()) {
@@ -169,7 +169,7 @@ impl Invocation {
                 // Cargo ends each update of its bar with a carriage return, and every other line with a line feed.
                 Ok(b'\r' | b'\n') => {
                     // Advances the shared bar, or prints the line above the bar if it is a message such as a warning.
-                    progress.take(build, &String::from_utf8_lossy(&text));
+                    progress.take(build_index, &String::from_utf8_lossy(&text));
                     text.clear();
                 }
                 Ok(byte) => text.push(byte),
@@ -178,7 +178,7 @@ impl Invocation {
         }
         let status = child.wait();
         Progress::clear();
-        self.check(status, advice)
+        self.check_status(status, advice)
     }
 
     /// Runs the program without an echo and returns its standard output, trimmed.
@@ -190,17 +190,17 @@ impl Invocation {
         let output = self.command.stderr(Stdio::inherit()).output();
         let text = output.as_ref().map(|output| String::from_utf8_lossy(&output.stdout).into());
         let text: String = text.unwrap_or_default();
-        self.check(output.map(|output| output.status), advice)?;
+        self.check_status(output.map(|output| output.status), advice)?;
         Ok(text.trim().to_owned())
     }
 
     /// Prints the command that is about to run.
     fn echo(&self) {
-        println!("$ {}", self.shown());
+        println!("$ {}", self.shell_command());
     }
 
     /// Returns the command as a user would type it into a shell in the project's root.
-    fn shown(&self) -> String {
+    fn shell_command(&self) -> String {
         let command = format!("{}{}", self.variables, self.command_line);
         match &self.folder {
             Some(folder) => format!("(cd {folder} && {command})"),
@@ -209,15 +209,15 @@ impl Invocation {
     }
 
     /// Returns an error that ends with `advice`, unless the program started and exited successfully.
-    fn check(&self, status: io::Result<ExitStatus>, advice: &str) -> Result<()> {
+    fn check_status(&self, status: io::Result<ExitStatus>, advice: &str) -> Result<()> {
         let program = self.command.get_program().to_string_lossy();
         match status {
             Ok(status) if status.success() => Ok(()),
-            Ok(status) => bail!("`{}` failed ({status}). {advice}", self.shown()),
+            Ok(status) => bail!("`{}` failed ({status}). {advice}", self.shell_command()),
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 bail!("The program {program} was not found on this machine. {advice}")
             }
-            Err(error) => bail!("`{}` could not start ({error}). {advice}", self.shown()),
+            Err(error) => bail!("`{}` could not start ({error}). {advice}", self.shell_command()),
         }
     }
 }
@@ -237,7 +237,7 @@ mod tests {
             .args(["a.js", "two words"])
             .env("NAME", "value")
             .in_folder(&project, "tests")
-            .shown();
+            .shell_command();
         assert_eq!(shown, "(cd tests && NAME='value' node a.js 'two words')");
     }
 

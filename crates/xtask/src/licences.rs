@@ -17,17 +17,17 @@ use crate::packages::WASM;
 use crate::project::{self, Project};
 
 /// The path of the generated file, relative to the project's root.
-const FILE: &str = "static/licences.txt";
+const NOTICES_FILE: &str = "static/licences.txt";
 
 /// The packages that are given to users.
-const SHIPPED: [&str; 2] = ["ringside-web", "ringside-cli"];
+const SHIPPED_PACKAGES: [&str; 2] = ["ringside-web", "ringside-cli"];
 
 /// The targets for which the shipped packages are compiled.
 const TARGETS: [&str; 4] =
     [WASM, "x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"];
 
 /// A file in a package counts as a licence notice if its name, in upper case, starts with one of these prefixes.
-const NAMES: [&str; 4] = ["LICEN", "COPYING", "COPYRIGHT", "NOTICE"];
+const LICENCE_FILE_PREFIXES: [&str; 4] = ["LICEN", "COPYING", "COPYRIGHT", "NOTICE"];
 
 /// The first lines of the generated file.
 const HEADER: &str = "\
@@ -37,16 +37,16 @@ licence, Ringside uses the other one.
 ";
 
 /// The copyright lines of Rust's standard library and of its own dependencies, which Cargo.lock does not list.
-const STANDARD: &str = "\
+const STD_COPYRIGHT: &str = "\
 Copyright (c) The Rust Project Developers
 Copyright (c) 2014 Alex Crichton
 Copyright (c) 2016 Amanieu d'Antras";
 
 /// Package names with their copyright lines, for packages that are published without their licence file.
-const HOLDERS: [(&str, &str); 1] = [("yew", "Copyright (c) 2017 Denis Kolodin")];
+const COPYRIGHT_OVERRIDES: [(&str, &str); 1] = [("yew", "Copyright (c) 2017 Denis Kolodin")];
 
 /// The words with which the terms of the MIT licence begin, after the copyright lines.
-const GRANT: &str = "Permission is hereby granted";
+const MIT_TERMS_START: &str = "Permission is hereby granted";
 
 /// A section of the generated file: the terms of one licence, with the packages that use these terms.
 struct Section {
@@ -59,71 +59,74 @@ struct Section {
 
 /// Generates the file with the notices.
 pub(crate) fn write(project: &Project) -> Result<()> {
-    fs::write(project.path(FILE), notices(project)?)
-        .map_err(|error| anyhow!("{FILE} can't be written ({error})."))?;
-    println!("The notices are in {FILE}.");
+    fs::write(project.path(NOTICES_FILE), generate_notices(project)?)
+        .map_err(|error| anyhow!("{NOTICES_FILE} can't be written ({error})."))?;
+    println!("The notices are in {NOTICES_FILE}.");
     Ok(())
 }
 
 /// Fails if the committed file differs from what [`write()`] would generate.
 pub(crate) fn check(project: &Project) -> Result<()> {
-    if project::read(&project.path(FILE))?.replace('\r', "") != notices(project)? {
-        bail!("{FILE} is not the one of Cargo.lock. Run `cargo xtask licences`.");
+    if project::read(&project.path(NOTICES_FILE))?.replace('\r', "") != generate_notices(project)? {
+        bail!("{NOTICES_FILE} is not the one of Cargo.lock. Run `cargo xtask licences`.");
     }
     Ok(())
 }
 
 /// Returns the content of the generated file.
-fn notices(project: &Project) -> Result<String> {
+fn generate_notices(project: &Project) -> Result<String> {
     let metadata = Invocation::cargo(project)
         .args(["metadata", "--format-version=1", "--locked", "--features=ringside-web/split"])
         .args(TARGETS.map(|target| format!("--filter-platform={target}")))
         .read("It reads the packages of Cargo.lock, and downloads those that are missing.")?;
     let metadata = serde_json::from_str(&metadata)?;
-    let packages = shipped(&metadata).context("The answer of cargo metadata lacks a field.")?;
-    let own = project::read(&project.path("LICENSE-MIT"))?;
+    let packages =
+        shipped_dependencies(&metadata).context("The answer of cargo metadata lacks a field.")?;
+    let own_licence = project::read(&project.path("LICENSE-MIT"))?;
     // The MIT terms without Ringside's copyright line. They are reused for libraries that come without a licence file.
-    let mit = own[own.find(GRANT).unwrap_or_default()..].to_owned();
-    let standard = format!("{STANDARD}\n\n{mit}");
-    let mut texts =
-        vec![("Ringside".to_owned(), own), ("the Rust standard library".to_owned(), standard)];
+    let mit = own_licence[own_licence.find(MIT_TERMS_START).unwrap_or_default()..].to_owned();
+    let std_notice = format!("{STD_COPYRIGHT}\n\n{mit}");
+    let mut texts = vec![
+        ("Ringside".to_owned(), own_licence),
+        ("the Rust standard library".to_owned(), std_notice),
+    ];
     for package in &packages {
         let name = package["name"].as_str().unwrap_or_default();
-        let found = match files(package)? {
-            found if found.is_empty() => vec![without_file(package, &packages, &mit)?],
-            found => found,
+        let package_notices = match read_licence_files(package)? {
+            licences if licences.is_empty() => vec![fallback_notice(package, &packages, &mit)?],
+            licences => licences,
         };
-        texts.extend(found.into_iter().map(|text| (name.to_owned(), text)));
+        texts.extend(package_notices.into_iter().map(|text| (name.to_owned(), text)));
     }
-    Ok(joined(texts))
+    Ok(join_notices(texts))
 }
 
 /// Returns the third-party packages that are linked into the app or `ringside`, sorted by name. Procedural macros are
 /// left out, because they only run in the compiler. Returns `None` if the output of `cargo metadata` lacks a field.
-fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
+fn shipped_dependencies(metadata: &Value) -> Option<Vec<&Value>> {
     let packages = metadata["packages"].as_array()?.iter();
     let packages: BTreeMap<&str, &Value> =
         packages.map(|package| Some((package["id"].as_str()?, package))).collect::<Option<_>>()?;
     let nodes = metadata["resolve"]["nodes"].as_array()?.iter();
-    let nodes: BTreeMap<&str, &Value> =
+    let dependencies_by_id: BTreeMap<&str, &Value> =
         nodes.map(|node| Some((node["id"].as_str()?, &node["deps"]))).collect::<Option<_>>()?;
-    let is_root = |package: &Value| SHIPPED.iter().any(|name| package["name"] == *name);
+    let is_root = |package: &Value| SHIPPED_PACKAGES.iter().any(|name| package["name"] == *name);
     let roots = packages.iter().filter(|(_, package)| is_root(package));
-    let mut found: BTreeSet<&str> = roots.map(|(id, _)| *id).collect();
-    let mut open: Vec<&str> = found.iter().copied().collect();
-    while let Some(id) = open.pop() {
-        for dependency in nodes.get(id)?.as_array()? {
+    let mut reached: BTreeSet<&str> = roots.map(|(id, _)| *id).collect();
+    let mut to_visit: Vec<&str> = reached.iter().copied().collect();
+    while let Some(id) = to_visit.pop() {
+        for dependency in dependencies_by_id.get(id)?.as_array()? {
             let id = dependency["pkg"].as_str()?;
             let is_macro = packages.get(id)?["targets"][0]["kind"][0] == "proc-macro";
             // A normal dependency has the kind `null`. The other kinds are "dev" and "build".
             let is_linked =
                 dependency["dep_kinds"].as_array()?.iter().any(|kind| kind["kind"].is_null());
-            if is_linked && !is_macro && found.insert(id) {
-                open.push(id);
+            if is_linked && !is_macro && reached.insert(id) {
+                to_visit.push(id);
             }
         }
     }
-    let mut shipped: Vec<&Value> = found.into_iter().map(|id| packages[id]).collect();
+    let mut shipped: Vec<&Value> = reached.into_iter().map(|id| packages[id]).collect();
     // The packages of this workspace have no source, so this removes them.
     shipped.retain(|package| package["source"].is_string());
     shipped.sort_by_key(|package| (package["name"].as_str(), package["version"].as_str()));
@@ -132,7 +135,7 @@ fn shipped(metadata: &Value) -> Option<Vec<&Value>> {
 
 /// Returns the texts of the licence files in a package's folder. The Apache-2.0 text is left out if the package has
 /// another licence file.
-fn files(package: &Value) -> Result<Vec<String>> {
+fn read_licence_files(package: &Value) -> Result<Vec<String>> {
     let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());
     let folder = manifest.parent().context("A package has no folder.")?;
     let unreadable = |error| anyhow!("{} can't be read ({error}).", folder.display());
@@ -140,7 +143,7 @@ fn files(package: &Value) -> Result<Vec<String>> {
     for entry in fs::read_dir(folder).map_err(unreadable)? {
         let path = entry.map_err(unreadable)?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy().to_uppercase();
-        if path.is_file() && NAMES.iter().any(|start| name.starts_with(start)) {
+        if path.is_file() && LICENCE_FILE_PREFIXES.iter().any(|start| name.starts_with(start)) {
             paths.push(path);
         }
     }
@@ -154,14 +157,14 @@ fn files(package: &Value) -> Result<Vec<String>> {
 /// Returns a notice for a package that has no licence file. If the package lives in a subfolder of another package's
 /// repository, this is the other package's notice. Otherwise it is the MIT terms in `mit`, after a copyright line from
 /// [`COPYRIGHT_OVERRIDES`] or from the package's authors.
-fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
+fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
     let name = package["name"].as_str().unwrap_or_default();
     let repository = package["repository"].as_str().unwrap_or_default();
     for other in packages.iter().filter(|other| other["name"] != package["name"]) {
         let root = other["repository"].as_str().unwrap_or_default();
         if !root.is_empty()
             && repository.starts_with(&format!("{root}/"))
-            && let Some(text) = files(other)?.pop()
+            && let Some(text) = read_licence_files(other)?.pop()
         {
             return Ok(text);
         }
@@ -169,7 +172,9 @@ fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<Strin
     if !package["license"].as_str().unwrap_or_default().contains("MIT") {
         bail!("The package {name} has no file with its licence. Add its notice to licences.rs.");
     }
-    if let Some((_, holder)) = HOLDERS.iter().find(|(of, _)| *of == name) {
+    if let Some((_, holder)) =
+        COPYRIGHT_OVERRIDES.iter().find(|(package_name, _)| *package_name == name)
+    {
         return Ok(format!("{holder}\n\n{mit}"));
     }
     let authors = package["authors"].as_array().into_iter().flatten().filter_map(Value::as_str);
@@ -181,30 +186,30 @@ fn without_file(package: &Value, packages: &[&Value], mit: &str) -> Result<Strin
 
 /// Joins pairs of package name and notice into one text. Licence terms that several packages share appear only once,
 /// after the names and copyright lines of those packages.
-fn joined(texts: Vec<(String, String)>) -> String {
+fn join_notices(texts: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
     for (name, text) in texts {
         // A licence other than MIT is not split: `holders` is empty, and `terms` is the whole text.
-        let (holders, terms) = text.split_at(text.find(GRANT).unwrap_or_default());
-        let flat = without_line_breaks(terms);
+        let (holders, terms) = text.split_at(text.find(MIT_TERMS_START).unwrap_or_default());
+        let flat = collapse_whitespace(terms);
         let index =
             sections.iter().position(|section| section.flat_terms == flat).unwrap_or_else(|| {
                 sections.push(Section {
                     flat_terms: flat,
-                    terms: trimmed(terms),
+                    terms: trim_lines(terms),
                     holders: Vec::new(),
                 });
                 sections.len() - 1
             });
-        let known = &mut sections[index].holders;
-        match known
+        let section_holders = &mut sections[index].holders;
+        match section_holders
             .iter_mut()
-            .find(|(other, _)| without_line_breaks(other) == without_line_breaks(holders))
+            .find(|(other, _)| collapse_whitespace(other) == collapse_whitespace(holders))
         {
             Some((_, names)) => {
                 names.insert(name);
             }
-            None => known.push((trimmed(holders), BTreeSet::from([name]))),
+            None => section_holders.push((trim_lines(holders), BTreeSet::from([name]))),
         }
     }
     let mut joined = HEADER.to_owned();
@@ -221,12 +226,12 @@ fn joined(texts: Vec<(String, String)>) -> String {
 }
 
 /// Replaces each run of whitespace, including line breaks, by one space.
-fn without_line_breaks(text: &str) -> String {
+fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Removes the spaces at the ends of a text's lines, and the blank lines before and after the text.
-fn trimmed(text: &str) -> String {
+fn trim_lines(text: &str) -> String {
     text.trim().lines().map(str::trim_end).collect::<Vec<_>>().join("\n")
 }
 
@@ -236,11 +241,16 @@ mod tests {
 
     #[test]
     fn equal_terms_stand_once_after_all_that_they_are_for() {
-        let of = |name: &str, holder: &str| (name.to_owned(), format!("{holder}\n\n{GRANT}\n"));
-        let joined =
-            joined(vec![of("b", "Copyright X"), of("c", "Copyright Y"), of("a", "Copyright  X")]);
+        let of = |name: &str, holder: &str| {
+            (name.to_owned(), format!("{holder}\n\n{MIT_TERMS_START}\n"))
+        };
+        let joined = join_notices(vec![
+            of("b", "Copyright X"),
+            of("c", "Copyright Y"),
+            of("a", "Copyright  X"),
+        ]);
         assert!(joined.contains("\na, b\nCopyright X\n\nc\nCopyright Y\n\nPermission"), "{joined}");
-        assert_eq!(joined.matches(GRANT).count(), 1, "{joined}");
+        assert_eq!(joined.matches(MIT_TERMS_START).count(), 1, "{joined}");
     }
 
     #[test]
@@ -263,8 +273,11 @@ mod tests {
                 { "id": "3", "deps": [] }, { "id": "4", "deps": [] }, { "id": "5", "deps": [] },
             ]},
         });
-        let names: Vec<_> =
-            shipped(&metadata).unwrap().iter().map(|package| &package["name"]).collect();
+        let names: Vec<_> = shipped_dependencies(&metadata)
+            .unwrap()
+            .iter()
+            .map(|package| &package["name"])
+            .collect();
         assert_eq!(names, ["deeper", "linked"]);
     }
 }

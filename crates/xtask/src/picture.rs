@@ -16,7 +16,7 @@ const SCRIPTS: [(&str, &str); 2] =
 pub(crate) fn picture(context: &Context) -> Result<()> {
     let project = &context.project;
     node::ensure()?;
-    let chromium = CHROMIUM.ensure(project)?;
+    let chromium = CHROMIUM.find_or_install(project)?;
     node::install_packages(project)?;
     site::build(context)?;
     SCRIPTS.into_iter().try_for_each(|(script, path)| {
@@ -24,7 +24,7 @@ pub(crate) fn picture(context: &Context) -> Result<()> {
             .arg(script)
             .arg(project.path(path))
             .in_folder(project, "tests")
-            .env(CHROMIUM.variable, &chromium)
+            .env(CHROMIUM.path_variable, &chromium)
             .run("The message above says which step on the page failed.")
     })
 }

@@ -19,34 +19,34 @@ pub(crate) struct Program {
     /// The program's name in messages to the user.
     pub(crate) title: &'static str,
     /// The environment variable that the user can set to the program's path.
-    pub(crate) variable: &'static str,
+    pub(crate) path_variable: &'static str,
     /// The executable names to look for on the PATH, in order of preference.
-    names: &'static [&'static str],
+    executable_names: &'static [&'static str],
     /// The usual install locations, which are tried if the program is not on the PATH. A leading `%NAME%` stands for
     /// the environment variable `NAME`.
-    paths: &'static [&'static str],
+    install_paths: &'static [&'static str],
     /// Other executables that must be on the PATH for this program to run.
-    companions: &'static [&'static str],
+    required_executables: &'static [&'static str],
     /// The Debian packages that provide the program and its `required_executables`.
     packages: &'static [&'static str],
     /// The path of the executable inside the Debian package, if xtask only unpacks that package into `.tools/`.
     /// `packages` then has exactly one entry. `None` if the packages are installed normally.
-    unpacked: Option<&'static str>,
+    path_in_package: Option<&'static str>,
 }
 
 /// Chrome or Chromium. The headless shell is preferred, because it is faster. On Debian it renders no text without a
 /// font, so a font package is installed too.
 pub(crate) const CHROMIUM: Program = Program {
     title: "Chromium",
-    variable: "RINGSIDE_CHROMIUM",
-    names: &[
+    path_variable: "RINGSIDE_CHROMIUM",
+    executable_names: &[
         "chromium-headless-shell",
         "google-chrome",
         "google-chrome-stable",
         "chromium",
         "chromium-browser",
     ],
-    paths: &[
+    install_paths: &[
         "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
         "/Applications/Chromium.app/Contents/MacOS/Chromium",
         "%HOME%/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
@@ -54,44 +54,44 @@ pub(crate) const CHROMIUM: Program = Program {
         r"%ProgramFiles(x86)%\Google\Chrome\Application\chrome.exe",
         r"%LocalAppData%\Google\Chrome\Application\chrome.exe",
     ],
-    companions: &[],
+    required_executables: &[],
     packages: &["chromium-headless-shell", "chromium-sandbox", "fonts-liberation"],
-    unpacked: None,
+    path_in_package: None,
 };
 
 /// Firefox. The tests control it directly through the `WebDriver` `BiDi` protocol, so no separate driver is needed.
 pub(crate) const FIREFOX: Program = Program {
     title: "Firefox",
-    variable: "RINGSIDE_FIREFOX",
-    names: &["firefox-esr", "firefox"],
-    paths: &["/Applications/Firefox.app/Contents/MacOS/firefox"],
-    companions: &[],
+    path_variable: "RINGSIDE_FIREFOX",
+    executable_names: &["firefox-esr", "firefox"],
+    install_paths: &["/Applications/Firefox.app/Contents/MacOS/firefox"],
+    required_executables: &[],
     packages: &["firefox-esr", "fonts-liberation"],
-    unpacked: None,
+    path_in_package: None,
 };
 
 /// The `WebDriver` server of `WebKitGTK`, which comes with a minimal browser. That browser has no headless mode, so it
 /// needs the virtual display Xvfb.
 pub(crate) const WEBKIT: Program = Program {
     title: "WebKit",
-    variable: "RINGSIDE_WEBKIT",
-    names: &["WebKitWebDriver"],
-    paths: &[],
-    companions: &["Xvfb"],
+    path_variable: "RINGSIDE_WEBKIT",
+    executable_names: &["WebKitWebDriver"],
+    install_paths: &[],
+    required_executables: &["Xvfb"],
     packages: &["webkit2gtk-driver", "xvfb", "fonts-liberation"],
-    unpacked: None,
+    path_in_package: None,
 };
 
 /// The tool that tests Prometheus rules. Its Debian package is only unpacked, because installing the package would
 /// start a Prometheus server.
 pub(crate) const PROMTOOL: Program = Program {
     title: "promtool",
-    variable: "RINGSIDE_PROMTOOL",
-    names: &["promtool"],
-    paths: &[],
-    companions: &[],
+    path_variable: "RINGSIDE_PROMTOOL",
+    executable_names: &["promtool"],
+    install_paths: &[],
+    required_executables: &[],
     packages: &["prometheus"],
-    unpacked: Some("usr/bin/promtool"),
+    path_in_package: Some("usr/bin/promtool"),
 };
 
 impl Program {
@@ -102,21 +102,26 @@ impl Program {
     ///
     /// Returns an error if the environment variable is set to a path that is not a file.
     pub(crate) fn find(&self, project: &Project) -> Result<Option<PathBuf>> {
-        let named = env::var_os(self.variable).filter(|value| !value.is_empty()).map(PathBuf::from);
-        if let Some(named) = named.as_ref().filter(|named| !named.is_file()) {
+        let configured_path =
+            env::var_os(self.path_variable).filter(|value| !value.is_empty()).map(PathBuf::from);
+        if let Some(configured_path) =
+            configured_path.as_ref().filter(|configured_path| !configured_path.is_file())
+        {
             bail!(
                 "{} names {}, which is not a file. Set it to the path of the program, or unset it.",
-                self.variable,
-                named.display()
+                self.path_variable,
+                configured_path.display()
             );
         }
-        if self.companions.iter().any(|name| program::find(name).is_none()) {
+        if self.required_executables.iter().any(|name| program::find(name).is_none()) {
             return Ok(None);
         }
-        let unpacked = self.unpacked.map(|path| debian::unpacked(project, self.packages[0], path));
-        let mut others = self.paths.iter().filter_map(|path| expand(path)).chain(unpacked);
-        let on_path = || self.names.iter().find_map(|name| program::find(name));
-        Ok(named.or_else(on_path).or_else(|| others.find(|path| path.is_file())))
+        let unpacked =
+            self.path_in_package.map(|path| debian::unpacked(project, self.packages[0], path));
+        let mut fallback_paths =
+            self.install_paths.iter().filter_map(|path| expand_variable(path)).chain(unpacked);
+        let on_path = || self.executable_names.iter().find_map(|name| program::find(name));
+        Ok(configured_path.or_else(on_path).or_else(|| fallback_paths.find(|path| path.is_file())))
     }
 
     /// Whether the program is on this machine.
@@ -129,14 +134,14 @@ impl Program {
     /// # Errors
     ///
     /// Returns an error if the program is still missing afterwards.
-    pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {
+    pub(crate) fn find_or_install(&self, project: &Project) -> Result<PathBuf> {
         install_missing(project, &[self])?;
-        self.find(project)?.ok_or_else(|| anyhow!(self.missing()))
+        self.find(project)?.ok_or_else(|| anyhow!(self.not_found_message()))
     }
 
     /// Returns an error message that says which executables are missing, and how to install them.
-    pub(crate) fn missing(&self) -> String {
-        let programs = self.names[..1].iter().chain(self.companions);
+    pub(crate) fn not_found_message(&self) -> String {
+        let programs = self.executable_names[..1].iter().chain(self.required_executables);
         let missing: Vec<&str> =
             programs.copied().filter(|name| program::find(name).is_none()).collect();
         format!(
@@ -145,7 +150,7 @@ impl Program {
             self.title,
             missing.join(", "),
             self.packages.join(" "),
-            self.variable
+            self.path_variable
         )
     }
 }
@@ -172,14 +177,14 @@ pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Resul
         print!("Install them now? Without them, some checks can't run. [Y/n] ");
         let mut answer = String::new();
         io::stdout().flush().and_then(|()| io::stdin().read_line(&mut answer).map(|_| ()))?;
-        if !agrees(&answer) {
+        if !is_yes(&answer) {
             return Ok(false);
         }
     } else {
         println!("There is no terminal to ask, so they are installed now.");
     }
     let (to_unpack, to_install): (Vec<&Program>, Vec<&Program>) =
-        missing.into_iter().partition(|program| program.unpacked.is_some());
+        missing.into_iter().partition(|program| program.path_in_package.is_some());
     let packages = |programs: &[&Program]| -> Vec<&str> {
         programs.iter().flat_map(|program| program.packages.iter().copied()).collect()
     };
@@ -192,13 +197,13 @@ pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Resul
 
 /// Whether the line that the user typed means yes. A bare newline means yes. An empty string is the end of the input,
 /// and means no.
-fn agrees(answer: &str) -> bool {
+fn is_yes(answer: &str) -> bool {
     !answer.is_empty() && matches!(answer.trim().to_lowercase().as_str(), "" | "y" | "yes")
 }
 
 /// Replaces a leading `%NAME%` in a path by the value of the environment variable `NAME`. Returns `None` if that
 /// variable is unset.
-fn expand(path: &str) -> Option<PathBuf> {
+fn expand_variable(path: &str) -> Option<PathBuf> {
     let Some((name, rest)) = path.strip_prefix('%').and_then(|rest| rest.split_once('%')) else {
         return Some(Path::new(path).to_owned());
     };
@@ -215,7 +220,12 @@ mod tests {
 
     fn program(names: &'static [&'static str], companions: &'static [&'static str]) -> Program {
         let variable = "RINGSIDE_NO_SUCH_VARIABLE";
-        Program { variable, names, companions, ..FIREFOX }
+        Program {
+            path_variable: variable,
+            executable_names: names,
+            required_executables: companions,
+            ..FIREFOX
+        }
     }
 
     #[test]
@@ -231,21 +241,21 @@ mod tests {
 
     #[test]
     fn only_what_is_missing_is_named() {
-        let message = program(&["cargo"], &[MISSING]).missing();
+        let message = program(&["cargo"], &[MISSING]).not_found_message();
         assert!(message.contains("Not on the PATH: ringside-no-such-program. "), "{message}");
     }
 
     #[test]
     fn enter_agrees_and_the_end_of_the_input_does_not() {
-        assert!(["\n", "y\n", "Yes\r\n"].into_iter().all(agrees));
-        assert!(!["", "n\n", "no\n", "what?\n"].into_iter().any(agrees));
+        assert!(["\n", "y\n", "Yes\r\n"].into_iter().all(is_yes));
+        assert!(!["", "n\n", "no\n", "what?\n"].into_iter().any(is_yes));
     }
 
     #[test]
     fn a_path_takes_its_variable_from_the_environment() {
         let path = env::var("PATH").unwrap();
-        assert_eq!(expand("%PATH%/it"), Some(PathBuf::from(format!("{path}/it"))));
-        assert_eq!(expand("%RINGSIDE_NO_SUCH_VARIABLE%/it"), None);
-        assert_eq!(expand("/Applications/it"), Some(PathBuf::from("/Applications/it")));
+        assert_eq!(expand_variable("%PATH%/it"), Some(PathBuf::from(format!("{path}/it"))));
+        assert_eq!(expand_variable("%RINGSIDE_NO_SUCH_VARIABLE%/it"), None);
+        assert_eq!(expand_variable("/Applications/it"), Some(PathBuf::from("/Applications/it")));
     }
 }

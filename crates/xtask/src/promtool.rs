@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail};
 
-use crate::checks::CHECKED;
+use crate::checks::TEST_PROFILE;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::programs::PROMTOOL;
@@ -15,11 +15,11 @@ use crate::report::Unavailable;
 /// [`Unavailable`] if promtool is not on this machine.
 pub(crate) fn check(context: &Context) -> Result<()> {
     let Some(promtool) = PROMTOOL.find(&context.project)? else {
-        bail!(Unavailable(PROMTOOL.missing()))
+        bail!(Unavailable(PROMTOOL.not_found_message()))
     };
     let cargo = Invocation::cargo(&context.project)
-        .args(["test", "--workspace", "--profile", CHECKED, "--test", "ringside"])
+        .args(["test", "--workspace", "--profile", TEST_PROFILE, "--test", "ringside"])
         .arg("export::")
-        .env(PROMTOOL.variable, promtool);
+        .env(PROMTOOL.path_variable, promtool);
     context.times.test(cargo, "The places are named above.")
 }

@@ -33,7 +33,7 @@ pub(crate) fn swarm(context: &Context, options: &SwarmOptions) -> Result<()> {
     }
     swarm.run(SWARM_ADVICE)?;
     if options.from.is_none() {
-        checks::native_tests(context, Some(first_seed), PROPERTY_ADVICE)?;
+        checks::run_native_tests(context, Some(first_seed), PROPERTY_ADVICE)?;
     }
     Ok(())
 }
@@ -47,7 +47,7 @@ pub(crate) fn check(context: &Context) -> Result<()> {
 
 /// Compiles the swarm's program with debug assertions, which state the invariants of the store and the simulator.
 fn program(context: &Context) -> Result<Invocation> {
-    Ok(Invocation::new(&context.project, checks::program(context, "swarm")?))
+    Ok(Invocation::new(&context.project, checks::build_binary(context, "swarm")?))
 }
 
 /// Returns the wall-clock time in milliseconds. A seed takes longer than that, so later runs start beyond earlier ones.

@@ -13,7 +13,7 @@ const NOISE_POINTS: &str = "0.15";
 
 /// Measures every setup with the number of trials of `cargo xtask test`.
 pub(crate) fn check(context: &Context) -> Result<()> {
-    Invocation::new(&context.project, checks::program(context, "wars")?)
+    Invocation::new(&context.project, checks::build_binary(context, "wars")?)
         .args(["--noise", NOISE_POINTS, "--fewest", "5000"])
         .run("The table above shows the setups that differ too much.")
 }

@@ -47,7 +47,7 @@ mod work {
     /// The virtual duration of the run that generates `HISTORY_FILE`, in seconds.
     const HISTORY_RUN_S: u64 = 100;
     /// The virtual duration of each run in the sweep, in seconds.
-    const CELL_S: u64 = 1;
+    const SWEEP_RUN_S: u64 = 1;
     /// The scenario field that the sweep varies, with its values.
     const VARY: &str = "cluster.r=1..2";
     /// The number of seeds that the sweep runs for each value.
@@ -70,17 +70,17 @@ mod work {
         let [name, folder] = &arguments[..] else { panic!("a name and a folder are missing") };
         let folder = Path::new(folder);
         let work: Box<dyn FnOnce()> = match name.as_str() {
-            "list" => return println!("{}", list_commands(folder)),
+            "list" => return println!("{}", prepare_benchmarks(folder)),
             "run" => Box::new(|| run_scenario(false)),
             "run --history" => Box::new(|| run_scenario(true)),
             "check" => {
                 let text = fs::read(folder.join(HISTORY_FILE)).expect("the history has been made");
-                Box::new(move || check(&text))
+                Box::new(move || check_history(&text))
             }
             "predict" => Box::new(predict),
             "predict, measured" => {
                 let log = fs::read(folder.join(LOG_FILE)).expect("the log has been made");
-                Box::new(move || read_log(&log))
+                Box::new(move || parse_latency_log(&log))
             }
             "sweep" => Box::new(sweep),
             other => panic!("{other} is no command of the list"),
@@ -92,8 +92,8 @@ mod work {
 
     /// Writes the latency log to `folder`, and returns the name and the `ringside` arguments of each benchmark. The
     /// first entry is not a benchmark: it is the command that generates `HISTORY_FILE`.
-    fn list_commands(folder: &Path) -> Value {
-        let run = |seconds: u64, history: Option<&str>| {
+    fn prepare_benchmarks(folder: &Path) -> Value {
+        let run_arguments = |seconds: u64, history: Option<&str>| {
             let until = format!("{seconds}s");
             let settings = SETTINGS.iter().flat_map(|setting| ["--set", setting]);
             let arguments = ["run", SCENARIO, "--until", &until].into_iter().chain(settings);
@@ -109,16 +109,16 @@ mod work {
         let trials = TRIALS.to_string();
         let seeds = SEEDS.to_string();
         let sweep_trials = SWEEP_TRIALS.to_string();
-        let mut sweep: Vec<String> = run(CELL_S, None);
+        let mut sweep: Vec<String> = run_arguments(SWEEP_RUN_S, None);
         // `sweep` takes the same arguments as `run`, so only the subcommand is replaced.
         "sweep".clone_into(&mut sweep[0]);
         let sweep_options =
             ["--vary", VARY, "--seeds", &seeds, "--trials", &sweep_trials, "--jobs", "1"];
         sweep.extend(sweep_options.map(str::to_owned));
         json!([
-            [HISTORY_FILE, run(HISTORY_RUN_S, Some(HISTORY_FILE))],
-            ["run", run(RUN_S, None)],
-            ["run --history", run(RUN_S, Some("run.jsonl"))],
+            [HISTORY_FILE, run_arguments(HISTORY_RUN_S, Some(HISTORY_FILE))],
+            ["run", run_arguments(RUN_S, None)],
+            ["run --history", run_arguments(RUN_S, Some("run.jsonl"))],
             ["check", ["check", history_path]],
             ["predict", ["predict", "--latency", "LNKD-DISK", "--trials", trials]],
             [
@@ -129,7 +129,7 @@ mod work {
         ])
     }
 
-    fn scenario() -> Value {
+    fn scenario_json() -> Value {
         let json = BuiltIn::find(SCENARIO).expect("it is built in").json();
         let mut scenario = read_json(json).expect("a test reads every built-in scenario");
         for setting in SETTINGS {
@@ -140,21 +140,21 @@ mod work {
     }
 
     /// Runs the scenario, and writes its history to memory if `writes_history` is set.
-    fn run_scenario(history: bool) {
-        let scenario = Scenario::from_value(scenario()).expect("it is possible");
+    fn run_scenario(writes_history: bool) {
+        let scenario = Scenario::from_value(scenario_json()).expect("it is possible");
         let mut lab = Lab::open(scenario).expect("it is possible");
         let until = Instant::ZERO + Duration::from_ms(RUN_S * 1_000);
         let mut transcript = Transcript::new(&lab);
         let mut lines = Vec::new();
         lab.advance_with(until, u64::MAX, &mut |entry| {
-            if history {
+            if writes_history {
                 transcript.write_entry(entry, &mut lines).expect("memory can be written");
             }
         });
         black_box((lab.digest(), lines));
     }
 
-    fn check(text: &[u8]) {
+    fn check_history(text: &[u8]) {
         let record = read(text).expect("the command wrote it");
         let report = register::check(&record.history, &Datum::Nil, SearchLimits::default());
         black_box(report.is_linearizable());
@@ -165,13 +165,13 @@ mod work {
         let legs = Preset::LnkdDisk.legs();
         // The WARS latency model of PBS, with N = 3, R = 1 and W = 1.
         let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("it is possible");
-        let empty = Prediction::new(wars, &TIMES_MS, 1).expect("they are times");
+        let empty_prediction = Prediction::new(wars, &TIMES_MS, 1).expect("they are times");
         let threads = thread::available_parallelism().map_or(1, |count| count.get() as u32);
         let trials_per_thread = TRIALS.div_ceil(threads);
-        let mut merged = empty.clone();
+        let mut merged = empty_prediction.clone();
         thread::scope(|scope| {
             let workers = (0..threads).map(|number| {
-                let mut prediction = empty.clone();
+                let mut prediction = empty_prediction.clone();
                 scope.spawn(move || {
                     prediction.run(
                         number * trials_per_thread..TRIALS.min((number + 1) * trials_per_thread),
@@ -189,7 +189,7 @@ mod work {
 
     /// Parses the latency log on one core. `ringside predict` parses it on all cores, and then makes a short
     /// prediction.
-    fn read_log(log: &[u8]) {
+    fn parse_latency_log(log: &[u8]) {
         let options = Options { unit: Some(Unit::Microseconds), ..Options::default() };
         black_box(latencies::read(LOG_FILE, log, &options).expect("it is a log"));
     }
@@ -197,18 +197,18 @@ mod work {
     fn sweep() {
         let plan = SweepPlan {
             program: String::new(),
-            scenario: scenario(),
+            scenario: scenario_json(),
             vary: vec![VARY.parse().expect("it is a field with values")],
             seeds: SEEDS,
             first_seed: None,
-            until: Some(Duration::from_ms(CELL_S * 1_000)),
+            until: Some(Duration::from_ms(SWEEP_RUN_S * 1_000)),
             trials: SWEEP_TRIALS,
             skip_impossible: false,
         };
         let sweep = Sweep::new(plan).expect("it is possible");
         // A cell is one run of the sweep. `missing` lists the unfinished cells, which is all of them here.
         let mut cells = FinishedCells::default();
-        for number in cells.missing(&sweep) {
+        for number in cells.missing_cells(&sweep) {
             let cell = sweep.run(number, &|| false).expect("it is possible");
             cells.add(&sweep, number, cell.expect("nothing stops it")).expect("it is a new one");
         }

@@ -78,7 +78,7 @@ mod sweep {
         let default_hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
             default_hook(panic);
-            eprintln!("\nit panicked: {}", repeat_hint(SEED.get()));
+            eprintln!("\nit panicked: {}", rerun_instructions(SEED.get()));
         }));
         if let Some(path) = &arguments.journal
             && let Err(error) = write_journal(path, arguments.from)
@@ -88,7 +88,7 @@ mod sweep {
         }
         let saved = if arguments.saved { parse_seeds(SAVED_SEEDS) } else { Vec::new() };
         let start = Instant::now();
-        let bar = ProgressBar::new(arguments.seeds).with_style(style());
+        let bar = ProgressBar::new(arguments.seeds).with_style(progress_style());
         let results = sweep(&arguments, &saved, &bar);
         bar.finish_and_clear();
         print_summary(&arguments, &results, start.elapsed().as_secs_f64())
@@ -118,7 +118,7 @@ mod sweep {
         result.and_then(|()| file.flush())
     }
 
-    fn style() -> ProgressStyle {
+    fn progress_style() -> ProgressStyle {
         let style = ProgressStyle::with_template("{bar:40} {pos}/{len} seeds  {eta} left  {msg}");
         style.unwrap_or_else(|_| ProgressStyle::default_bar())
     }
@@ -168,7 +168,7 @@ mod sweep {
     ) -> bool {
         let mut results = results.lock().expect("no thread panicked");
         results.case_counts.add(&report.case_counts);
-        results.handled_events += report.handled;
+        results.handled_events += report.handled_events;
         results.seeds += 1;
         if let Some(failure) = &report.failure {
             bar.set_message(format!("seed {seed} failed"));
@@ -185,17 +185,19 @@ mod sweep {
         println!(
             "{seeds} seeds from {from} in {seconds:.0} s, {millions:.1} million queue events\n"
         );
-        let mut missing = 0;
-        for (case, times) in results.case_counts.iter() {
-            println!("{times:>10}  {case}");
-            missing += u32::from(times == 0);
+        let mut unreached_cases = 0;
+        for (case, count) in results.case_counts.iter() {
+            println!("{count:>10}  {case}");
+            unreached_cases += u32::from(count == 0);
         }
         println!();
         for (seed, failure) in &results.failures {
-            println!("seed {seed}: {failure}\n  {}", repeat_hint(*seed));
+            println!("seed {seed}: {failure}\n  {}", rerun_instructions(*seed));
         }
-        if missing > 0 && seeds >= SEEDS_FOR_ALL_CASES {
-            println!("{missing} cases were never reached: the sweep covers less than it should");
+        if unreached_cases > 0 && seeds >= SEEDS_FOR_ALL_CASES {
+            println!(
+                "{unreached_cases} cases were never reached: the sweep covers less than it should"
+            );
         } else if results.failures.is_empty() {
             println!("nothing broke");
             return ExitCode::SUCCESS;
@@ -204,7 +206,7 @@ mod sweep {
     }
 
     /// Returns the instructions for running a seed again and for saving it.
-    fn repeat_hint(seed: u64) -> String {
+    fn rerun_instructions(seed: u64) -> String {
         format!(
             "repeat it with: cargo xtask swarm --seeds 1 --from {seed}\n  \
              save it by adding the line `{seed}` to {SAVED_SEEDS_PATH}"

@@ -64,7 +64,7 @@ mod table {
         println!("|---|---|---|---:|---:|---:|---:|---:|");
         rows.iter().for_each(|row| println!("{}", format_row(row)));
         if arguments.points {
-            rows.iter().for_each(print_points);
+            rows.iter().for_each(print_details);
         }
         let exceeds_tolerance = |(setup, _, comparison): &&Row| {
             // Setups whose coordinator is always a replica are printed, but cannot fail the program. `Apart` is the
@@ -113,13 +113,13 @@ mod table {
     /// Measures the setups on all cores, and returns their rows in the order of `setups`.
     fn measure_all(arguments: &Arguments, setups: &[Setup]) -> Vec<Row> {
         let threads = thread::available_parallelism().map_or(1, NonZero::get);
-        let next = AtomicUsize::new(0);
+        let next_index = AtomicUsize::new(0);
         let rows = Mutex::new(BTreeMap::new());
         thread::scope(|scope| {
             for _ in 0..threads {
                 scope.spawn(|| {
                     loop {
-                        let index = next.fetch_add(1, Ordering::Relaxed);
+                        let index = next_index.fetch_add(1, Ordering::Relaxed);
                         let Some(setup) = setups.get(index) else { return };
                         let row = measure_setup(arguments, setup);
                         rows.lock().unwrap_or_else(PoisonError::into_inner).insert(index, row);
@@ -143,7 +143,7 @@ mod table {
         let percent = |latency: &Latency| format!("{:.2}", latency.rmse_percent());
         let cells = [
             setup.preset.name().to_owned(),
-            format_sizes(setup),
+            format_quorum(setup),
             coordinator_label(setup.coordinator).to_owned(),
             trials.to_string(),
             format!("{:.3}", comparison.rmse_points()),
@@ -156,11 +156,11 @@ mod table {
 
     /// Prints a table for one setup, with the measured and predicted share of fresh reads at each time after the write,
     /// and some latency percentiles.
-    fn print_points((setup, _, comparison): &Row) {
+    fn print_details((setup, _, comparison): &Row) {
         println!(
             "\n{} {}, {}",
             setup.preset,
-            format_sizes(setup),
+            format_quorum(setup),
             coordinator_label(setup.coordinator)
         );
         println!("\n| t, ms | measured | predicted |\n|---:|---:|---:|");
@@ -182,7 +182,7 @@ mod table {
     }
 
     /// Formats N, R and W. If the setup has consistency levels, they take the place of R and W.
-    fn format_sizes(setup: &Setup) -> String {
+    fn format_quorum(setup: &Setup) -> String {
         let (n, r, w) = setup.sizes;
         match setup.levels {
             Some([read, write]) => format!("{n}, {read}, {write}"),

@@ -21,7 +21,7 @@ pub struct Accounts {
     /// The number of other operations that clients have started.
     writes: u64,
     /// The keys that have had an anomalous read, each with the time and the kind of the first such read.
-    violated: BTreeMap<String, (Instant, MarkKind)>,
+    first_anomalies: BTreeMap<String, (Instant, MarkKind)>,
 }
 
 impl Accounts {
@@ -40,25 +40,25 @@ impl Accounts {
     pub fn check(&mut self, lab: &mut Lab) -> Result<()> {
         let report = lab.summary().report();
         let measured = lab.measured();
-        balance(&self.books(lab, &report, &measured))?;
-        self.check_violations(lab)
+        check_sums(&self.totals(lab, &report, &measured))?;
+        self.check_verdicts(lab)
     }
 
     /// Lists each total together with the parts that must add up to it.
-    fn books(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Book; 8] {
+    fn totals(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Total; 8] {
         let hints = &report.mechanisms.hints;
         let queue = &measured.hint_queue;
         // The repair backlog holds the pairs of key and replica where the replica is out of date. A pair is `paid` if
         // it is repaired, and `written_off` if it no longer needs a repair, for example because the write was lost.
         let backlog = &measured.debt;
-        let written = &measured.convergence_ms;
+        let convergence = &measured.convergence_ms;
         let reads = &report.reads;
         let writes = &report.writes;
         let quorums = &measured.quorums;
         let messages = &report.messages;
         let sum = |counts: &SortedMap<&str, u64>| counts.values().sum::<u64>();
         let in_flight = lab.in_flight().count() as u64;
-        let at_nodes =
+        let mailbox_sizes =
             lab.cluster().nodes().map(|node| u64::from(node.waiting) + u64::from(node.serving));
         [
             (
@@ -77,7 +77,7 @@ impl Accounts {
                     ("delivered", sum(&messages.delivered)),
                     ("dropped", sum(&messages.dropped)),
                     ("in flight", in_flight),
-                    ("in mailboxes", at_nodes.sum()),
+                    ("in mailboxes", mailbox_sizes.sum()),
                 ],
             ),
             (
@@ -103,13 +103,13 @@ impl Accounts {
                 "acknowledged writes",
                 writes.ok,
                 vec![
-                    ("converged", written.writes),
-                    ("pending", written.pending),
+                    ("converged", convergence.writes),
+                    ("pending", convergence.pending),
                     // `lost_later` counts the writes that converged before they were lost. They are already counted
                     // above.
-                    ("lost", written.lost - written.lost_later),
+                    ("lost", convergence.lost - convergence.lost_later),
                     // These are the writes that the metrics stopped tracking, because too many were pending.
-                    ("given up", written.given_up),
+                    ("given up", convergence.given_up),
                 ],
             ),
             ("reads that met their quorum", reads.ok, vec![("measured", measured.staleness.reads)]),
@@ -124,23 +124,24 @@ impl Accounts {
 
     /// Checks that a key is not reported as linearizable after an anomalous read. A read is anomalous if it was stale,
     /// returned an older value than an earlier read, or missed its client's own write.
-    fn check_violations(&mut self, lab: &mut Lab) -> Result<()> {
+    fn check_verdicts(&mut self, lab: &mut Lab) -> Result<()> {
         // A mark is a notable event on the run's timeline, such as a fault or an anomaly.
         for mark in lab.take_marks() {
-            let is_violation = matches!(
+            let is_anomalous_read = matches!(
                 mark.kind,
-                MarkKind::StaleRead | MarkKind::BackwardRead | MarkKind::MissedWrite
+                MarkKind::StaleRead | MarkKind::BackwardRead | MarkKind::MissedOwnWrite
             );
             let key = mark.request.and_then(|request| self.keys.get(&request));
-            if let (true, Some(key)) = (is_violation, key) {
-                self.violated.entry(key.clone()).or_insert((mark.at, mark.kind));
+            if let (true, Some(key)) = (is_anomalous_read, key) {
+                self.first_anomalies.entry(key.clone()).or_insert((mark.at, mark.kind));
             }
         }
-        for (key, (at, kind)) in &self.violated {
+        for (key, (at, kind)) in &self.first_anomalies {
             let verdict = lab.verdict(key).with_context(|| format!("{key} has no verdict"))?;
             // If the checker left out some operations, it may not have seen the anomalous read, so its verdict is not
             // wrong.
-            let is_linearizable = verdict.linearizable == Some(true) && verdict.left_out == 0;
+            let is_linearizable =
+                verdict.linearizable == Some(true) && verdict.unchecked_operations == 0;
             ensure!(
                 !is_linearizable,
                 "{key} is linearizable, but it had a {} at {at}",
@@ -158,22 +159,22 @@ impl Accounts {
 /// Returns an error that says what is left.
 pub fn check_quiescent(lab: &Lab) -> Result<()> {
     let measured = lab.measured();
-    let open = [
+    let leftovers = [
         ("pairs of key and replica in the repair backlog", measured.debt.pairs),
         ("writes that have not converged", measured.convergence_ms.pending),
         ("hints", measured.hint_queue.held),
     ];
-    for (what, count) in open {
+    for (what, count) in leftovers {
         ensure!(count == 0, "the replicas agree, but there are {count} {what}");
     }
     Ok(())
 }
 
 /// The name of a total, its value, and the named parts that must add up to that value.
-type Book = (&'static str, u64, Vec<(&'static str, u64)>);
+type Total = (&'static str, u64, Vec<(&'static str, u64)>);
 
-fn balance(books: &[Book]) -> Result<()> {
-    for (what, count, parts) in books {
+fn check_sums(totals: &[Total]) -> Result<()> {
+    for (what, count, parts) in totals {
         let sum: u64 = parts.iter().map(|(_, part)| part).sum();
         ensure!(*count == sum, "{count} {what} are not the sum of {parts:?}");
     }

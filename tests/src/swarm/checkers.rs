@@ -59,19 +59,20 @@ impl Checkers {
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
     /// many anomalies as the app counts, and each operation must have the anomalies that the app shows.
     fn check_front_ends(&self, app: &mut Lab) -> Result<()> {
-        let (command, end) = Lab::open_link(&app.link()).context("cannot open the run's link")?;
+        let (cli_replay, end) =
+            Lab::open_link(&app.link()).context("cannot open the run's link")?;
         // Turn off the observers that only the app's views need.
-        let mut command = command.for_interest(Interest::Operations);
-        command.advance_to(end);
+        let mut cli_replay = cli_replay.for_interest(Interest::Operations);
+        cli_replay.advance_to(end);
         // A mark is a notable event on the run's timeline, such as an anomaly or a failed operation.
-        let marks = command.take_marks();
+        let marks = cli_replay.take_marks();
         let measured = app.measured();
         for (kind, counted) in [
             (MarkKind::StaleRead, measured.staleness.stale),
             (MarkKind::BackwardRead, measured.sessions.monotonic_reads),
-            (MarkKind::MissedWrite, measured.sessions.read_your_writes),
+            (MarkKind::MissedOwnWrite, measured.sessions.read_your_writes),
             // Despite its name, this kind marks a lost write: one that was acknowledged and then dropped.
-            (MarkKind::LostUpdate, measured.convergence_ms.lost),
+            (MarkKind::LostWrite, measured.convergence_ms.lost),
         ] {
             let listed = marks.iter().filter(|mark| mark.kind == kind).count() as u64;
             ensure!(listed == counted, "{}: {counted} are counted, {listed} listed", kind.name());
@@ -81,15 +82,18 @@ impl Checkers {
             let Some(operation) = app.frame(&focus).operation else { continue };
             let failure =
                 operation.outcome.filter(|outcome| !outcome.ok).map(|_| MarkKind::Failure);
-            let shown: Vec<_> = operation
+            let app_anomalies: Vec<_> = operation
                 .anomalies
                 .iter()
                 .map(|anomaly| anomaly.mark_kind())
                 .chain(failure)
                 .collect();
-            let marked = marks.iter().filter(|mark| mark.request == Some(*request));
-            let marked: Vec<_> = marked.map(|mark| mark.kind).collect();
-            ensure!(shown == marked, "{request:?}: the app has {shown:?}, the CLI {marked:?}");
+            let cli_anomalies = marks.iter().filter(|mark| mark.request == Some(*request));
+            let cli_anomalies: Vec<_> = cli_anomalies.map(|mark| mark.kind).collect();
+            ensure!(
+                app_anomalies == cli_anomalies,
+                "{request:?}: the app has {app_anomalies:?}, the CLI {cli_anomalies:?}"
+            );
         }
         Ok(())
     }
@@ -105,12 +109,21 @@ impl Checkers {
             lost == 0 || updates.conflicting + updates.undecided > 0,
             "the run counts {lost} lost updates, and the check of its history none"
         );
-        let checked = sessions::check_with_siblings(&record.history, &Datum::Nil, Datum::as_list);
-        let counted = lab.measured().sessions;
+        let history_verdicts =
+            sessions::check_with_siblings(&record.history, &Datum::Nil, Datum::as_list);
+        let session_metrics = lab.measured().sessions;
         // The third item is the number of violations in the run's metrics, or `None` if the metrics do not count them.
         let guarantees = [
-            (Guarantee::ReadYourWrites, Invariant::ReadYourWrites, Some(counted.read_your_writes)),
-            (Guarantee::MonotonicReads, Invariant::MonotonicReads, Some(counted.monotonic_reads)),
+            (
+                Guarantee::ReadYourWrites,
+                Invariant::ReadYourWrites,
+                Some(session_metrics.read_your_writes),
+            ),
+            (
+                Guarantee::MonotonicReads,
+                Invariant::MonotonicReads,
+                Some(session_metrics.monotonic_reads),
+            ),
             (Guarantee::MonotonicWrites, Invariant::MonotonicWrites, None),
             (Guarantee::WritesFollowReads, Invariant::WritesFollowReads, None),
         ];
@@ -119,21 +132,24 @@ impl Checkers {
             let verdicts = [
                 ("the counters", violations.map(|count| count == 0)),
                 ("the invariants", status.and_then(|status| is_kept(&status.finding))),
-                ("the check of the history", checked.is_kept(guarantee)),
+                ("the check of the history", history_verdicts.is_kept(guarantee)),
             ];
             let checker_saying = |says: bool| {
                 verdicts.iter().find(|verdict| verdict.1 == Some(says)).map(|verdict| verdict.0)
             };
-            if let (Some(kept), Some(broken)) = (checker_saying(true), checker_saying(false)) {
-                let why = match (checked.of(guarantee), status.map(|status| &status.finding)) {
-                    (GuaranteeVerdict::Broken(witness), _) => format!(": {}", witness.why),
-                    (_, Some(Finding::Broken(evidence))) => {
-                        format!(" at {}: {}", evidence.at, evidence.why)
-                    }
-                    _ => String::new(),
-                };
+            if let (Some(says_kept), Some(says_broken)) =
+                (checker_saying(true), checker_saying(false))
+            {
+                let why =
+                    match (history_verdicts.of(guarantee), status.map(|status| &status.finding)) {
+                        (GuaranteeVerdict::Broken(witness), _) => format!(": {}", witness.why),
+                        (_, Some(Finding::Broken(evidence))) => {
+                            format!(" at {}: {}", evidence.at, evidence.why)
+                        }
+                        _ => String::new(),
+                    };
                 let name = guarantee.name();
-                bail!("{name}: {kept} say that it holds, {broken} that it does not{why}");
+                bail!("{name}: {says_kept} say that it holds, {says_broken} that it does not{why}");
             }
         }
         Ok(())
@@ -155,23 +171,25 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 /// invariant began at most one client timeout before the violation. So this replays the run to a few moments in that
 /// interval, and fails if the broken invariant has no exception at any of them.
 fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
-    let longest = lab.scenario().network.client_timeout.as_us();
+    let client_timeout_us = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();
     let mut moments = Vec::new();
     for status in invariants {
         let Finding::Broken(evidence) = &status.finding else { continue };
         unexcused.push((status.invariant, evidence));
-        for before in [longest, longest / 2, longest / 4, 1, 0] {
-            moments.push((evidence.at.as_us().saturating_sub(before).max(1), status.invariant));
+        for us_before in [client_timeout_us, client_timeout_us / 2, client_timeout_us / 4, 1, 0] {
+            moments.push((evidence.at.as_us().saturating_sub(us_before).max(1), status.invariant));
         }
     }
     moments.sort_by_key(|(moment, _)| *moment);
-    let mut again = lab.at_start();
+    let mut replay = lab.at_start();
     for (moment, invariant) in moments {
         if unexcused.iter().any(|(broken, _)| *broken == invariant) {
-            again.advance_to(Instant::from_us(moment));
-            let then = again.invariants_of_all_keys();
-            if then.iter().any(|status| status.invariant == invariant && status.exception.is_some())
+            replay.advance_to(Instant::from_us(moment));
+            let statuses_at_moment = replay.invariants_of_all_keys();
+            if statuses_at_moment
+                .iter()
+                .any(|status| status.invariant == invariant && status.exception.is_some())
             {
                 unexcused.retain(|(broken, _)| *broken != invariant);
             }

@@ -80,11 +80,11 @@ pub fn check(seed: u64) -> Result<()> {
     let mut model = Model::default();
     for (at, step) in &plan.steps {
         lab.advance_with(*at, u64::MAX, &mut |entry| model.observe(entry));
-        model.command(&mut lab, step.clone());
+        model.execute(&mut lab, step.clone());
     }
     lab.advance_with(plan.end, u64::MAX, &mut |entry| model.observe(entry));
-    for command in plan.heal(lab.cluster().nodes().count() as u16) {
-        model.command(&mut lab, command);
+    for command in plan.healing_commands(lab.cluster().nodes().count() as u16) {
+        model.execute(&mut lab, command);
     }
     let mut result = Err(anyhow!("the cluster was never checked"));
     while result.is_err() && lab.now() < plan.end + QUIESCENCE_TIMEOUT {
@@ -96,10 +96,10 @@ pub fn check(seed: u64) -> Result<()> {
 
 impl Model {
     /// Executes a command, and passes the resulting journal entries to the model.
-    fn command(&mut self, lab: &mut Lab, command: Command) {
+    fn execute(&mut self, lab: &mut Lab, execute: Command) {
         let first_entry = lab.entries_written();
         // The cluster may refuse the command in its current state.
-        let _ = lab.command(command);
+        let _ = lab.command(execute);
         lab.journal(first_entry..lab.entries_written()).for_each(|entry| self.observe(entry));
     }
 
@@ -111,8 +111,8 @@ impl Model {
             }
             EntryKind::Invoked { request, operation, key, value: Some(value), .. } => {
                 let value = value.as_str().to_owned();
-                let mut seen = self.seen_by(*request, key, None).clone();
-                seen.merge(self.seen_by(*request, key, Some(value.clone())));
+                let mut seen = self.seen_entry(*request, key, None).clone();
+                seen.merge(self.seen_entry(*request, key, Some(value.clone())));
                 let update = Update {
                     key: key.clone(),
                     operation: *operation,
@@ -163,15 +163,17 @@ impl Model {
     /// began.
     fn finish_operation(&mut self, entry_number: u64, request: RequestId, outcome: &Outcome) {
         match (outcome, self.reads.remove(&request)) {
-            (Outcome::Answered(Response::Found { siblings, .. }), Some((key, began))) => {
+            (Outcome::Answered(Response::Found { siblings, .. }), Some((key, invoked_entry))) => {
                 let clock = siblings.clock();
                 let is_missed = |update: &Update| {
-                    update.acknowledged_entry.is_some_and(|at| at < began)
+                    update
+                        .acknowledged_entry
+                        .is_some_and(|acknowledged_entry| acknowledged_entry < invoked_entry)
                         && update.dot.is_some_and(|dot| !clock.contains(dot))
                 };
                 let is_stale = self.updates_of(&key).any(is_missed);
                 self.stale_reads += u64::from(is_stale);
-                self.seen_by(request, &key, None).merge(&clock);
+                self.seen_entry(request, &key, None).merge(&clock);
             }
             (Outcome::Answered(Response::Stored { version }), _) => {
                 let update = self.updates.get_mut(&request).expect("only updates are stored");
@@ -179,7 +181,7 @@ impl Model {
                 if update.operation == Operation::Add {
                     let key = update.key.clone();
                     let member = update.value.clone();
-                    self.seen_by(request, &key, Some(member)).merge(version.past.vector());
+                    self.seen_entry(request, &key, Some(member)).merge(version.past.vector());
                 }
             }
             _ => {}
@@ -187,7 +189,7 @@ impl Model {
     }
 
     /// Returns the entry of `self.seen` for the client that made `request`, and creates the entry if it is missing.
-    fn seen_by(
+    fn seen_entry(
         &mut self,
         request: RequestId,
         key: &Key,
@@ -210,9 +212,9 @@ impl Model {
         );
         for declared in &plan.scenario.keys {
             let key = lab.key(&declared.key);
-            let mut held = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
-            let agreed = held.next().cloned().unwrap_or_default();
-            ensure!(held.all(|other| *other == agreed), "the replicas of {key} differ");
+            let mut replica_states = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
+            let agreed = replica_states.next().cloned().unwrap_or_default();
+            ensure!(replica_states.all(|other| *other == agreed), "the replicas of {key} differ");
             self.check_value(&key, &agreed)?;
             self.check_durability(&key, &agreed, plan)?;
         }
@@ -260,10 +262,10 @@ impl Model {
             state.values()
         );
         // The clock must not count any update that the model does not know.
-        let dots: u64 = clock.iter().map(|(_, updates)| updates).sum();
+        let updates_in_clock: u64 = clock.iter().map(|(_, updates)| updates).sum();
         ensure!(
-            dots == included.len() as u64,
-            "{key} has {dots} dots for {} updates",
+            updates_in_clock == included.len() as u64,
+            "{key} has {updates_in_clock} dots for {} updates",
             included.len()
         );
         Ok(())

@@ -30,9 +30,9 @@ const QUIESCENCE_TIMEOUT: Duration = Duration::from_secs(120);
 /// The virtual time between two checks for quiescence.
 const CHECK_PERIOD: Duration = Duration::from_secs(1);
 /// The simulation advances in slices of about this many journal entries. The entries are checked after each slice.
-const SLICE: u64 = 4_096;
+const SLICE_ENTRIES: u64 = 4_096;
 /// The slice size for the second run of a seed, which checks that the journal does not depend on the slice size.
-const ODD_SLICE: u64 = 97;
+const RERUN_SLICE_ENTRIES: u64 = 97;
 /// One seed in this many is run a second time, with `RERUN_SLICE_ENTRIES`.
 const RUN_TWICE_EVERY: u64 = 32;
 
@@ -46,7 +46,7 @@ pub struct SeedReport {
     /// The digest of the run's journal.
     pub digest: Digest,
     /// The number of events that the simulator took from its event queue.
-    pub handled: u64,
+    pub handled_events: u64,
 }
 
 /// Runs one seed, and passes each journal entry to `sink`. The checks in [`checkers`], [`proofs`] and [`data_types`]
@@ -56,21 +56,22 @@ pub struct SeedReport {
 ///
 /// Panics if a node or the simulator panics, which also counts as a failure.
 pub fn run(seed: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
-    let mut report = play(seed, SLICE, runs_slow_checks, sink);
+    let mut report = run_once(seed, SLICE_ENTRIES, runs_slow_checks, sink);
     if seed.is_multiple_of(RUN_TWICE_EVERY) && report.failure.is_none() {
-        let again = play(seed, ODD_SLICE, false, &mut |_| {});
-        let same = again.digest == report.digest;
+        let rerun = run_once(seed, RERUN_SLICE_ENTRIES, false, &mut |_| {});
+        let is_same_journal = rerun.digest == report.digest;
         let failure = || "the journal depends on the size of the steps of time".to_owned();
-        report.failure = (!same).then(failure);
+        report.failure = (!is_same_journal).then(failure);
     }
     if runs_slow_checks && report.failure.is_none() {
-        report.failure = describe_failure(check_other_runs(seed, &mut report.case_counts));
+        report.failure =
+            describe_failure(check_model_checker_and_data_types(seed, &mut report.case_counts));
     }
     report
 }
 
 /// Tests the model checker and the data types. Both tests make their own runs from the seed.
-fn check_other_runs(seed: u64, case_counts: &mut CaseCounts) -> Result<()> {
+fn check_model_checker_and_data_types(seed: u64, case_counts: &mut CaseCounts) -> Result<()> {
     // `proofs::check` returns the number of anomalies that both a random run and the model checker found.
     case_counts.count_confirmed(proofs::check(seed)?);
     data_types::check(seed)
@@ -82,7 +83,12 @@ fn describe_failure(result: Result<()>) -> Option<String> {
 }
 
 /// Runs the plan of a seed once, in slices of `slice_entries` journal entries.
-fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
+fn run_once(
+    seed: u64,
+    slice_entries: u64,
+    runs_slow_checks: bool,
+    sink: &mut dyn FnMut(&Entry),
+) -> SeedReport {
     let plan = Plan::draw(seed);
     let mut run = SwarmRun {
         lab: Lab::open(plan.scenario.clone()).expect("plans are possible"),
@@ -91,13 +97,13 @@ fn play(seed: u64, slice: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Ent
         checkers: None,
         case_counts: CaseCounts::default(),
         sink,
-        slice,
+        slice_entries,
     };
     run.checkers = runs_slow_checks.then(|| Checkers::new(&run.lab));
-    let failure = describe_failure(run.play(&plan));
+    let failure = describe_failure(run.run_plan(&plan));
     let digest = run.lab.digest();
-    let handled = run.lab.cluster().handled();
-    SeedReport { failure, case_counts: run.case_counts, digest, handled }
+    let handled_events = run.lab.cluster().handled();
+    SeedReport { failure, case_counts: run.case_counts, digest, handled_events }
 }
 
 /// A run in progress, with its observers.
@@ -108,15 +114,15 @@ struct SwarmRun<'a> {
     checkers: Option<Checkers>,
     case_counts: CaseCounts,
     sink: &'a mut dyn FnMut(&Entry),
-    slice: u64,
+    slice_entries: u64,
 }
 
 impl SwarmRun<'_> {
     /// Applies the plan, heals the cluster, and waits until it is quiescent.
-    fn play(&mut self, plan: &Plan) -> Result<()> {
+    fn run_plan(&mut self, plan: &Plan) -> Result<()> {
         for (at, step) in &plan.steps {
             self.advance(*at)?;
-            self.command(step.clone())?;
+            self.execute(step.clone())?;
         }
         self.advance(plan.end)?;
         self.accounts.check(&mut self.lab)?;
@@ -124,12 +130,12 @@ impl SwarmRun<'_> {
             checkers.check(&mut self.lab)?;
         }
         let nodes = self.lab.cluster().nodes().count() as u16;
-        for command in plan.heal(nodes) {
-            self.command(command)?;
+        for command in plan.healing_commands(nodes) {
+            self.execute(command)?;
         }
-        let give_up = plan.end + QUIESCENCE_TIMEOUT;
+        let deadline = plan.end + QUIESCENCE_TIMEOUT;
         let mut quiescent = Err(anyhow!("it was never checked"));
-        while quiescent.is_err() && self.lab.now() < give_up {
+        while quiescent.is_err() && self.lab.now() < deadline {
             self.advance(self.lab.now() + CHECK_PERIOD)?;
             quiescent = quiescence::check(self.lab.cluster())
                 .and_then(|()| accounts::check_quiescent(&self.lab));
@@ -141,11 +147,11 @@ impl SwarmRun<'_> {
 
     /// Executes a command, and checks the resulting journal entries. The cluster may refuse the command in its current
     /// state. That changes nothing, and is not a failure.
-    fn command(&mut self, command: Command) -> Result<()> {
-        let before = self.lab.entries_written();
-        let _ = self.lab.command(command);
+    fn execute(&mut self, execute: Command) -> Result<()> {
+        let first_entry = self.lab.entries_written();
+        let _ = self.lab.command(execute);
         let entries: Vec<Entry> =
-            self.lab.journal(before..self.lab.entries_written()).cloned().collect();
+            self.lab.journal(first_entry..self.lab.entries_written()).cloned().collect();
         entries.iter().try_for_each(|entry| self.observe(entry))
     }
 
@@ -153,10 +159,11 @@ impl SwarmRun<'_> {
     fn advance(&mut self, until: Instant) -> Result<()> {
         loop {
             let mut entries = Vec::new();
-            let arrived =
-                self.lab.advance_with(until, self.slice, &mut |entry| entries.push(entry.clone()));
+            let has_reached_end = self
+                .lab
+                .advance_with(until, self.slice_entries, &mut |entry| entries.push(entry.clone()));
             entries.iter().try_for_each(|entry| self.observe(entry))?;
-            if arrived {
+            if has_reached_end {
                 return Ok(());
             }
         }

@@ -101,7 +101,7 @@ impl Plan {
     /// Returns the commands that end all faults in a cluster of `nodes` nodes, and enable the mechanisms that make
     /// replicas converge. Every node gets a restart and a resume command, which are harmless if the node is already
     /// running.
-    pub fn heal(&self, nodes: u16) -> Vec<Command> {
+    pub fn healing_commands(&self, nodes: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();
         settings.gossip.on = true;
         settings.hints.on = true;
@@ -146,19 +146,22 @@ fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
     let n = 1 + draws.below(u64::from(nodes.min(5))) as u16;
     // Make an N below 3 rare.
     let n = if n < 3 && draws.happens(0.8) { 3 } else { n };
-    let size = |draws: &mut Draws| 1 + draws.below(u64::from(n)) as u16;
-    let (r, w) =
-        if draws.happens(0.5) { (n / 2 + 1, n / 2 + 1) } else { (size(draws), size(draws)) };
+    let draw_quorum_size = |draws: &mut Draws| 1 + draws.below(u64::from(n)) as u16;
+    let (r, w) = if draws.happens(0.5) {
+        (n / 2 + 1, n / 2 + 1)
+    } else {
+        (draw_quorum_size(draws), draw_quorum_size(draws))
+    };
     // The ring has either a fixed number of equal ranges (`ring_partitions`), or random tokens for each node.
-    let partitions = draws.happens(0.3).then(|| 16 + draws.below(48) as u32);
-    let tokens = if partitions.is_none() { 1 + draws.below(12) as u16 } else { 1 };
-    let mean = one_of(draws, &[500, 2_000, 8_000]);
+    let ring_partitions = draws.happens(0.3).then(|| 16 + draws.below(48) as u32);
+    let tokens = if ring_partitions.is_none() { 1 + draws.below(12) as u16 } else { 1 };
+    let mean_us = one_of(draws, &[500, 2_000, 8_000]);
     let latency = one_of(
         draws,
         &[
-            LatencyModel::Exponential { mean: Duration::from_us(mean) },
-            LatencyModel::Constant(Duration::from_us(mean)),
-            LatencyModel::Pareto { scale: Duration::from_us(mean / 2), shape: 1.5 },
+            LatencyModel::Exponential { mean: Duration::from_us(mean_us) },
+            LatencyModel::Constant(Duration::from_us(mean_us)),
+            LatencyModel::Pareto { scale: Duration::from_us(mean_us / 2), shape: 1.5 },
         ],
     );
     let service = if draws.happens(0.25) {
@@ -198,7 +201,7 @@ fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
     let cluster = Cluster {
         nodes,
         tokens: Tokens::Random(tokens),
-        partitions,
+        partitions: ring_partitions,
         n,
         r,
         w,
@@ -219,17 +222,17 @@ fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Networ
         return;
     }
     let smaller_centre_nodes = u64::from(cluster.nodes / 2);
-    let mut replicas = || 1 + draws.below(smaller_centre_nodes.min(3)) as u16;
-    let replicas = vec![replicas(), replicas()];
+    let mut draw_replica_count = || 1 + draws.below(smaller_centre_nodes.min(3)) as u16;
+    let replicas = vec![draw_replica_count(), draw_replica_count()];
     // Half of the time, each node gets one of three racks. Otherwise the list of racks is empty.
-    let racks = if draws.happens(0.5) { cluster.nodes } else { 0 };
-    let racks = (0..racks).map(|_| draws.below(3) as u16).collect();
+    let nodes_with_racks = if draws.happens(0.5) { cluster.nodes } else { 0 };
+    let racks = (0..nodes_with_racks).map(|_| draws.below(3) as u16).collect();
     let placement = Placement { replicas, racks };
     cluster.n = placement.n();
     (cluster.r, cluster.w) = (cluster.r.min(cluster.n), cluster.w.min(cluster.n));
     cluster.placement = Some(placement);
-    let mut level = || draws.happens(0.8).then(|| one_of(draws, &Level::ALL));
-    (cluster.read_level, cluster.write_level) = (level(), level());
+    let mut draw_level = || draws.happens(0.8).then(|| one_of(draws, &Level::ALL));
+    (cluster.read_level, cluster.write_level) = (draw_level(), draw_level());
     network.regions = Some(Regions { count: 2, apart: between_ms(draws, 1, 20) });
 }
 
@@ -330,22 +333,24 @@ fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, 
     let allows_churn = draws.happens(0.6);
     for _ in 0..draws.below(14) {
         let at = Instant::from_us(500_000 + draws.below(end.as_us() - 500_000));
-        let later = at + between_ms(draws, 100, 4_000);
+        let fault_end = at + between_ms(draws, 100, 4_000);
         let node = NodeId(draws.below(u64::from(nodes)) as u16);
         let other = NodeId(draws.below(u64::from(nodes)) as u16);
         match draws.below(12) {
-            0..=2 => steps.extend([(at, Command::Crash(node)), (later, Command::Restart(node))]),
-            3 if allows_wipes => {
-                steps.extend([(at, Command::Wipe(node)), (later, Command::Restart(node))]);
+            0..=2 => {
+                steps.extend([(at, Command::Crash(node)), (fault_end, Command::Restart(node))])
             }
-            3 | 4 => steps.extend([(at, Command::Pause(node)), (later, Command::Resume(node))]),
+            3 if allows_wipes => {
+                steps.extend([(at, Command::Wipe(node)), (fault_end, Command::Restart(node))]);
+            }
+            3 | 4 => steps.extend([(at, Command::Pause(node)), (fault_end, Command::Resume(node))]),
             5 | 6 => {
                 let side = vec![node, other];
-                steps.extend([(at, Command::Partition(side)), (later, Command::Heal)]);
+                steps.extend([(at, Command::Partition(side)), (fault_end, Command::Heal)]);
             }
             7 => steps.extend([
                 (at, Command::Cut(vec![DirectedLink { from: node, to: other }])),
-                (later, Command::Heal),
+                (fault_end, Command::Heal),
             ]),
             8 if allows_churn => {
                 steps.push((at, Command::Join(NodeId(nodes))));
@@ -355,7 +360,7 @@ fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, 
             10 if allows_churn && allows_wipes => {
                 steps.extend([
                     (at, Command::Crash(node)),
-                    (later, Command::Remove { node, by: None }),
+                    (fault_end, Command::Remove { node, by: None }),
                 ]);
             }
             _ => steps.push((at, Command::Clock(draw_clock(draws, node)))),

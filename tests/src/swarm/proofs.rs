@@ -56,16 +56,21 @@ pub fn check(seed: u64) -> Result<u64> {
     // Half of the seeds draw random requests, which the model checker reads from the scenario's schedule, as in
     // `ringside find --orders`. The other half use the model checker's standard requests for `chosen_question`, as
     // `ringside quorum` and the app do.
-    let is_scheduled = draws.below(2) == 0;
-    let requests =
-        if is_scheduled { draw_requests(draws, &scenario) } else { requests_of(chosen_question) };
+    let uses_random_requests = draws.below(2) == 0;
+    let requests = if uses_random_requests {
+        draw_requests(draws, &scenario)
+    } else {
+        standard_requests(chosen_question)
+    };
     let mut observed_anomalies: Vec<(Question, Lab)> = Vec::new();
     for _ in 0..RUNS {
         scenario.seed = draws.bits();
-        let lab = run(draws, &scenario, &requests, !is_scheduled);
+        let lab = run_requests(draws, &scenario, &requests, !uses_random_requests);
         for question in Question::ALL {
             let is_new = observed_anomalies.iter().all(|(observed, _)| *observed != question);
-            if is_new && (is_scheduled || question == chosen_question) && question.is_shown_by(&lab)
+            if is_new
+                && (uses_random_requests || question == chosen_question)
+                && question.is_shown_by(&lab)
             {
                 observed_anomalies.push((question, lab.clone()));
             }
@@ -73,7 +78,7 @@ pub fn check(seed: u64) -> Result<u64> {
     }
     let mut confirmed = 0;
     for (question, mut lab) in observed_anomalies {
-        let inquiry = if is_scheduled {
+        let inquiry = if uses_random_requests {
             let scheduled =
                 Lab::open(lab.to_scenario()).context("cannot open the run as a scenario")?;
             Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)?
@@ -156,7 +161,7 @@ fn draw_settings(draws: &mut Draws) -> Settings {
 }
 
 /// Returns the standard requests with which the model checker looks for the anomaly `question`.
-fn requests_of(question: Question) -> Vec<Request> {
+fn standard_requests(question: Question) -> Vec<Request> {
     use Operation::{Get, Put};
     let requests: &[(Person, Operation, bool)] = match question {
         Question::StaleRead => &[(Person::SECOND, Put, false), (Person::FIRST, Get, true)],
@@ -182,22 +187,28 @@ fn requests_of(question: Question) -> Vec<Request> {
 /// Draws three requests: a write, then any operation, and then an operation that is usually a read.
 fn draw_requests(draws: &mut Draws, scenario: &Scenario) -> Vec<Request> {
     use Operation::{Delete, Get, Put};
-    let kinds: [&[Operation]; 3] = [&[Put], &[Put, Put, Get, Get, Delete], &[Get, Get, Get, Put]];
-    let request = |kinds| Request {
+    let operation_choices: [&[Operation]; 3] =
+        [&[Put], &[Put, Put, Get, Get, Delete], &[Get, Get, Get, Put]];
+    let request = |choices| Request {
         person: pick(draws, &[Person::FIRST, Person::SECOND]),
-        operation: pick(draws, kinds),
+        operation: pick(draws, choices),
         through: Some(draw_node(draws, scenario)),
         waits_for_all: false,
     };
-    kinds.map(request).to_vec()
+    operation_choices.map(request).to_vec()
 }
 
 /// Runs the requests once, at random times, and returns the finished run. If `has_old_value` is set, the key is written
 /// and read first. With a sloppy quorum, the network is usually partitioned before the requests.
-fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_value: bool) -> Lab {
+fn run_requests(
+    draws: &mut Draws,
+    scenario: &Scenario,
+    requests: &[Request],
+    has_old_value: bool,
+) -> Lab {
     let mut lab = Lab::open(scenario.clone()).expect("the scenario is valid");
     let wait = |lab: &mut Lab, time: Duration| lab.advance_to(lab.now() + time);
-    let ask = |lab: &mut Lab, person, operation, value: &str, node| {
+    let send_request = |lab: &mut Lab, person, operation, value: &str, node| {
         let value = (operation == Operation::Put).then(|| value.to_owned());
         let command = Command::Ask {
             person,
@@ -210,20 +221,20 @@ fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_val
         lab.command(command).expect("the node exists")
     };
     wait(&mut lab, SETTLE_TIME);
-    let is_split = scenario.store.quorum.sloppy && draws.below(4) > 0;
+    let is_partitioned = scenario.store.quorum.sloppy && draws.below(4) > 0;
     if has_old_value {
         let node = draw_node(draws, scenario);
         for (person, operation) in
             [(Person::FIRST, Operation::Put), (Person::SECOND, Operation::Get)]
         {
-            ask(&mut lab, person, operation, "old", node);
+            send_request(&mut lab, person, operation, "old", node);
             wait(&mut lab, Duration::from_ms(200));
         }
     }
     let side: Vec<NodeId> =
         (0..scenario.cluster.nodes).map(NodeId).filter(|_| draws.below(2) == 0).collect();
     // The cluster refuses a partition if `side` has no node or all nodes. The run then continues without a partition.
-    if is_split && lab.command(Command::Partition(side)).is_ok() {
+    if is_partitioned && lab.command(Command::Partition(side)).is_ok() {
         wait(&mut lab, DETECTION_TIME);
     }
     let replicas = lab.cluster().preference_list(&Key::new(KEY));
@@ -236,15 +247,15 @@ fn run(draws: &mut Draws, scenario: &Scenario, requests: &[Request], has_old_val
                 remove_if_returned(&mut open_requests, entry);
             });
         }
-        let pause_us = pick(draws, &[10, 3_000, 30_000]);
-        let start = lab.now() + Duration::from_us(10 + draws.below(pause_us));
+        let max_pause_us = pick(draws, &[10, 3_000, 30_000]);
+        let start = lab.now() + Duration::from_us(10 + draws.below(max_pause_us));
         lab.advance_with(start, u64::MAX, &mut |entry| {
             remove_if_returned(&mut open_requests, entry);
         });
         let node =
             if draws.below(2) == 0 { pick(draws, &replicas) } else { draw_node(draws, scenario) };
         let node = request.through.unwrap_or(node);
-        open_requests.extend(ask(
+        open_requests.extend(send_request(
             &mut lab,
             request.person,
             request.operation,

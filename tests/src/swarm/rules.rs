@@ -43,7 +43,7 @@ pub struct Rules {
     /// The number of replicas in each data centre.
     replicas_per_centre: Vec<u16>,
     /// Whether a hint may count as an acknowledgement.
-    hints_count: bool,
+    hints_count_as_acks: bool,
     /// Whether every acknowledged write must survive.
     must_keep_all_writes: bool,
     operations: BTreeMap<RequestId, OperationState>,
@@ -63,7 +63,8 @@ impl Rules {
                 Some(placement) => placement.replicas.clone(),
                 None => vec![plan.scenario.cluster.n],
             },
-            hints_count: plan.scenario.store.quorum.sloppy && plan.scenario.store.hints.count,
+            hints_count_as_acks: plan.scenario.store.quorum.sloppy
+                && plan.scenario.store.hints.count,
             must_keep_all_writes: plan.must_keep_all_writes(),
             operations: BTreeMap::new(),
             written_values: BTreeMap::new(),
@@ -115,7 +116,7 @@ impl Rules {
     fn on_node_event(&mut self, node: NodeId, event: &Event) -> Result<()> {
         match event {
             Event::Coordinating { request, operation, level, .. } => {
-                let needed = self.needed(*operation, *level, node);
+                let needed = self.needed_answers(*operation, *level, node);
                 if let Some(state) = self.operations.get_mut(request) {
                     if *operation != Operation::Get {
                         // If the key is a linearizable register, a write begins with a read phase. Forget the answers
@@ -127,7 +128,9 @@ impl Rules {
                 }
             }
             Event::Stored { request, .. } => self.on_stored(*request, node),
-            Event::HintKept { request, .. } if self.hints_count => self.on_stored(*request, node),
+            Event::HintKept { request, .. } if self.hints_count_as_acks => {
+                self.on_stored(*request, node)
+            }
             Event::Answered { request, from, siblings, .. } => {
                 self.check_siblings(siblings)?;
                 // If the coordinator is itself a replica, its own answer needs no message. `on_delivered` never sees
@@ -144,7 +147,12 @@ impl Rules {
     }
 
     /// Returns how many answers an operation needs at the consistency level `level`. Without a level, that is R or W.
-    fn needed(&self, operation: Operation, level: Option<Level>, coordinator: NodeId) -> Needed {
+    fn needed_answers(
+        &self,
+        operation: Operation,
+        level: Option<Level>,
+        coordinator: NodeId,
+    ) -> Needed {
         // Nodes are assigned to data centres round-robin.
         let local_centre = coordinator.0 % self.replicas_per_centre.len() as u16;
         match (level, operation) {
@@ -245,19 +253,19 @@ impl Rules {
     ///
     /// Returns an error if a write is lost, or if a node holds invalid siblings or values.
     pub fn check_quiescent(&self, cluster: &Cluster) -> Result<()> {
-        let mut held: BTreeMap<&Key, Siblings> = BTreeMap::new();
+        let mut merged_versions: BTreeMap<&Key, Siblings> = BTreeMap::new();
         for node in cluster.nodes().filter(|node| node.up) {
             for (key, siblings) in node.disk.iter() {
                 self.check_siblings(siblings)?;
                 self.check_values(key, siblings)?;
-                held.entry(key).or_default().merge(siblings, self.order);
+                merged_versions.entry(key).or_default().merge(siblings, self.order);
             }
         }
         if !self.must_keep_all_writes {
             return Ok(());
         }
         for (key, version) in &self.acknowledged {
-            let is_kept = held.get(key).is_some_and(|siblings| match self.order {
+            let is_kept = merged_versions.get(key).is_some_and(|siblings| match self.order {
                 Order::Dotted => siblings.context().contains(version.dot),
                 Order::Plain => siblings.clock().contains(version.dot),
                 Order::LastWriteWins => siblings

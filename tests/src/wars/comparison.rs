@@ -5,14 +5,14 @@
 
 use ringside_lab::pbs::{Layout, Prediction, Quantile, Wars};
 
-use super::trials::APART_MS;
+use super::trials::CENTRE_DELAY_MS;
 use super::{Measured, NODES, Setup};
 
 /// The maximum allowed root mean square error between the measured and predicted shares of fresh reads, in percentage
 /// points. The paper reports about the same error between its predictions and Cassandra (section 5.2).
 pub const MAX_RMSE_POINTS: f64 = 0.3;
 /// The predictor counts latencies in a histogram. This is the width of a bucket, relative to the latency in it.
-const PRECISION: f64 = 1.0 / 2_048.0;
+const RELATIVE_BUCKET_WIDTH: f64 = 1.0 / 2_048.0;
 
 /// The prediction for one setup (delays, N, R, W and the choice of coordinator).
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ pub struct Percentile {
     /// plus that margin. If the prediction is right, `share` lies between the two, apart from sampling noise. The
     /// margin is needed because the cluster rounds each delay to a whole microsecond, and the predictor counts in
     /// buckets.
-    pub within: (f64, f64),
+    pub measured_share_bounds: (f64, f64),
 }
 
 /// The measured and predicted latency of one kind of operation.
@@ -82,7 +82,7 @@ impl Predicted {
             // A `Layout` lists the region of each node, with the key's `n` replicas first.
             let regions = (0..n).chain(n..NODES).map(|node| node % 2).collect();
             (legs.remote_ms, legs.layouts) =
-                (APART_MS.into(), vec![Layout { weight: 1.0, regions }]);
+                (CENTRE_DELAY_MS.into(), vec![Layout { weight: 1.0, regions }]);
         }
         let wars = Wars::new(n, r, w, setup.reads_to, legs);
         let mut wars = wars.expect("possible sizes").with_coordinator(setup.coordinator);
@@ -101,10 +101,10 @@ impl Predicted {
         let shares = self.prediction.p_consistent();
         // A share `p` that is measured in `n` trials has the variance `p * (1 - p) / n`. Average that over the read
         // times, and solve for `n`.
-        let variance =
+        let variance_sum =
             shares.iter().map(|point| point.share.value * (1.0 - point.share.value)).sum::<f64>();
         let rmse = rmse_points / 100.0;
-        (variance / shares.len() as f64 / (rmse * rmse)).ceil() as u32
+        (variance_sum / shares.len() as f64 / (rmse * rmse)).ceil() as u32
     }
 
     /// Compares the prediction with measurements, which must have been made for the same read times.
@@ -145,16 +145,16 @@ impl Latency {
         let percentile = |share: f64| {
             let predicted_ms = predicted(share).map_or(f64::NAN, |quantile| quantile.value_ms);
             let share_of = |count: usize| count as f64 / sorted_us.len() as f64;
-            let slack_ms = 0.001 + predicted_ms * PRECISION;
-            let from_us = (predicted_ms - slack_ms) * 1e3;
-            let to_us = (predicted_ms + slack_ms) * 1e3;
+            let margin_ms = 0.001 + predicted_ms * RELATIVE_BUCKET_WIDTH;
+            let from_us = (predicted_ms - margin_ms) * 1e3;
+            let to_us = (predicted_ms + margin_ms) * 1e3;
             let count_below = sorted_us.partition_point(|us| (*us as f64) < from_us);
             let count_up_to = sorted_us.partition_point(|us| (*us as f64) <= to_us);
             Percentile {
                 share,
                 measured_ms: quantile_ms(sorted_us, share),
                 predicted_ms,
-                within: (share_of(count_below), share_of(count_up_to)),
+                measured_share_bounds: (share_of(count_below), share_of(count_up_to)),
             }
         };
         Self { operations: sorted_us.len(), percentiles: shares.map(percentile).collect() }
@@ -188,6 +188,6 @@ fn root_mean_square(values: impl ExactSizeIterator<Item = f64>) -> f64 {
 /// Returns a quantile of the sorted latencies in milliseconds, or NaN if there are no latencies.
 fn quantile_ms(sorted_us: &[u64], share: f64) -> f64 {
     let rank = (share * sorted_us.len() as f64) as usize;
-    let found = sorted_us.get(rank).or(sorted_us.last());
-    found.map_or(f64::NAN, |us| *us as f64 / 1e3)
+    let quantile_us = sorted_us.get(rank).or(sorted_us.last());
+    quantile_us.map_or(f64::NAN, |us| *us as f64 / 1e3)
 }

@@ -46,7 +46,7 @@ pub struct Setup {
 }
 
 /// The one-way delay between the two data centres, in milliseconds.
-pub(super) const APART_MS: u16 = 30;
+pub(super) const CENTRE_DELAY_MS: u16 = 30;
 
 /// The measurements of the trials.
 #[derive(Clone, Debug)]
@@ -60,7 +60,7 @@ pub struct Measured {
     /// The latency of each write, in microseconds, ascending.
     pub writes_us: Vec<u64>,
     /// The number of events that the simulators took from their event queues.
-    pub handled: u64,
+    pub handled_events: u64,
 }
 
 /// Runs `trials` trials. `times_us` lists the read times, in microseconds after the write has met its quorum.
@@ -89,13 +89,13 @@ pub fn measure_with(
     let fresh = vec![0; times_us.len()];
     let reads_us = Vec::new();
     let writes_us = Vec::new();
-    let mut measured = Measured { trials, fresh, reads_us, writes_us, handled: 0 };
-    for (batch, first) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
+    let mut measured = Measured { trials, fresh, reads_us, writes_us, handled_events: 0 };
+    for (batch, first_trial) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
         let seed = Seed::new(seed).child(u64::from(batch));
         let mut trial_batch = TrialBatch::new(setup, times_us, seed);
-        trial_batch.write_all(BATCH_SIZE.min(trials - first));
-        trial_batch.finish(&mut measured, &mut |entry| sink(batch, entry));
-        measured.handled += trial_batch.cluster.handled();
+        trial_batch.write_all(BATCH_SIZE.min(trials - first_trial));
+        trial_batch.run_to_end(&mut measured, &mut |entry| sink(batch, entry));
+        measured.handled_events += trial_batch.cluster.handled();
     }
     measured.reads_us.sort_unstable();
     measured.writes_us.sort_unstable();
@@ -107,7 +107,7 @@ pub fn measure_with(
 struct PendingOperation {
     began: Instant,
     /// The index of the key in `TrialBatch::keys`.
-    key: u32,
+    key_index: u32,
     /// For a read, the index of its read time in `times_us`. `None` for a write.
     time_index: Option<usize>,
 }
@@ -128,7 +128,7 @@ struct TrialBatch<'setup> {
 
 impl<'setup> TrialBatch<'setup> {
     fn new(setup: &'setup Setup, times_us: &'setup [u64], seed: Seed) -> Self {
-        let cluster = Cluster::new(config(setup, seed.child(0).draws().bits()));
+        let cluster = Cluster::new(cluster_config(setup, seed.child(0).draws().bits()));
         Self {
             setup,
             times_us,
@@ -152,20 +152,20 @@ impl<'setup> TrialBatch<'setup> {
             self.setup.preset != Preset::Wan || regions.len() == list.len()
         };
         self.keys = names.filter(is_suitable).take(trials as usize).collect();
-        for key in 0..trials {
-            self.begin(key, None);
+        for key_index in 0..trials {
+            self.begin(key_index, None);
         }
     }
 
     /// Begins an operation now: the write of a key if `time_index` is `None`, and otherwise a read of the key.
-    fn begin(&mut self, key: u32, time_index: Option<usize>) {
-        let name = &self.keys[key as usize];
-        let through = match self.setup.coordinator {
+    fn begin(&mut self, key_index: u32, time_index: Option<usize>) {
+        let key = &self.keys[key_index as usize];
+        let coordinator = match self.setup.coordinator {
             // The simulated client chooses the coordinator, as set in `cluster_config`.
             Coordinator::Replica | Coordinator::Any { .. } => None,
             Coordinator::Apart => {
                 // The coordinator is a random node that is not a replica of the key.
-                let replicas = self.cluster.preference_list(name);
+                let replicas = self.cluster.preference_list(key);
                 let others = (0..NODES).map(NodeId).filter(|node| !replicas.contains(node));
                 let others: Vec<NodeId> = others.collect();
                 Some(others[self.draws.below(others.len() as u64) as usize])
@@ -175,39 +175,40 @@ impl<'setup> TrialBatch<'setup> {
             None => (Operation::Put, Some(Value::new("v"))),
             Some(_) => (Operation::Get, None),
         };
-        let request = self.cluster.request(operation, name, value, through).expect("a known node");
-        let operation = PendingOperation { began: self.cluster.now(), key, time_index };
+        let request =
+            self.cluster.request(operation, key, value, coordinator).expect("a known node");
+        let operation = PendingOperation { began: self.cluster.now(), key_index, time_index };
         self.pending.insert(request, operation);
     }
 
     /// Runs until all operations have returned.
-    fn finish(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
-        self.read_journal(measured, sink);
+    fn run_to_end(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
+        self.process_journal(measured, sink);
         while !self.pending.is_empty() || !self.scheduled_reads.is_empty() {
-            let next = self.scheduled_reads.peek().map(|Reverse((at, ..))| *at);
+            let next_read_time = self.scheduled_reads.peek().map(|Reverse((at, ..))| *at);
             // `step` returns `false` if the cluster has nothing to report before the next scheduled read. That read
             // then begins.
-            if !self.cluster.step(next.unwrap_or(Instant::from_us(u64::MAX))) {
-                let Some(Reverse((at, key, time_index))) = self.scheduled_reads.pop() else {
+            if !self.cluster.step(next_read_time.unwrap_or(Instant::from_us(u64::MAX))) {
+                let Some(Reverse((at, key_index, time_index))) = self.scheduled_reads.pop() else {
                     panic!("{} operations never return", self.pending.len());
                 };
                 self.cluster.advance(at, u64::MAX);
-                self.begin(key, Some(time_index));
+                self.begin(key_index, Some(time_index));
             }
-            self.read_journal(measured, sink);
+            self.process_journal(measured, sink);
         }
     }
 
     /// Processes the new journal entries: schedules the reads of each write that has met its quorum, and records each
     /// operation that has returned.
-    fn read_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
+    fn process_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
         let written = self.cluster.journal().written();
         for entry in self.cluster.journal().since(self.entries_read) {
             sink(entry);
             let Entry { at, kind, .. } = entry;
             match kind {
                 EntryKind::Node { event: Event::QuorumMet { request, .. }, .. } => {
-                    let Some(PendingOperation { key, time_index: None, .. }) =
+                    let Some(PendingOperation { key_index: key, time_index: None, .. }) =
                         self.pending.get(request)
                     else {
                         continue;
@@ -222,7 +223,7 @@ impl<'setup> TrialBatch<'setup> {
                 }
                 EntryKind::Returned { request, outcome } => {
                     let operation = self.pending.remove(request).expect("it was begun");
-                    measured.count(operation, *at, outcome);
+                    measured.record(operation, *at, outcome);
                 }
                 _ => {}
             }
@@ -235,7 +236,7 @@ impl<'setup> TrialBatch<'setup> {
 impl Measured {
     /// Records an operation that has returned. Messages between clients and nodes take no time here, so the measured
     /// latency is the latency at the coordinator.
-    fn count(&mut self, operation: PendingOperation, at: Instant, outcome: &Outcome) {
+    fn record(&mut self, operation: PendingOperation, at: Instant, outcome: &Outcome) {
         let took_us = at.since(operation.began).as_us();
         match (outcome, operation.time_index) {
             (Outcome::Answered(Response::Stored { .. }), None) => self.writes_us.push(took_us),
@@ -249,7 +250,7 @@ impl Measured {
     }
 }
 
-fn config(setup: &Setup, seed: u64) -> Config {
+fn cluster_config(setup: &Setup, seed: u64) -> Config {
     let (n, r, w) = setup.sizes;
     let fitted_legs = setup.preset.legs();
     let leg = |delay: &Delay| Some(delay.to_latency().expect("the fits are no tables"));
@@ -266,7 +267,7 @@ fn config(setup: &Setup, seed: u64) -> Config {
             count: REGIONS,
             apart: Duration::from_us((fitted_legs.remote_ms * 1e3) as u64),
         },
-        Some(_) => Regions { count: 2, apart: Duration::from_ms(APART_MS.into()) },
+        Some(_) => Regions { count: 2, apart: Duration::from_ms(CENTRE_DELAY_MS.into()) },
     };
     // The store and the predictor have separate types for levels, so match them by name.
     let levels = setup.levels.map(|levels| {

@@ -81,7 +81,7 @@ fn check_latency(latency: &Latency, setup: &Setup) {
         let share = percentile.share;
         let part = 1.0 / latency.operations as f64 + 1.0 / f64::from(PREDICTED);
         let noise = 5.0 * f64::sqrt(share * (1.0 - share) * part);
-        let (least, most) = percentile.within;
+        let (least, most) = percentile.measured_share_bounds;
         assert!(least - noise <= share && share <= most + noise, "{setup:?}: {percentile:?}");
     }
 }

@@ -40,7 +40,7 @@ pub(crate) trait Painter {
 pub(crate) struct Runtime(Rc<RuntimeState>);
 
 /// The view model that Yew received last, and the callback that passes the next view model to Yew.
-type Published = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
+type ModelSubscription = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
 
 struct RuntimeState {
     viewer: RefCell<Viewer>,
@@ -49,7 +49,7 @@ struct RuntimeState {
     /// The render functions of the parts that are loaded.
     renderers: RefCell<Vec<(Part, Render)>>,
     /// Yew's subscription to view models, or `None` until `subscribe` is called.
-    published: RefCell<Option<Published>>,
+    subscription: RefCell<Option<ModelSubscription>>,
     painters: RefCell<Vec<Weak<dyn Painter>>>,
     /// The callback for `requestAnimationFrame`.
     on_frame: OnceCell<Closure<dyn FnMut(f64)>>,
@@ -132,7 +132,7 @@ impl Runtime {
     /// Passes each new view model to `on_model`. `rendered` is the view model that the caller already has, so it is not
     /// passed again.
     pub(crate) fn subscribe(&self, rendered: Rc<ViewModel>, on_model: Callback<Rc<ViewModel>>) {
-        self.0.published.replace(Some((rendered, on_model)));
+        self.0.subscription.replace(Some((rendered, on_model)));
         self.flush();
     }
 
@@ -171,10 +171,10 @@ impl Runtime {
             self.carry_out(effect);
         }
         let model = self.model();
-        if let Some((published, on_model)) = &mut *self.0.published.borrow_mut()
-            && !Rc::ptr_eq(published, &model)
+        if let Some((last_model, on_model)) = &mut *self.0.subscription.borrow_mut()
+            && !Rc::ptr_eq(last_model, &model)
         {
-            *published = model.clone();
+            *last_model = model.clone();
             on_model.emit(model);
         }
     }

@@ -44,7 +44,7 @@ impl Runtime {
             viewer: RefCell::new(Viewer::new(environment, Rc::new(clock_ms))),
             load_part,
             renderers: RefCell::default(),
-            published: RefCell::default(),
+            subscription: RefCell::default(),
             painters: RefCell::default(),
             on_frame: OnceCell::new(),
             paint_ms: Cell::default(),

@@ -3,7 +3,7 @@
 use ringside_sorted::{SortedSet, sort_by_key};
 
 use super::problem::{Problem, Source};
-use super::{Cause, Explanation, SearchResult, explain};
+use super::{Cause, Explanation, SearchResult, find_explanation};
 use crate::register::limits::SearchBudget;
 
 /// Decides a history whose reads have these sure sources. If a value was written several times, each choice is tried.
@@ -69,7 +69,7 @@ fn explain_each(
     );
     let mut explanations = Vec::new();
     for process in readers {
-        match explain(problem, sources, Some(process), budget)? {
+        match find_explanation(problem, sources, Some(process), budget)? {
             Ok(explanation) => explanations.push(explanation),
             Err(cause) => return Ok(Err(cause)),
         }

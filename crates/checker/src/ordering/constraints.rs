@@ -91,21 +91,21 @@ impl<'problem> Constraints<'problem> {
         &mut self,
         budget: &mut SearchBudget,
     ) -> Result<Option<Vec<Precedence>>, Exhausted> {
-        let mut writes: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut writes_by_key: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
         for (index, step) in self.problem.steps.iter().enumerate() {
             if step.writes.is_some() && self.is_required[index] {
-                writes.entry(step.key).or_default().push(index);
+                writes_by_key.entry(step.key).or_default().push(index);
             }
         }
         // Charge for the transitive closure, which has one bit for each pair of steps.
         budget.spend_memory(self.successors.len() * self.successors.len().div_ceil(64))?;
         loop {
-            let Some(closure) = self.closure(budget)? else {
+            let Some(closure) = self.transitive_closure(budget)? else {
                 return self.shortest_cycle(budget).map(Some);
             };
             // Prefer the first rule, because its cycles are easier for a person to follow.
-            if !self.apply_rule(&closure, &writes, true, budget)?
-                && !self.apply_rule(&closure, &writes, false, budget)?
+            if !self.apply_rule(&closure, &writes_by_key, true, budget)?
+                && !self.apply_rule(&closure, &writes_by_key, false, budget)?
             {
                 return Ok(None);
             }
@@ -116,7 +116,7 @@ impl<'problem> Constraints<'problem> {
     fn apply_rule(
         &mut self,
         closure: &Closure,
-        writes: &BTreeMap<usize, Vec<usize>>,
+        writes_by_key: &BTreeMap<usize, Vec<usize>>,
         is_first_rule: bool,
         budget: &mut SearchBudget,
     ) -> Result<bool, Exhausted> {
@@ -128,33 +128,37 @@ impl<'problem> Constraints<'problem> {
                 Some(source) if self.must_explain(read) && has_one_source() => source,
                 _ => continue,
             };
-            let key_writes = writes.get(&step.key).map_or(&[][..], Vec::as_slice);
+            let key_writes = writes_by_key.get(&step.key).map_or(&[][..], Vec::as_slice);
             // The checks below are cheap, so four of them count as one unit of the budget.
             budget.spend(key_writes.len() / 4)?;
             // Visit the writes backwards for the first rule, and forwards for the second. Then one edge often implies
             // the next: if `v1` is before `v2`, the edge "`v2` before `w`" makes "`v1` before `w`" unnecessary.
             let mut last_added: Option<usize> = None;
             for offset in 0..key_writes.len() {
-                let other =
+                let other_write =
                     key_writes[if is_first_rule { key_writes.len() - 1 - offset } else { offset }];
-                if other == read || source == Source::Write(other) {
+                if other_write == read || source == Source::Write(other_write) {
                     continue;
                 }
                 let (earlier, later, why) = match source {
-                    Source::Write(write) if is_first_rule && closure.is_before(other, read) => {
-                        (other, write, Why::StillRead(step.id))
+                    Source::Write(write)
+                        if is_first_rule && closure.is_before(other_write, read) =>
+                    {
+                        (other_write, write, Why::StillRead(step.id))
                     }
-                    Source::Write(write) if !is_first_rule && closure.is_before(write, other) => {
-                        (read, other, Why::NotYetReplaced)
+                    Source::Write(write)
+                        if !is_first_rule && closure.is_before(write, other_write) =>
+                    {
+                        (read, other_write, Why::NotYetReplaced)
                     }
-                    Source::Initial if !is_first_rule => (read, other, Why::NotYetReplaced),
+                    Source::Initial if !is_first_rule => (read, other_write, Why::NotYetReplaced),
                     _ => continue,
                 };
                 let is_implied = last_added.is_some_and(|last_added| {
                     if is_first_rule {
-                        closure.is_before(other, last_added)
+                        closure.is_before(other_write, last_added)
                     } else {
-                        closure.is_before(last_added, other)
+                        closure.is_before(last_added, other_write)
                     }
                 });
                 if !is_implied && !closure.is_before(earlier, later) {
@@ -162,7 +166,7 @@ impl<'problem> Constraints<'problem> {
                     // entry.
                     budget.spend_memory(0)?;
                     self.successors[earlier].push((later, why));
-                    last_added = Some(other);
+                    last_added = Some(other_write);
                     has_added = true;
                 }
             }
@@ -171,7 +175,7 @@ impl<'problem> Constraints<'problem> {
     }
 
     /// Returns the transitive closure, or `None` if there is a cycle.
-    fn closure(&self, budget: &mut SearchBudget) -> Result<Option<Closure>, Exhausted> {
+    fn transitive_closure(&self, budget: &mut SearchBudget) -> Result<Option<Closure>, Exhausted> {
         // Sort the steps topologically with Kahn's algorithm. Steps on a cycle never enter `order`.
         let mut unvisited_predecessors = self.count_predecessors();
         let mut order: Vec<usize> = (0..unvisited_predecessors.len())

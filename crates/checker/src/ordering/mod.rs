@@ -189,7 +189,8 @@ fn decide(
     let sources = problem.certain_sources();
     match model {
         Model::Sequential => {
-            Ok(explain(problem, &sources, None, budget)?.map(|explanation| vec![explanation]))
+            Ok(find_explanation(problem, &sources, None, budget)?
+                .map(|explanation| vec![explanation]))
         }
         Model::Causal => causal::decide(problem, sources, budget),
     }
@@ -197,7 +198,7 @@ fn decide(
 
 /// Finds an order that explains the reads of one process, or of all processes if `process` is `None`. `sources` holds,
 /// for each step, the write that it is known to have read from.
-fn explain(
+fn find_explanation(
     problem: &Problem,
     sources: &[Option<Source>],
     process: Option<u64>,

@@ -14,7 +14,7 @@ struct OpenCall {
     /// The operation's ID in the history that is being built.
     operation: OperationId,
     /// The operation's ID in the file, if it has one.
-    id: Option<Datum>,
+    file_id: Option<Datum>,
     key: Datum,
     line: u32,
     time: Option<Time>,
@@ -57,7 +57,7 @@ impl Events {
         if self.from_clients.is_empty() {
             return Err(self.no_operations_error());
         }
-        // `Checked` and `Lines` both keep the order of the lines. `Lines` also erases the times, so that `check_times`
+        // `Checked` and `Lines` both keep the order of the lines. `Lines` also erases the times, so that `check_and_record_times`
         // cannot reject the file.
         match order {
             EventOrder::Checked => {}
@@ -77,7 +77,9 @@ impl Events {
             let line = fields.line;
             let (key, value) = if keys_in_values {
                 // The value of a failed operation may be an error message instead of a pair. Then it has no key.
-                fields.split_value().map_or((None, None), |(key, value)| (Some(key), Some(value)))
+                fields
+                    .take_key_and_value()
+                    .map_or((None, None), |(key, value)| (Some(key), Some(value)))
             } else {
                 (fields.key.take(), fields.value.take())
             };
@@ -163,7 +165,7 @@ struct HistoryBuilder {
     /// Whether any write in the file is part of a read-modify-write.
     has_read_modify_writes: bool,
     /// The latest operation with each of the file's IDs. It is filled only if the file has read-modify-writes.
-    by_id: BTreeMap<Datum, OperationId>,
+    operations_by_file_id: BTreeMap<Datum, OperationId>,
     /// The latest time at which any ended operation was invoked, with the line of that invocation.
     latest_invocation: Option<(Time, u32)>,
 }
@@ -175,11 +177,11 @@ impl HistoryBuilder {
         if let Datum::Int(number @ 0..) = process {
             return number as u64;
         }
-        let next = i64::MAX as u64 - self.process_numbers.len() as u64;
+        let next_number = i64::MAX as u64 - self.process_numbers.len() as u64;
         let history = &mut self.history;
         *self.process_numbers.entry(process).or_insert_with_key(|name| {
-            history.name_process(next, name.to_string());
-            next
+            history.name_process(next_number, name.to_string());
+            next_number
         })
     }
 
@@ -195,8 +197,9 @@ impl HistoryBuilder {
         let key = key.unwrap_or_default();
         let call = function.into_call(value)?;
         let open_calls = self.open_calls.entry(process).or_default();
-        let is_same_operation =
-            |open_call: &&OpenCall| open_call.id == id && (id.is_some() || open_call.key == key);
+        let is_same_operation = |open_call: &&OpenCall| {
+            open_call.file_id == id && (id.is_some() || open_call.key == key)
+        };
         if let Some(earlier) = open_calls.iter().find(is_same_operation) {
             return Err(format!(
                 "process {} invokes again before line {} has a result",
@@ -208,7 +211,7 @@ impl HistoryBuilder {
         let id_to_index = id.clone().filter(|_| self.has_read_modify_writes);
         open_calls.push(OpenCall {
             operation,
-            id,
+            file_id: id,
             key,
             line,
             time,
@@ -218,13 +221,13 @@ impl HistoryBuilder {
         if let Some(read) = modifies {
             self.link_to_read(operation, &read)?;
         }
-        self.by_id.extend(id_to_index.map(|id| (id, operation)));
+        self.operations_by_file_id.extend(id_to_index.map(|id| (id, operation)));
         Ok(())
     }
 
     /// Records that `write` is the second half of a read-modify-write. `read` is the file's ID of the first half.
     fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
-        if let Some(read) = self.by_id.get(read) {
+        if let Some(read) = self.operations_by_file_id.get(read) {
             // `modifies` sets the write's `modifies` field if the two operations fit, and otherwise does nothing.
             self.history.modifies(write, *read);
         }
@@ -260,7 +263,7 @@ impl HistoryBuilder {
         let operation = open_call.operation;
         let line = open_call.line;
         self.last_ended_lines.insert(process, (line, result_line));
-        self.check_times(open_call, time.as_ref())?;
+        self.check_and_record_times(open_call, time.as_ref())?;
         let invoked = &self.history.operations()[operation.0 as usize].call;
         let is_same_function = match function {
             Function::Read => matches!(invoked, Call::Read(_)),
@@ -315,7 +318,7 @@ impl HistoryBuilder {
     /// clock shortly before it writes the line.
     ///
     /// Also updates `latest_invocation`, for checking later operations.
-    fn check_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
+    fn check_and_record_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
         if let (Some((began, other_line)), Some(end)) = (&call.preceding_invocation, end)
             && end < began
         {
@@ -343,7 +346,7 @@ impl HistoryBuilder {
         let name = || self.history.process_name(process);
         let open_calls = self.open_calls.entry(process).or_default();
         let is_match = |open_call: &OpenCall| match (id, key) {
-            (Some(_), _) => open_call.id.as_ref() == id,
+            (Some(_), _) => open_call.file_id.as_ref() == id,
             (None, Some(key)) => open_call.key == *key,
             (None, None) => true,
         };

@@ -190,7 +190,7 @@ impl EventFields {
     /// Returns where this invocation appears to have its key.
     pub(super) fn key_location(&self) -> KeyLocation {
         let length = |datum: &Datum| if let Datum::List(list) = datum { list.len() } else { 0 };
-        let is_tuple = match (&self.value, self.function) {
+        let has_key_in_value = match (&self.value, self.function) {
             _ if self.key.is_some() => return KeyLocation::Field,
             (None | Some(Datum::Nil), Function::Read | Function::Delete) => {
                 return KeyLocation::NoValue;
@@ -201,12 +201,12 @@ impl EventFields {
             }
             (Some(value), _) => length(value) == 2,
         };
-        if is_tuple { KeyLocation::Value } else { KeyLocation::NotInValue }
+        if has_key_in_value { KeyLocation::Value } else { KeyLocation::NotInValue }
     }
 
     /// Takes the value out of the event, and splits `[key value]` into its two parts. For a cas, `[key from to]`
     /// becomes `key` and `[from to]`. Returns `None` if the value has neither form.
-    pub(super) fn split_value(&mut self) -> Option<(Datum, Datum)> {
+    pub(super) fn take_key_and_value(&mut self) -> Option<(Datum, Datum)> {
         match self.value.take()? {
             Datum::List(mut list) if list.len() == 3 && self.function == Function::Cas => {
                 let pair = list.split_off(1);

@@ -150,16 +150,16 @@ impl UpdateIndex {
                 SortedSet::from_unsorted(subset.iter().filter_map(|op| op.effect.observed()));
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();
             let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_subset(op)), &subset);
-            let is_unsupported = |op: &RegisterOp| {
+            let lacks_source = |op: &RegisterOp| {
                 omitted.may_explain(op)
                     || self.source_update(op).is_some_and(|source| !is_in_subset(source))
             };
-            let supported: Vec<RegisterOp> =
-                subset.iter().filter(|op| !is_unsupported(op)).copied().collect();
-            if supported.len() == subset.len() {
+            let remaining: Vec<RegisterOp> =
+                subset.iter().filter(|op| !lacks_source(op)).copied().collect();
+            if remaining.len() == subset.len() {
                 return subset;
             }
-            subset = supported;
+            subset = remaining;
         }
     }
 
@@ -196,10 +196,10 @@ impl OmittedUpdates {
         for op in omitted_updates {
             let Some(value) = op.effect.written() else { continue };
             // A successful update overwrites the value of `op` if it begins after `op` has returned.
-            let next = subset.partition_point(|later| later.invoked <= op.returned);
+            let first_later_index = subset.partition_point(|later| later.invoked <= op.returned);
             let updates = omitted.entry(value).or_default();
             let until = updates.last().map_or(0, |(_, until)| *until);
-            updates.push((op.invoked, until.max(first_ends[next])));
+            updates.push((op.invoked, until.max(first_ends[first_later_index])));
         }
         Self(omitted)
     }

@@ -84,7 +84,7 @@ fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget)
 /// and its return is entry `2 * i + 2`. So an odd entry is an invocation, and belongs to operation `entry / 2`.
 const HEAD: usize = 0;
 
-const fn call_entry(op: usize) -> usize {
+const fn invocation_entry(op: usize) -> usize {
     2 * op + 1
 }
 
@@ -156,12 +156,12 @@ impl<'ops> Search<'ops> {
         let mut kinds = BTreeMap::new();
         let mut kind_of = Vec::with_capacity(ops.len());
         for (index, op) in ops.iter().enumerate() {
-            events.push((op.invoked, call_entry(index)));
+            events.push((op.invoked, invocation_entry(index)));
             if op.is_certain() {
                 events.push((op.returned, return_entry(index)));
             }
-            let next = kinds.len();
-            kind_of.push(*kinds.entry(op.effect).or_insert(next));
+            let next_kind = kinds.len();
+            kind_of.push(*kinds.entry(op.effect).or_insert(next_kind));
             let count = &mut counts[usize::from(!op.is_certain())];
             bit_index.push(*count);
             *count += 1;
@@ -211,7 +211,7 @@ impl<'ops> Search<'ops> {
             // At an invocation, try to take its operation next.
             if entry != HEAD && entry % 2 == 1 {
                 let op = entry / 2;
-                if !self.may_come_next(op) {
+                if !self.is_worth_trying(op) {
                     entry = self.next[entry];
                     continue;
                 }
@@ -234,7 +234,7 @@ impl<'ops> Search<'ops> {
             let Some(choice) = choices.pop() else { return SearchOutcome::DeadEnd(self.furthest) };
             self.undo(&choice);
             self.begin_choice();
-            entry = self.next[call_entry(choice.op)];
+            entry = self.next[invocation_entry(choice.op)];
         }
         SearchOutcome::Explained
     }
@@ -259,13 +259,14 @@ impl<'ops> Search<'ops> {
 
     /// Whether the pruning rules allow `op` as the next choice. A read is never a choice, because `take_forced_ops`
     /// takes the reads.
-    fn may_come_next(&self, op: usize) -> bool {
-        let fits = match self.ops[op].effect {
+    fn is_worth_trying(&self, op: usize) -> bool {
+        let fits_current_value = match self.ops[op].effect {
             Effect::Read(_) => false,
             Effect::Write(_) => !self.needs_observer,
             Effect::Cas(from, _) => from == self.value,
         };
-        fits && self.first_of_kind[self.kind_of[op]].op == op
+        fits_current_value
+            && self.first_of_kind[self.kind_of[op]].op == op
             && (!self.looks_ahead || self.passes_lookahead(op))
     }
 
@@ -348,7 +349,7 @@ impl<'ops> Search<'ops> {
     }
 
     fn take(&mut self, op: usize) {
-        self.unlink(call_entry(op));
+        self.unlink(invocation_entry(op));
         self.remaining.take(op);
         self.taken.push(op);
         let word = self.bit_index[op] / 64;
@@ -379,7 +380,7 @@ impl<'ops> Search<'ops> {
             } else {
                 self.taken_uncertain[word] &= !mask;
             }
-            self.relink(call_entry(op));
+            self.relink(invocation_entry(op));
             self.remaining.put_back(op);
         }
         (self.value, self.needs_observer) = (choice.previous_value, choice.needed_observer);
@@ -406,14 +407,14 @@ impl<'ops> Search<'ops> {
     /// between are stored, so that the state stays small even for a long history.
     fn packed_state(&self) -> Box<[u64]> {
         let taken_count = self.certain_count - self.certain_remaining;
-        let mut counted = self.full_prefix_length * 64;
-        let significant_bits =
+        let mut ones_so_far = self.full_prefix_length * 64;
+        let middle_words =
             self.taken_certain[self.full_prefix_length..].iter().take_while(|word| {
-                let is_needed = counted < taken_count;
-                counted += word.count_ones() as usize;
+                let is_needed = ones_so_far < taken_count;
+                ones_so_far += word.count_ones() as usize;
                 is_needed
             });
-        let significant_bits: Vec<u64> = significant_bits.copied().collect();
+        let middle_words: Vec<u64> = middle_words.copied().collect();
         let is_unobserved = self.looks_ahead && !self.remaining.is_observed(self.value);
         // `u64::MAX` stands for any unobserved value. Otherwise the lowest bit holds `needs_observer`.
         let value = if is_unobserved {
@@ -421,11 +422,8 @@ impl<'ops> Search<'ops> {
         } else {
             u64::from(self.value) << 1 | u64::from(self.needs_observer)
         };
-        let head = [value, self.full_prefix_length as u64];
-        head.into_iter()
-            .chain(self.taken_uncertain.iter().copied())
-            .chain(significant_bits)
-            .collect()
+        let header = [value, self.full_prefix_length as u64];
+        header.into_iter().chain(self.taken_uncertain.iter().copied()).chain(middle_words).collect()
     }
 
     /// Records the current order if it got further than any earlier order. `entry` is the return that blocks it.

@@ -114,7 +114,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
     }
 
     /// Whether the value that an operation wrote or found was written only once.
-    fn is_unique(&self, op: RegisterOp) -> bool {
+    fn has_unique_value(&self, op: RegisterOp) -> bool {
         let value = op.effect.written().or(op.effect.observed());
         value.is_none_or(|value| self.all_updates.times_written(value) < 2)
     }
@@ -157,7 +157,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
             "{} ended before {} began, and {}",
             self.describe(read.id),
             self.describe(write.id),
-            if self.is_unique(write) {
+            if self.has_unique_value(write) {
                 "no other operation wrote that value"
             } else {
                 "before any other write of that value"
@@ -169,17 +169,19 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
     /// Explains a [`Contradiction::TwoOrders`]. The fields of `pair` correspond to the fields of that variant, in
     /// order.
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
-        let first = pair.first.map(|op| op.id);
-        let then = pair.then.id;
-        let second = pair.second.id;
-        let again = pair.again.id;
+        let first = pair.first_end_of_a.map(|op| op.id);
+        let then = pair.last_begin_of_b.id;
+        let second = pair.first_end_of_b.id;
+        let again = pair.last_begin_of_a.id;
         let value_a = self.value_text(again);
         let value_b = self.value_text(then);
         let beginning = first.map_or_else(
             || format!("the register began with {value_a}"),
             |first| format!("{} ended before {} began", self.describe(first), self.describe(then)),
         );
-        let uniqueness_clause = if self.is_unique(pair.then) && self.is_unique(pair.again) {
+        let uniqueness_clause = if self.has_unique_value(pair.last_begin_of_b)
+            && self.has_unique_value(pair.last_begin_of_a)
+        {
             "each was written only once"
         } else {
             "no other write of either explains it"
@@ -210,13 +212,13 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         let last_written = order.iter().rev().find_map(|id| self.history.get(*id)?.call.written());
         let value = last_written.unwrap_or(self.initial);
         let names: Vec<String> = order.iter().map(|id| self.describe(*id)).collect();
-        let next = stuck.map_or_else(String::new, |id| self.describe(id));
+        let stuck_name = stuck.map_or_else(String::new, |id| self.describe(id));
         let why = if names.is_empty() {
-            format!("the register began with {value}, and {next} cannot come first")
+            format!("the register began with {value}, and {stuck_name} cannot come first")
         } else {
             format!(
                 "no order explains these {} operations: the longest valid order is {}, which leaves \
-                 {value}, and {next} cannot come next",
+                 {value}, and {stuck_name} cannot come next",
                 ops.len(),
                 names.join(", ")
             )

@@ -42,13 +42,13 @@ pub(super) enum ZoneConflict {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ZonePair {
     /// The first operation of A to end, or `None` if A is the cluster of the initial value, which precedes everything.
-    pub(super) first: Option<RegisterOp>,
+    pub(super) first_end_of_a: Option<RegisterOp>,
     /// An operation of B that began after `first_end_of_a` ended. This puts A before B.
-    pub(super) then: RegisterOp,
+    pub(super) last_begin_of_b: RegisterOp,
     /// The first operation of B to end.
-    pub(super) second: RegisterOp,
+    pub(super) first_end_of_b: RegisterOp,
     /// An operation of A that began after `first_end_of_b` ended. This puts B before A.
-    pub(super) again: RegisterOp,
+    pub(super) last_begin_of_a: RegisterOp,
 }
 
 /// Whether the zone check can decide these operations: there is no cas (compare-and-set), and no value was written
@@ -120,7 +120,7 @@ impl Cluster {
 /// Checks operations to which the zone check [`applies`]. Returns the operations of the smallest contradiction found,
 /// or `None` if they are linearizable.
 pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
-    let clusters = match clusters(ops) {
+    let clusters = match group_into_clusters(ops) {
         Ok(clusters) => clusters,
         Err(conflict) => return Some(conflict),
     };
@@ -148,7 +148,7 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
 
 /// Groups operations into clusters, by value. If a read has no write, or ended before its write began, returns the
 /// operations of that contradiction as the error.
-fn clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterOp>> {
+fn group_into_clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterOp>> {
     let mut clusters = vec![Cluster::default(); count_values(ops)];
     clusters[INITIAL as usize].is_initial = true;
     for op in ops {
@@ -196,7 +196,7 @@ pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>>
 /// Classifies the contradiction in the few operations that [`check`] returned. In a [`ZonePair`], A is the cluster with
 /// the earlier first end.
 pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
-    let clusters = match clusters(ops) {
+    let clusters = match group_into_clusters(ops) {
         Ok(clusters) => clusters,
         Err(conflict) => {
             return match conflict[..] {
@@ -219,10 +219,15 @@ pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
             {
                 continue;
             }
-            let first = if cluster_a.is_initial { None } else { cluster_a.first_to_end };
+            let first_end_of_a = if cluster_a.is_initial { None } else { cluster_a.first_to_end };
             let parts = (cluster_b.last_to_begin, cluster_b.first_to_end, cluster_a.last_to_begin);
-            if let (Some(then), Some(second), Some(again)) = parts {
-                return Some(ZoneConflict::Cycle(ZonePair { first, then, second, again }));
+            if let (Some(last_begin_of_b), Some(first_end_of_b), Some(last_begin_of_a)) = parts {
+                return Some(ZoneConflict::Cycle(ZonePair {
+                    first_end_of_a,
+                    last_begin_of_b,
+                    first_end_of_b,
+                    last_begin_of_a,
+                }));
             }
         }
     }

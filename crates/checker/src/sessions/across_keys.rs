@@ -29,11 +29,11 @@ use crate::{Completion, History, OperationId};
 /// An operation by which a session wrote or read a version. That version is a predecessor of the session's later
 /// writes.
 #[derive(Clone, Copy)]
-struct EarlierOp {
+struct Predecessor {
     /// The position from which the version is a predecessor, because the operation has returned.
     returned: u32,
     /// The position at which the write of the version began.
-    began: u32,
+    write_invoked: u32,
     /// The operation that wrote or read the version.
     id: OperationId,
     /// The write of the version. For monotonic writes, this is the same operation as `id`.
@@ -43,13 +43,13 @@ struct EarlierOp {
 /// Another session's write that a session has seen, and the read that returned it.
 #[derive(Clone, Copy)]
 struct SeenWrite {
-    key: usize,
+    key_index: usize,
     write: SessionOp,
     read: OperationId,
 }
 
 /// The checker of one guarantee across keys.
-pub(super) struct AcrossKeys<'keys, K> {
+pub(super) struct AcrossKeysChecker<'keys, K> {
     /// Each key with its operations. Elsewhere in this file, a key is identified by its index in this slice.
     keys: &'keys [(&'keys K, KeyOps)],
     guarantee: Guarantee,
@@ -57,42 +57,44 @@ pub(super) struct AcrossKeys<'keys, K> {
     writers: Vec<BTreeMap<VersionId, SessionOp>>,
     /// For each session and key index, the operations that create predecessors, sorted by `returned`. Each entry
     /// describes the newest version that the session had written or read by then.
-    earlier: BTreeMap<(u64, usize), Vec<EarlierOp>>,
+    predecessors: BTreeMap<(u64, usize), Vec<Predecessor>>,
 }
 
-impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
+impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
     /// Indexes the predecessors. `guarantee` must be monotonic writes or writes follow reads.
     pub(super) fn new(keys: &'keys [(&'keys K, KeyOps)], guarantee: Guarantee) -> Self {
         let writers: Vec<BTreeMap<VersionId, SessionOp>> = keys
             .iter()
             .map(|(_, key)| key.ops.iter().filter_map(|op| Some((op.written?, *op))).collect())
             .collect();
-        let mut earlier: BTreeMap<(u64, usize), Vec<EarlierOp>> = BTreeMap::new();
-        for (index, (_, key)) in keys.iter().enumerate() {
+        let mut predecessors: BTreeMap<(u64, usize), Vec<Predecessor>> = BTreeMap::new();
+        for (key_index, (_, key)) in keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.returned != u32::MAX) {
                 // `version(true)` is the version that the operation wrote, and `version(false)` is the version that it
                 // read.
                 let version = op.version(guarantee == Guarantee::MonotonicWrites);
-                let Some(write) = version.and_then(|version| writers[index].get(&version)) else {
+                let Some(write) = version.and_then(|version| writers[key_index].get(&version))
+                else {
                     continue;
                 };
-                let began = write.invoked;
+                let write_invoked = write.invoked;
                 let returned = op.returned;
-                let earlier_op = EarlierOp { returned, began, id: op.id, write: write.id };
-                earlier.entry((op.process, index)).or_default().push(earlier_op);
+                let predecessor =
+                    Predecessor { returned, write_invoked, id: op.id, write: write.id };
+                predecessors.entry((op.process, key_index)).or_default().push(predecessor);
             }
         }
-        for list in earlier.values_mut() {
-            sort_by_key(list, |earlier_op| earlier_op.returned);
+        for list in predecessors.values_mut() {
+            sort_by_key(list, |predecessor| predecessor.returned);
             // If an entry's version is older than the previous entry's version, carry the newer version forward.
             for index in 1..list.len() {
-                if list[index].began < list[index - 1].began {
+                if list[index].write_invoked < list[index - 1].write_invoked {
                     let returned = list[index].returned;
-                    list[index] = EarlierOp { returned, ..list[index - 1] };
+                    list[index] = Predecessor { returned, ..list[index - 1] };
                 }
             }
         }
-        Self { keys, guarantee, writers, earlier }
+        Self { keys, guarantee, writers, predecessors }
     }
 
     /// Finds the first read that misses a predecessor of a write which its session had seen on another key.
@@ -102,38 +104,49 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
     ) -> Option<SessionWitness<K>> {
         // Visit each read twice, in order of time. When it begins, check it. When it returns, record what it saw.
         let mut boundaries: Vec<(u32, usize, &SessionOp)> = Vec::new();
-        for (index, (_, key)) in self.keys.iter().enumerate() {
+        for (key_index, (_, key)) in self.keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
-                boundaries.extend([(op.invoked, index, op), (op.returned, index, op)]);
+                boundaries.extend([(op.invoked, key_index, op), (op.returned, key_index, op)]);
             }
         }
         sort_by_key(&mut boundaries, |(position, ..)| *position);
         // For each reading session and each writing session, the latest writes that the reader has seen, on up to two
         // different keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
-        let mut seen: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
-        for (position, index, op) in boundaries {
-            let seen = seen.entry(op.process).or_default();
+        let mut seen_by_reader: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
+        for (position, key_index, op) in boundaries {
+            let seen_by_writer = seen_by_reader.entry(op.process).or_default();
             if position == op.invoked {
-                let witness = seen.values().flatten().filter(|seen_write| seen_write.key != index);
-                let mut witness =
-                    witness.filter_map(|seen_write| self.older(index, op, seen_write));
-                if let Some((earlier, seen_write)) = witness.next() {
-                    return Some(self.witness(history, index, op, earlier, seen_write));
+                let writes_on_other_keys = seen_by_writer
+                    .values()
+                    .flatten()
+                    .filter(|seen_write| seen_write.key_index != key_index);
+                let mut violations = writes_on_other_keys.filter_map(|seen_write| {
+                    self.find_missed_predecessor(key_index, op, seen_write)
+                });
+                if let Some((predecessor, seen_write)) = violations.next() {
+                    return Some(self.build_witness(
+                        history,
+                        key_index,
+                        op,
+                        predecessor,
+                        seen_write,
+                    ));
                 }
                 continue;
             }
-            let write = op.read.and_then(|version| self.writers[index].get(&version));
+            let write = op.read.and_then(|version| self.writers[key_index].get(&version));
             if let Some(&write) = write.filter(|write| write.process != op.process) {
-                let seen = seen.entry(write.process).or_default();
-                seen.push(SeenWrite { key: index, write, read: op.id });
+                let seen_writes = seen_by_writer.entry(write.process).or_default();
+                seen_writes.push(SeenWrite { key_index, write, read: op.id });
                 // Keep the newest write, and the newest write on any other key.
-                sort_by_key(seen, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
-                let newest = seen[0].key;
-                let other = seen.iter().position(|seen_write| seen_write.key != newest);
-                if let Some(other) = other {
-                    seen.swap(1, other);
+                sort_by_key(seen_writes, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
+                let newest_key = seen_writes[0].key_index;
+                let other_key_entry =
+                    seen_writes.iter().position(|seen_write| seen_write.key_index != newest_key);
+                if let Some(other_key_entry) = other_key_entry {
+                    seen_writes.swap(1, other_key_entry);
                 }
-                seen.truncate(if other.is_some() { 2 } else { 1 });
+                seen_writes.truncate(if other_key_entry.is_some() { 2 } else { 1 });
             }
         }
         None
@@ -141,51 +154,53 @@ impl<'keys, K: Display + Clone> AcrossKeys<'keys, K> {
 
     /// Checks the read `op` against a write that its session has seen. If `op` returned a version that is older than a
     /// predecessor of that write, returns the predecessor and the seen write.
-    fn older(
+    fn find_missed_predecessor(
         &self,
-        index: usize,
+        key_index: usize,
         op: &SessionOp,
-        seen: &SeenWrite,
-    ) -> Option<(EarlierOp, SeenWrite)> {
-        let earlier = self.earlier.get(&(seen.write.process, index))?;
-        let before = earlier.partition_point(|earlier_op| earlier_op.returned < seen.write.invoked);
-        let earlier = earlier[..before].last()?;
+        seen_write: &SeenWrite,
+    ) -> Option<(Predecessor, SeenWrite)> {
+        let predecessors = self.predecessors.get(&(seen_write.write.process, key_index))?;
+        let ended_count = predecessors
+            .partition_point(|predecessor| predecessor.returned < seen_write.write.invoked);
+        let predecessor = predecessors[..ended_count].last()?;
         // The interval in which the version that `op` read was written. `source_span` is set if several writes could
         // have written it, and covers all of them.
-        let written = op.source_span.or(self.keys[index].1.write_spans[op.read? as usize])?;
-        (written.end < earlier.began).then_some((*earlier, *seen))
+        let write_span = op.source_span.or(self.keys[key_index].1.write_spans[op.read? as usize])?;
+        (write_span.end < predecessor.write_invoked).then_some((*predecessor, *seen_write))
     }
 
     /// Builds the evidence for a violation: the operations involved, and a sentence that explains why `op` is wrong.
-    fn witness<V: Display>(
+    fn build_witness<V: Display>(
         &self,
         history: &History<K, V>,
-        index: usize,
+        key_index: usize,
         op: &SessionOp,
-        earlier: EarlierOp,
-        seen: SeenWrite,
+        predecessor: Predecessor,
+        seen_write: SeenWrite,
     ) -> SessionWitness<K> {
-        let key = self.keys[index].0;
-        let other = self.keys[seen.key].0;
+        let key = self.keys[key_index].0;
+        let other = self.keys[seen_write.key_index].0;
         let name = |id: OperationId| history.describe(id);
         let value = |id: OperationId| {
             let call = &history.operations()[id.0 as usize].call;
             call.written().map_or_else(String::new, ToString::to_string)
         };
-        let writer = op.read.and_then(|version| self.writers[index].get(&version));
-        let mut operations = vec![earlier.write, earlier.id, seen.write.id, seen.read, op.id];
+        let writer = op.read.and_then(|version| self.writers[key_index].get(&version));
+        let mut operations =
+            vec![predecessor.write, predecessor.id, seen_write.write.id, seen_write.read, op.id];
         operations.extend(writer.map(|write| write.id));
         sort_by(&mut operations, Ord::cmp);
         operations.dedup();
         let why = format!(
             "{} ended before {} on key {other} began, so by {} a session that has seen {} sees {} or a newer value on key {key}; \
              {} ended before {} began, which found an older value",
-            name(earlier.id),
-            name(seen.write.id),
+            name(predecessor.id),
+            name(seen_write.write.id),
             self.guarantee.name(),
-            value(seen.write.id),
-            value(earlier.write),
-            name(seen.read),
+            value(seen_write.write.id),
+            value(predecessor.write),
+            name(seen_write.read),
             name(op.id),
         );
         debug_assert!(

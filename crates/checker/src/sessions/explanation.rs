@@ -22,20 +22,20 @@ struct Constraint {
 #[derive(Clone, Copy)]
 enum Reason {
     /// The older version is the one that the register began with.
-    Beginning,
+    InitialValue,
     /// A compare-and-set found the older version and wrote the newer version.
     Cas(OperationId),
     /// The first operation ended before the second began, so the rule orders their versions.
-    OrderingRule(OrderingRule, Subject, Subject),
+    OrderingRule(OrderingRule, ConstrainedOp, ConstrainedOp),
 }
 
 /// An operation that a constraint refers to.
 #[derive(Clone, Copy)]
-struct Subject {
+struct ConstrainedOp {
     id: OperationId,
     /// If set, the constraint is not about the read `id` itself, but about the write of the value that it returned.
     /// That write has no ID here, because several writes wrote the value.
-    is_origin: bool,
+    is_source_write: bool,
 }
 
 /// Describes a cycle of constraints, with one clause for each constraint. `ops` must be short, because all pairs of
@@ -43,38 +43,38 @@ struct Subject {
 pub(super) fn describe_cycle<K, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
-    key: &KeyOps,
+    key_ops: &KeyOps,
     ops: &[SessionOp],
     guarantee: Guarantee,
 ) -> String {
-    let mut names = BTreeMap::from([(INITIAL, initial)]);
+    let mut values = BTreeMap::from([(INITIAL, initial)]);
     for op in ops {
         let call = &history.operations()[op.id.0 as usize].call;
-        names.extend(op.read.zip(call.observed()));
-        names.extend(op.written.zip(call.written()));
+        values.extend(op.read.zip(call.observed()));
+        values.extend(op.written.zip(call.written()));
     }
-    let name =
-        |version: VersionId| names.get(&version).map_or_else(String::new, ToString::to_string);
+    let value_text =
+        |version: VersionId| values.get(&version).map_or_else(String::new, ToString::to_string);
     let describe = |id: OperationId| history.describe(id);
     let sentence = |edge: &Constraint| {
-        let older = name(edge.older);
-        let newer = name(edge.newer);
+        let older = value_text(edge.older);
+        let newer = value_text(edge.newer);
         match edge.why {
             // Two version IDs may stand for the same write, so say "newer" only if they certainly differ.
-            Reason::Beginning if key.differ(edge.older, edge.newer) => {
+            Reason::InitialValue if key_ops.certainly_differ(edge.older, edge.newer) => {
                 format!("the register began with {older}, so {newer} is newer")
             }
-            Reason::Beginning => format!("the register began with {older}"),
+            Reason::InitialValue => format!("the register began with {older}"),
             Reason::Cas(id) => format!("{} makes {newer} newer than {older}", describe(id)),
             Reason::OrderingRule(rule, earlier, later) => {
                 let pair = format!(
                     "{} before {}",
-                    if earlier.is_origin {
+                    if earlier.is_source_write {
                         format!("what {} found was written", describe(earlier.id))
                     } else {
                         format!("{} ended", describe(earlier.id))
                     },
-                    if later.is_origin {
+                    if later.is_source_write {
                         format!("what {} found was written", describe(later.id))
                     } else {
                         format!("{} began", describe(later.id))
@@ -90,8 +90,8 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
             }
         }
     };
-    let edges = edges(ops, guarantee);
-    shortest_cycle(key, &edges, guarantee)
+    let edges = list_constraints(ops, guarantee);
+    shortest_cycle(key_ops, &edges, guarantee)
         .iter()
         .map(|edge| sentence(edge))
         .collect::<Vec<_>>()
@@ -99,11 +99,11 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
 }
 
 /// Lists all constraints that `ops` put on the order of versions.
-fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
+fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
     let mut edges = Vec::new();
     for op in ops {
         for version in [op.read, op.written].into_iter().flatten() {
-            edges.push(Constraint { older: INITIAL, newer: version, why: Reason::Beginning });
+            edges.push(Constraint { older: INITIAL, newer: version, why: Reason::InitialValue });
         }
         if let (Some(older), Some(newer)) = (op.read, op.written) {
             edges.push(Constraint { older, newer, why: Reason::Cas(op.id) });
@@ -112,21 +112,24 @@ fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
     // `rules` returns the guarantee itself, and the rule that it is checked against: either monotonic reads, or the
     // real-time order of writes (`Time`).
     for rule in rules(guarantee) {
-        let own = ops.iter().map(|op| (*op, false));
+        let real_ops = ops.iter().map(|op| (*op, false));
         // If a read's value has several possible writes, `placeholder_write` makes up one write that spans them all.
-        // The boolean in each pair becomes `Subject::is_source_write`.
-        let origins = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
-        let all: Vec<(SessionOp, bool)> =
-            if rule == OrderingRule::Time { own.chain(origins).collect() } else { own.collect() };
-        for (earlier, is_origin) in &all {
-            let one = Subject { id: earlier.id, is_origin: *is_origin };
-            for (later, is_origin) in &all {
-                let other = Subject { id: later.id, is_origin: *is_origin };
+        // The boolean in each pair becomes `ConstrainedOp::is_source_write`.
+        let source_writes = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
+        let candidates: Vec<(SessionOp, bool)> = if rule == OrderingRule::Time {
+            real_ops.chain(source_writes).collect()
+        } else {
+            real_ops.collect()
+        };
+        for (earlier, is_source_write) in &candidates {
+            let earlier_op = ConstrainedOp { id: earlier.id, is_source_write: *is_source_write };
+            for (later, is_source_write) in &candidates {
+                let later_op = ConstrainedOp { id: later.id, is_source_write: *is_source_write };
                 if let Some((older, newer)) = rule.ordered_versions(earlier, later) {
                     edges.push(Constraint {
                         older,
                         newer,
-                        why: Reason::OrderingRule(rule, one, other),
+                        why: Reason::OrderingRule(rule, earlier_op, later_op),
                     });
                 }
             }
@@ -139,40 +142,40 @@ fn edges(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
 /// Returns the shortest cycle whose first constraint comes from `guarantee`. A cycle without such a constraint would
 /// not show that this guarantee is broken.
 fn shortest_cycle<'edges>(
-    key: &KeyOps,
+    key_ops: &KeyOps,
     edges: &'edges [Constraint],
     guarantee: Guarantee,
 ) -> Vec<&'edges Constraint> {
-    let is_own = |edge: &&Constraint| {
+    let is_from_guarantee = |edge: &&Constraint| {
         let rule = OrderingRule::Session(guarantee);
         matches!(edge.why, Reason::OrderingRule(edge_rule, ..) if edge_rule == rule)
-            && key.differ(edge.older, edge.newer)
+            && key_ops.certainly_differ(edge.older, edge.newer)
     };
-    let cycles = edges.iter().filter(is_own).filter_map(|own| {
+    let cycles = edges.iter().filter(is_from_guarantee).filter_map(|first_edge| {
         // Search breadth-first for a path from `first_edge.newer` back to `first_edge.older`. `reached` holds the edge
         // by which the search first reached each version.
         let mut reached: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
-        let mut open = vec![own.newer];
-        while !open.is_empty() && !reached.contains_key(&own.older) {
-            let mut next = Vec::new();
-            for edge in edges.iter().filter(|edge| open.contains(&edge.older)) {
-                if edge.newer != own.newer && !reached.contains_key(&edge.newer) {
+        let mut frontier = vec![first_edge.newer];
+        while !frontier.is_empty() && !reached.contains_key(&first_edge.older) {
+            let mut next_frontier = Vec::new();
+            for edge in edges.iter().filter(|edge| frontier.contains(&edge.older)) {
+                if edge.newer != first_edge.newer && !reached.contains_key(&edge.newer) {
                     reached.insert(edge.newer, edge);
-                    next.push(edge.newer);
+                    next_frontier.push(edge.newer);
                 }
             }
-            open = next;
+            frontier = next_frontier;
         }
-        let mut back = Vec::new();
-        let mut at = own.older;
-        while at != own.newer {
-            let edge = reached.get(&at)?;
-            back.push(*edge);
-            at = edge.older;
+        let mut cycle = Vec::new();
+        let mut version = first_edge.older;
+        while version != first_edge.newer {
+            let edge = reached.get(&version)?;
+            cycle.push(*edge);
+            version = edge.older;
         }
-        back.push(own);
-        back.reverse();
-        Some(back)
+        cycle.push(first_edge);
+        cycle.reverse();
+        Some(cycle)
     });
     cycles.min_by_key(Vec::len).unwrap_or_default()
 }

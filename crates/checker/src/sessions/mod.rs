@@ -69,7 +69,7 @@ use std::ops::Range;
 use crate::register::{self, SearchLimits, Verdict};
 use crate::{Call, Completion, History, OperationId};
 
-use across_keys::AcrossKeys;
+use across_keys::AcrossKeysChecker;
 use versions::{Ambiguity, KeyOps, SessionOp, SourceAssumption};
 pub use with_version_order::check_with_version_order;
 
@@ -106,7 +106,7 @@ impl Guarantee {
     }
 
     /// Each guarantee relates an earlier operation to a later operation. Returns `(earlier_is_write, later_is_write)`.
-    const fn pair_is_write(self) -> (bool, bool) {
+    const fn which_are_writes(self) -> (bool, bool) {
         match self {
             Self::ReadYourWrites => (true, false),
             Self::MonotonicReads => (false, false),
@@ -117,7 +117,7 @@ impl Guarantee {
 
     /// Whether the guarantee constrains the order of writes. The other two guarantees constrain what reads return.
     const fn constrains_writes(self) -> bool {
-        self.pair_is_write().1
+        self.which_are_writes().1
     }
 }
 
@@ -227,12 +227,12 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     siblings: impl Fn(&V) -> &[V],
 ) -> SessionReport<K> {
     let by_key = history.by_key();
-    let key_ops =
+    let build_key_ops =
         |ids: &[OperationId], assumption| KeyOps::new(history, ids, initial, &siblings, assumption);
     // With `Placeholder`, a read that has several possible writes is not assumed to have seen any particular one.
     let keys: Vec<(&K, KeyOps)> = by_key
         .iter()
-        .map(|(key, ids)| (*key, key_ops(ids, SourceAssumption::Placeholder)))
+        .map(|(key, ids)| (*key, build_key_ops(ids, SourceAssumption::Placeholder)))
         .collect();
     let register_report = OnceCell::new();
     // A linearizable key keeps all four guarantees, which settles some otherwise undecided cases. That check is
@@ -247,7 +247,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
             Some(minimal_witness(history, initial, key, ops, &suspects, guarantee))
         });
         let smallest_witness = witnesses.min_by_key(|witness| witness.operations.len());
-        let across_keys = || AcrossKeys::new(&keys, guarantee).find_violation(history);
+        let across_keys = || AcrossKeysChecker::new(&keys, guarantee).find_violation(history);
         let verdict = if guarantee.constrains_writes() {
             smallest_witness.or_else(across_keys).map(GuaranteeVerdict::Contested)
         } else {
@@ -273,7 +273,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                 // `ambiguity` is set if the write that some read saw cannot be identified.
                 let Some(ambiguity) = ops.ambiguity else { return find_unordered() };
                 let holds_assuming = |assumption| {
-                    let ops = key_ops(ids, assumption);
+                    let ops = build_key_ops(ids, assumption);
                     without_version_order::find_cycle(&ops, &ops.ops, guarantee).is_none()
                 };
                 let is_repeated = matches!(ambiguity, Ambiguity::RepeatedValue(_));
@@ -317,7 +317,7 @@ fn minimal_witness<K: Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
     key: &K,
-    ops: &KeyOps,
+    key_ops: &KeyOps,
     suspects: &[SessionOp],
     guarantee: Guarantee,
 ) -> SessionWitness<K> {
@@ -326,10 +326,11 @@ fn minimal_witness<K: Clone, V: Ord + Display>(
         remaining.drain(range);
         remaining
     };
-    let is_broken =
-        |subset: &[SessionOp]| without_version_order::find_cycle(ops, subset, guarantee).is_some();
+    let is_broken = |subset: &[SessionOp]| {
+        without_version_order::find_cycle(key_ops, subset, guarantee).is_some()
+    };
     let minimal_ops = crate::shrink::shrink(suspects, without, is_broken);
-    let why = explanation::describe_cycle(history, initial, ops, &minimal_ops, guarantee);
+    let why = explanation::describe_cycle(history, initial, key_ops, &minimal_ops, guarantee);
     let operations = minimal_ops.iter().map(|op| op.id).collect();
     SessionWitness { key: key.clone(), operations, why }
 }
@@ -343,12 +344,12 @@ fn unordered_verdict<K: Clone, V: Display>(
     let name = history.describe(operation);
     let has_succeeded =
         history.get(operation).is_some_and(|operation| operation.returned() != u32::MAX);
-    let opening = if has_succeeded {
+    let sentence_start = if has_succeeded {
         "the store does not consider"
     } else {
         "it is not known whether the store considers"
     };
-    let why = format!("{opening} {name} newer than everything that its process had seen");
+    let why = format!("{sentence_start} {name} newer than everything that its process had seen");
     GuaranteeVerdict::Undecided { key: key.clone(), read: operation, why }
 }
 

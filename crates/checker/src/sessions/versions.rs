@@ -97,17 +97,17 @@ impl KeyOps {
         siblings: impl Fn(&V) -> &[V],
         assumption: SourceAssumption,
     ) -> Self {
-        let mut key = Self {
+        let mut key_ops = Self {
             ops: Vec::with_capacity(ids.len()),
             ambiguity: None,
             values: Vec::new(),
             write_spans: Vec::new(),
         };
-        let writes = key.add_writes(history, ids, initial);
+        let writes = key_ops.add_writes(history, ids, initial);
         let operations = history.operations();
-        let mut unwritten: BTreeMap<&V, VersionId> = BTreeMap::new();
-        for index in 0..key.ops.len() {
-            let op = key.ops[index];
+        let mut unwritten_versions: BTreeMap<&V, VersionId> = BTreeMap::new();
+        for index in 0..key_ops.ops.len() {
+            let op = key_ops.ops[index];
             let is_partial = operations[op.id.0 as usize].is_partial;
             let Some(value) = operations[op.id.0 as usize].call.observed() else {
                 continue;
@@ -127,12 +127,12 @@ impl KeyOps {
             };
             // There are three cases: the read returned one written value, or siblings that were all written, or a value
             // that nobody wrote.
-            let (read, span) = if let Some((number, writes)) =
+            let (read, span) = if let Some((value_id, writes)) =
                 writes.get(value).filter(|_| !is_partial).filter(has_source)
             {
-                key.version_read(*number, writes, &op, assumption)
+                key_ops.resolve_read_version(*value_id, writes, &op, assumption)
             } else if !sibling_values.is_empty() && sibling_values.iter().all(is_written) {
-                key.record_ambiguity(if is_partial {
+                key_ops.record_ambiguity(if is_partial {
                     Ambiguity::TombstoneSibling(op.id)
                 } else {
                     Ambiguity::Siblings(op.id)
@@ -143,23 +143,24 @@ impl KeyOps {
                     sibling_writes.iter().flat_map(|(_, writes)| possible_sources(writes, &op));
                 let span = covering_span(spans.map(|write| write.span));
                 (
-                    key.add_version(
-                        sibling_writes.iter().map(|(number, _)| *number).collect(),
+                    key_ops.add_version(
+                        sibling_writes.iter().map(|(value_id, _)| *value_id).collect(),
                         None,
                     ),
                     span,
                 )
             } else {
-                key.record_ambiguity(Ambiguity::NeverWritten(op.id));
-                let next = (writes.len() + unwritten.len()) as u32;
-                let version =
-                    unwritten.entry(value).or_insert_with(|| key.add_version(vec![next], None));
+                key_ops.record_ambiguity(Ambiguity::NeverWritten(op.id));
+                let value_id = (writes.len() + unwritten_versions.len()) as u32;
+                let version = unwritten_versions
+                    .entry(value)
+                    .or_insert_with(|| key_ops.add_version(vec![value_id], None));
                 (*version, None)
             };
-            (key.ops[index].read, key.ops[index].source_span) = (Some(read), span);
+            (key_ops.ops[index].read, key_ops.ops[index].source_span) = (Some(read), span);
         }
-        key.ops.retain(|op| op.read.is_some() || op.written.is_some());
-        key
+        key_ops.ops.retain(|op| op.read.is_some() || op.written.is_some());
+        key_ops
     }
 
     /// Fills `ops` with the operations that did not fail, and gives each write a version. Returns, for each written
@@ -171,22 +172,22 @@ impl KeyOps {
         initial: &'history V,
     ) -> BTreeMap<&'history V, (u32, Vec<Write>)> {
         let mut writes: BTreeMap<&V, (u32, Vec<Write>)> = BTreeMap::new();
-        let mut write = |key: &mut Self, value, span| {
-            let next = writes.len() as u32;
-            let (number, writes) = writes.entry(value).or_insert((next, Vec::new()));
-            let version = key.add_version(vec![*number], Some(span));
+        let mut add_write = |key_ops: &mut Self, value, span| {
+            let next_value_id = writes.len() as u32;
+            let (value_id, writes) = writes.entry(value).or_insert((next_value_id, Vec::new()));
+            let version = key_ops.add_version(vec![*value_id], Some(span));
             writes.push(Write { version, span });
             version
         };
         // The initial value counts as written before the history begins.
-        write(self, initial, Span { begin: 0, end: 0 });
+        add_write(self, initial, Span { begin: 0, end: 0 });
         for &id in ids {
             let operation = &history.operations()[id.0 as usize];
             if !operation.may_count() {
                 continue;
             }
             let span = Span { begin: operation.invoked, end: operation.returned() };
-            let written = operation.call.written().map(|value| write(self, value, span));
+            let written = operation.call.written().map(|value| add_write(self, value, span));
             self.ops.push(SessionOp {
                 id,
                 process: operation.process,
@@ -238,9 +239,9 @@ impl KeyOps {
 
     /// Returns the version that an operation read. If that is a placeholder for several possible writes, also returns
     /// the span of those writes.
-    fn version_read(
+    fn resolve_read_version(
         &mut self,
-        value: u32,
+        value_id: u32,
         writes: &[Write],
         op: &SessionOp,
         assumption: SourceAssumption,
@@ -263,7 +264,7 @@ impl KeyOps {
             return (write.version, None);
         }
         (
-            self.add_version(vec![value], None),
+            self.add_version(vec![value_id], None),
             covering_span(candidates.iter().map(|write| write.span)),
         )
     }
@@ -274,7 +275,7 @@ impl KeyOps {
 
     /// Whether two versions certainly differ. A placeholder may stand for any version with the same value, so it
     /// certainly differs only from versions with other values.
-    pub(super) fn differ(&self, one: VersionId, other: VersionId) -> bool {
+    pub(super) fn certainly_differ(&self, one: VersionId, other: VersionId) -> bool {
         let is_known = |version: VersionId| self.write_spans[version as usize].is_some();
         let values = |version: VersionId| &self.values[version as usize];
         one != other

@@ -61,7 +61,7 @@ impl<K, V: Display, F: Fn(&V, &V) -> bool> GuaranteeCheck<'_, K, V, F> {
 
     /// Returns the version by which an operation counts as the earlier or the later one of a pair.
     fn version(&self, id: OperationId, is_later: bool) -> Option<&V> {
-        let (earlier, later) = self.guarantee.pair_is_write();
+        let (earlier, later) = self.guarantee.which_are_writes();
         let call = &self.get(id).call;
         if if is_later { later } else { earlier } { call.written() } else { call.observed() }
     }

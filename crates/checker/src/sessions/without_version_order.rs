@@ -60,7 +60,7 @@ impl OrderingRule {
         if earlier.returned >= later.invoked || self.scope(earlier) != self.scope(later) {
             return None;
         }
-        let (earlier_is_write, later_is_write) = self.pair_is_write();
+        let (earlier_is_write, later_is_write) = self.which_are_writes();
         Some((earlier.version(earlier_is_write)?, later.version(later_is_write)?))
     }
 
@@ -74,9 +74,9 @@ impl OrderingRule {
     }
 
     /// Each rule relates an earlier operation to a later operation. Returns `(earlier_is_write, later_is_write)`.
-    const fn pair_is_write(self) -> (bool, bool) {
+    const fn which_are_writes(self) -> (bool, bool) {
         match self {
-            Self::Session(guarantee) => guarantee.pair_is_write(),
+            Self::Session(guarantee) => guarantee.which_are_writes(),
             Self::Time => (true, true),
         }
     }
@@ -95,15 +95,15 @@ struct Boundary {
 ///
 /// `ops` may be a subset of the operations on the key.
 pub(super) fn find_cycle(
-    key: &KeyOps,
+    key_ops: &KeyOps,
     ops: &[SessionOp],
     guarantee: Guarantee,
 ) -> Option<Vec<SessionOp>> {
     // Leave out the writes of unknown outcome that nobody read.
     let ops = &effective_ops(ops)[..];
-    let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key.version_count() as usize];
+    let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key_ops.version_count() as usize];
     // The register's initial version is older than all other versions.
-    edges[INITIAL as usize] = (INITIAL + 1..key.version_count()).collect();
+    edges[INITIAL as usize] = (INITIAL + 1..key_ops.version_count()).collect();
     // A compare-and-set writes a newer version than it read.
     for op in ops {
         if let (Some(read), Some(written)) = (op.read, op.written) {
@@ -123,7 +123,7 @@ pub(super) fn find_cycle(
     }
     let components = strongly_connected_components(&edges);
 
-    let violating = violating_components(key, &op_boundaries, &components, guarantee);
+    let violating = violating_components(key_ops, &op_boundaries, &components, guarantee);
     violating
         .iter()
         .map(|component| ops_in_component(ops, &components, *component))
@@ -175,9 +175,9 @@ fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Ve
 
 /// Adds the constraints of a rule as chains of moments: one chain per session, or a single chain for the time rule.
 fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: OrderingRule) {
-    let (earlier_is_write, later_is_write) = rule.pair_is_write();
+    let (earlier_is_write, later_is_write) = rule.which_are_writes();
     // The last moment of each chain, by the scope of the chain.
-    let mut chains: BTreeMap<Option<u64>, u32> = BTreeMap::new();
+    let mut last_moments: BTreeMap<Option<u64>, u32> = BTreeMap::new();
     for Boundary { op, is_end } in boundaries {
         let chain = rule.scope(op);
         if *is_end {
@@ -185,11 +185,11 @@ fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: Ordering
             let moment = edges.len() as u32;
             edges.push(Vec::new());
             edges[version as usize].push(moment);
-            if let Some(previous_moment) = chains.insert(chain, moment) {
+            if let Some(previous_moment) = last_moments.insert(chain, moment) {
                 edges[previous_moment as usize].push(moment);
             }
         } else if let (Some(version), Some(moment)) =
-            (op.version(later_is_write), chains.get(&chain))
+            (op.version(later_is_write), last_moments.get(&chain))
         {
             edges[*moment as usize].push(version);
         }
@@ -202,12 +202,12 @@ const MAX_COMPARED_VERSIONS: usize = 8;
 /// Lists the components that break the guarantee. In such a component, the guarantee orders two different versions,
 /// although each of them can be reached from the other.
 fn violating_components(
-    key: &KeyOps,
+    key_ops: &KeyOps,
     boundaries: &[Boundary],
     components: &[u32],
     guarantee: Guarantee,
 ) -> Vec<u32> {
-    let (earlier_is_write, later_is_write) = guarantee.pair_is_write();
+    let (earlier_is_write, later_is_write) = guarantee.which_are_writes();
     // A sample of the versions that each session has read or written so far in each component. Without placeholders, a
     // sample of two would be enough, because one of two different versions always differs from the next version. A
     // placeholder may be equal to several versions, so the sample is larger.
@@ -224,7 +224,7 @@ fn violating_components(
             if versions.len() < MAX_COMPARED_VERSIONS && !versions.contains(&version) {
                 versions.push(version);
             }
-        } else if versions.iter().any(|earlier| key.differ(*earlier, version)) {
+        } else if versions.iter().any(|earlier| key_ops.certainly_differ(*earlier, version)) {
             violating.push(component);
         }
     }
@@ -243,19 +243,19 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     let mut next_index = 0;
     let mut next_component = 0;
     // Tarjan's stack: the visited vertices that are not in a component yet.
-    let mut path: Vec<usize> = Vec::new();
+    let mut unassigned: Vec<usize> = Vec::new();
     for root in 0..count {
         if index[root] != NONE {
             continue;
         }
         // Recursion would overflow the call stack on a long history, so an explicit stack holds each vertex and the
         // index of its next edge.
-        let mut calls = vec![(root, 0)];
-        while let Some((vertex, edge)) = calls.pop() {
+        let mut call_stack = vec![(root, 0)];
+        while let Some((vertex, edge)) = call_stack.pop() {
             if edge == 0 {
                 (index[vertex], low_link[vertex]) = (next_index, next_index);
                 next_index += 1;
-                path.push(vertex);
+                unassigned.push(vertex);
             } else {
                 let child = edges[vertex][edge - 1] as usize;
                 low_link[vertex] = low_link[vertex].min(low_link[child]);
@@ -274,9 +274,9 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
                 }
             }
             if let Some(child) = child {
-                calls.extend([(vertex, next_edge), (child, 0)]);
+                call_stack.extend([(vertex, next_edge), (child, 0)]);
             } else if low_link[vertex] == index[vertex] {
-                while let Some(member) = path.pop() {
+                while let Some(member) = unassigned.pop() {
                     component[member] = next_component;
                     if member == vertex {
                         break;

@@ -12,7 +12,7 @@ mod witness;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result, bail};
-use ringside_lab::checker::ordering::Model as Ordering;
+use ringside_lab::checker::ordering::Model as OrderingModel;
 use ringside_lab::checker::{Datum, RecordedHistory, read_in_order};
 use ringside_lab::format::{first_few, shortened_message};
 use ringside_teaching::example::TextbookHistory;
@@ -75,11 +75,12 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode> {
         Model::Session => ("session", session::check(&record, &initial)),
         Model::Sequential => (
             "sequential",
-            ordering::check(&record, &initial, Ordering::Sequential, arguments.limits())?,
+            ordering::check(&record, &initial, OrderingModel::Sequential, arguments.limits())?,
         ),
-        Model::Causal => {
-            ("causal", ordering::check(&record, &initial, Ordering::Causal, arguments.limits())?)
-        }
+        Model::Causal => (
+            "causal",
+            ordering::check(&record, &initial, OrderingModel::Causal, arguments.limits())?,
+        ),
     };
     let time_ms = start.elapsed().as_secs_f64() * 1_000.0;
     if let Some(remark) = size.remark(result.holds) {

@@ -54,22 +54,22 @@ struct Submission {
 }
 
 /// The reason why a submission cannot be graded.
-enum Refusal {
+enum UngradableReason {
     NoLink,
-    Link(lesson::GradeError),
+    BadLink(lesson::GradeError),
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for UngradableReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NoLink => f.write_str("there is no link"),
-            Self::Link(error) => error.fmt(f),
+            Self::BadLink(error) => error.fmt(f),
         }
     }
 }
 
 /// The grading of a link, or the reason why the link could not be graded.
-type GradeResult = Result<Grading, Refusal>;
+type GradeResult = Result<Grading, UngradableReason>;
 
 /// Replays the run of each link, and grades it by the criteria of the lesson's challenge.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
@@ -88,8 +88,8 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
         .into_iter()
         .map(|submission| {
             let result = match &submission.link {
-                Some(link) => lesson::grade(&lesson, link).map_err(Refusal::Link),
-                None => Err(Refusal::NoLink),
+                Some(link) => lesson::grade(&lesson, link).map_err(UngradableReason::BadLink),
+                None => Err(UngradableReason::NoLink),
             };
             (submission, result)
         })
@@ -118,11 +118,11 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
     let next_number = |submissions: &[Submission]| (submissions.len() + 1).to_string();
     // An argument such as `class.csv` is treated as a file even if it does not exist, so that the user gets an error
     // about the missing file. `link_score` is 0 for a word that does not look like a link.
-    let may_be_file = path.extension().is_some()
+    let looks_like_file_name = path.extension().is_some()
         && !argument.contains('#')
         && class_list::link_score(argument) == 0;
     // `is_standard` is true for `-`, which means stdin.
-    if !input::is_standard(path) && !path.exists() && !may_be_file {
+    if !input::is_standard(path) && !path.exists() && !looks_like_file_name {
         submissions
             .push(Submission { name: next_number(submissions), link: Some(argument.to_owned()) });
         return Ok(());
@@ -152,7 +152,7 @@ fn failure_reason(result: &GradeResult) -> Option<String> {
     }
 }
 
-fn verdict(result: &GradeResult) -> &'static str {
+fn verdict_word(result: &GradeResult) -> &'static str {
     match result {
         Ok(grading) if grading.passed() => "pass",
         Ok(_) => "fail",
@@ -164,7 +164,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
     let mut lines = vec![format!(
         "{}: {}",
         submission.name,
-        coloured(verdict(result), failure_reason(result).is_none())
+        coloured(verdict_word(result), failure_reason(result).is_none())
     )];
     match result {
         Ok(grading) => {
@@ -182,7 +182,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
 
 fn json_row((submission, result): &(Submission, GradeResult)) -> serde_json::Value {
     let score = result.as_ref().ok().and_then(|grading| grading.score.as_ref());
-    json!({ "name": submission.name, "result": verdict(result), "reason": failure_reason(result), "score": score })
+    json!({ "name": submission.name, "result": verdict_word(result), "reason": failure_reason(result), "score": score })
 }
 
 fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
@@ -195,7 +195,7 @@ fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
             result.as_ref().ok().and_then(|grading| grading.score.clone()).unwrap_or_default();
         write([
             &submission.name,
-            verdict(result),
+            verdict_word(result),
             &failure_reason(result).unwrap_or_default(),
             &score,
         ])?;

@@ -51,8 +51,8 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
         format!(
             "{}, {}. {}",
             count(lesson.minutes, "minute"),
-            count(lesson.questions() as u64, "question"),
-            opening_instructions(&lesson.name)
+            count(lesson.question_count() as u64, "question"),
+            how_to_open(&lesson.name)
         ),
     ];
     // `after` has the names of the lessons that this lesson builds on.
@@ -72,7 +72,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     );
     let mut questions = Vec::new();
     for run in &lesson.runs {
-        for answered in answers(lesson, run)? {
+        for answered in find_correct_answers(lesson, run)? {
             questions.extend(question_lines(lesson, &answered));
         }
     }
@@ -97,7 +97,7 @@ fn markdown_text(text: &str) -> String {
 }
 
 /// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
-fn opening_instructions(name: &str) -> String {
+fn how_to_open(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
         format!("In the app, open it from Runs, or append `#?lesson={name}` to the app's address.")
     } else {
@@ -111,7 +111,7 @@ fn push_section(lines: &mut Vec<String>, title: &str, content: impl Iterator<Ite
 }
 
 /// Finds the correct answer to each question about `run`, by simulating the run.
-pub(super) fn answers<'a>(
+pub(super) fn find_correct_answers<'a>(
     lesson: &Lesson,
     run: &'a LessonRun,
 ) -> Result<Vec<AnsweredQuestion<'a>>> {

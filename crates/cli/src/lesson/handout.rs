@@ -6,7 +6,7 @@ use anyhow::Result;
 use ringside_lab::format::moment;
 use ringside_teaching::lesson::Lesson;
 
-use super::guide::answers;
+use super::guide::find_correct_answers;
 
 /// The styles of the handout: plain, black on white, with room to write.
 const STYLES: &str = "body{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2em auto;padding:0 1em;color:#000;background:#fff}\
@@ -20,7 +20,7 @@ pub(super) fn handout(lesson: &Lesson) -> Result<String> {
     let mut key = String::new();
     let mut number = 0;
     for run in &lesson.runs {
-        for answered in answers(lesson, run)? {
+        for answered in find_correct_answers(lesson, run)? {
             number += 1;
             let question = answered.question;
             let choices =

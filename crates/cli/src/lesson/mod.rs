@@ -101,7 +101,7 @@ pub(crate) fn list(arguments: &Lessons) -> Result<()> {
     let row = |name: &&str| {
         let lesson = open(name)?;
         let title = lesson.text.get("title").to_owned();
-        let questions = lesson.questions();
+        let questions = lesson.question_count();
         Ok(LessonRow {
             title,
             questions,
@@ -175,12 +175,12 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
         return Ok(exit_code);
     }
     // `stories_ms` is the real time that the app takes to play the lesson's stories.
-    let stories_length = measured_duration(Duration::from_us((report.stories_ms * 1e3) as u64));
+    let playback_time = measured_duration(Duration::from_us((report.stories_ms * 1e3) as u64));
     let mut lines = vec![format!(
         "{}: {} in {} of stories, for a lesson of {}",
         lesson.name,
         count(report.questions as u64, "question"),
-        stories_length,
+        playback_time,
         count(lesson.minutes, "minute")
     )];
     lines.extend(report.flaws.iter().map(|flaw| format!("  {flaw}")));
@@ -195,8 +195,8 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
 fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>> {
     let mut questions = Vec::new();
     for run in &lesson.runs {
-        questions.extend(
-            guide::answers(lesson, run)?.into_iter().map(|answered| QuestionJson {
+        questions.extend(guide::find_correct_answers(lesson, run)?.into_iter().map(|answered| {
+            QuestionJson {
                 question: lesson.text.get(&answered.question.id),
                 choices: answered
                     .question
@@ -205,8 +205,8 @@ fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>> {
                     .map(|choice| lesson.text.get(&choice.id))
                     .collect(),
                 right: answered.correct_index,
-            }),
-        );
+            }
+        }));
     }
     Ok(questions)
 }

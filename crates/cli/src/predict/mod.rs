@@ -118,14 +118,14 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
         run_trials(prediction, arguments.trials, threads)
     };
     let models = &chosen_latencies.models.all;
-    let with_assumption = |(model, results): (&Model, _)| AssumptionResults {
+    let label_with_assumption = |(model, results): (&Model, _)| AssumptionResults {
         splitting: model.assumption.clone(),
         mean_delays: describe_mean_delays(&model.legs),
         results,
     };
     let results = latencies::predict(models, &arguments.t, run_prediction)?;
     let mut splittings: Vec<AssumptionResults> =
-        models.iter().zip(results).map(with_assumption).collect();
+        models.iter().zip(results).map(label_with_assumption).collect();
     let results = match splittings.len() {
         1 => Results::One(Box::new(splittings.remove(0))),
         _ => Results::Several { splittings },
@@ -151,7 +151,11 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
         confidence,
         results,
     };
-    if arguments.json { print_json(&summary) } else { print_wrapped(&table::table(&summary)) }
+    if arguments.json {
+        print_json(&summary)
+    } else {
+        print_wrapped(&table::format_table(&summary))
+    }
 }
 
 /// Builds the error for an invalid WARS model, and names the option at fault. `latency` is the name of the latency

@@ -10,11 +10,11 @@ use ringside_planning::latencies;
 use super::{AssumptionResults, PredictionSummary};
 
 /// Formats a whole prediction: its settings, the chance of a fresh read, the percentiles of times, and k-staleness.
-pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
+pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
     let PredictionSummary { latency, reads_to, coordinator, seed, results, .. } = summary;
     let results = results.all();
     // If `read_level` is set, reads use a consistency level such as `LOCAL_QUORUM` in place of R.
-    let asked = match reads_to {
+    let replicas_asked = match reads_to {
         pbs::ReadsTo::All if summary.centres.read_level.is_some() => "all replicas that count",
         pbs::ReadsTo::All => "all replicas",
         pbs::ReadsTo::Quorum if summary.centres.read_level.is_some() => "as many as they need",
@@ -24,52 +24,55 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
         (pbs::Coordinator::Apart, _) => "not replicas (PBS default)".to_owned(),
         (pbs::Coordinator::Replica, _) => "replicas".to_owned(),
         (pbs::Coordinator::Any { nodes }, through) => {
-            let read = match through {
+            let read_clause = match through {
                 Some(pbs::Through::Same) => ", and a read uses the same coordinator as the write",
                 Some(pbs::Through::Another) => {
                     ", and a read uses a different coordinator than the write"
                 }
                 Some(pbs::Through::Any) | None => "",
             };
-            format!("any of {nodes} nodes{read}")
+            format!("any of {nodes} nodes{read_clause}")
         }
     };
     // N, R and W as text, such as `N = 3, R = 1, W = 1`.
-    let sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
+    let quorum_sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
     let trials = results.first().map_or(0, |prediction| prediction.results.report.trials);
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![
-        format!("{latency}: {sizes}; reads ask {asked}; coordinators are {coordinators}"),
+        format!(
+            "{latency}: {quorum_sizes}; reads ask {replicas_asked}; coordinators are {coordinators}"
+        ),
         format!("{trials} trials, seed {seed}; ranges are {confidence}% confidence intervals"),
     ];
-    lines.extend(delays(results));
-    let names: Vec<String> = (b'a'..).zip(results).map(|(code, _)| letter(code)).collect();
-    let (fresh, names) = match names.len() {
+    lines.extend(mean_delay_lines(results));
+    let labels: Vec<String> =
+        (b'a'..).zip(results).map(|(code, _)| assumption_label(code)).collect();
+    let (freshness_title, headings) = match labels.len() {
         1 => ("a read this long after a write", vec!["is fresh".to_owned()]),
-        _ => ("a read is fresh after", names),
+        _ => ("a read is fresh after", labels),
     };
-    lines.push(format!("\n{}", row(fresh, &names, "range")));
+    lines.push(format!("\n{}", format_row(freshness_title, &headings, "range")));
     // `p_consistent` has one point for each time after the write: the chance that a read at that time is fresh.
-    let times =
+    let time_count =
         results.first().map_or(0, |prediction| prediction.results.report.p_consistent.len());
-    lines.extend((0..times).map(|at| {
-        point(
+    lines.extend((0..time_count).map(|time_index| {
+        freshness_row(
             &results
                 .iter()
-                .filter_map(|prediction| prediction.results.report.p_consistent.get(at))
+                .filter_map(|prediction| prediction.results.report.p_consistent.get(time_index))
                 .collect::<Vec<_>>(),
         )
     }));
     // A single column has the heading "is fresh", which does not suit the next section, so leave its heading blank.
-    let blank = if names.len() == 1 { vec![String::new()] } else { names };
-    lines.push(format!("\n{}", row("in milliseconds", &blank, "range")));
-    lines.extend(quantiles("reads are fresh after", results, |prediction| {
+    let time_headings = if headings.len() == 1 { vec![String::new()] } else { headings };
+    lines.push(format!("\n{}", format_row("in milliseconds", &time_headings, "range")));
+    lines.extend(percentile_rows("reads are fresh after", results, |prediction| {
         (&prediction.report.t_visibility_ms, &prediction.not_measured.t_visibility)
     }));
-    lines.extend(quantiles("reads take", results, |prediction| {
+    lines.extend(percentile_rows("reads take", results, |prediction| {
         (&prediction.report.read_ms, &prediction.not_measured.read)
     }));
-    lines.extend(quantiles("writes take", results, |prediction| {
+    lines.extend(percentile_rows("writes take", results, |prediction| {
         (&prediction.report.write_ms, &prediction.not_measured.write)
     }));
     // k-staleness is the chance that a read returns one of the last k versions. It depends only on N, R and W, and not
@@ -79,12 +82,12 @@ pub(super) fn table(summary: &PredictionSummary<'_>) -> String {
     if !k_staleness.is_empty() {
         lines.push(format!("\n{:<30}{:>10}", "k-staleness, ignoring latency", "chance"));
     }
-    lines.extend(k_staleness.iter().map(versions));
+    lines.extend(k_staleness.iter().map(k_staleness_row));
     lines.join("\n")
 }
 
 /// Returns lines with the mean delays of the legs, under each assumption.
-fn delays(results: &[AssumptionResults]) -> Vec<String> {
+fn mean_delay_lines(results: &[AssumptionResults]) -> Vec<String> {
     let title = "mean one-way delays in milliseconds";
     match results {
         [AssumptionResults { splitting, mean_delays: means, .. }] if splitting.is_empty() => {
@@ -94,8 +97,13 @@ fn delays(results: &[AssumptionResults]) -> Vec<String> {
             vec![format!("{title}, if {splitting}: {means}")]
         }
         several => {
-            let line = |(name, prediction): (u8, &AssumptionResults)| {
-                format!("  {} {}: {}", letter(name), prediction.splitting, prediction.mean_delays)
+            let line = |(letter, prediction): (u8, &AssumptionResults)| {
+                format!(
+                    "  {} {}: {}",
+                    assumption_label(letter),
+                    prediction.splitting,
+                    prediction.mean_delays
+                )
             };
             let lines = (b'a'..).zip(several).map(line);
             [format!("{title}, if")].into_iter().chain(lines).collect()
@@ -104,19 +112,19 @@ fn delays(results: &[AssumptionResults]) -> Vec<String> {
 }
 
 /// Returns the label of an assumption from its ASCII letter: `b'a'` gives `(a)`.
-fn letter(name: u8) -> String {
-    format!("({})", char::from(name))
+fn assumption_label(letter: u8) -> String {
+    format!("({})", char::from(letter))
 }
 
 /// Formats a row: its name, one value for each assumption, and the range. A space precedes each value, so that the
 /// values stay apart even if one overflows its column.
-fn row(name: &str, values: &[String], range: &str) -> String {
+fn format_row(name: &str, values: &[String], range: &str) -> String {
     let values: Vec<String> = values.iter().map(|value| format!(" {value:>9}")).collect();
     format!("{name:<30}{} {range:>23}", values.concat())
 }
 
 /// Formats a time in milliseconds so that it fits in nine characters.
-fn ms(ms: f64) -> String {
+fn format_ms(ms: f64) -> String {
     match ms {
         1e9.. => format!("{ms:.2e}"),
         1e5.. => format!("{ms:.0}"),
@@ -126,14 +134,14 @@ fn ms(ms: f64) -> String {
 
 /// Formats the row for one time after a write. `points` has the chance of a fresh read at that time, under each
 /// assumption.
-fn point(points: &[&Point]) -> String {
+fn freshness_row(points: &[&Point]) -> String {
     let percent = |share: f64| format!("{:.3}%", share * 100.0);
     let shares = || points.iter().map(|point| point.share);
     let values: Vec<String> = shares().map(|share| percent(share.value)).collect();
     let low = shares().map(|share| share.low).fold(1.0, f64::min);
     let high = shares().map(|share| share.high).fold(0.0, f64::max);
     let t_ms = points.first().map_or(0.0, |point| point.t_ms);
-    row(&format!("  {t_ms} ms"), &values, &format!("{} to {}", percent(low), percent(high)))
+    format_row(&format!("  {t_ms} ms"), &values, &format!("{} to {}", percent(low), percent(high)))
 }
 
 /// Returns a row for each percentile of one predicted time, such as the read latency.
@@ -141,12 +149,13 @@ fn point(points: &[&Point]) -> String {
 /// `select_quantiles` picks two lists for that time from a prediction. The first list has the quantiles whose values
 /// are known. The second list has the quantiles, such as 0.999, that the latency file has too little data for. These
 /// are shown as `?`.
-fn quantiles(
+fn percentile_rows(
     name: &str,
     results: &[AssumptionResults],
-    of: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
+    select_quantiles: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
 ) -> Vec<String> {
-    let Some((known, unmeasured)) = results.first().map(|prediction| of(&prediction.results))
+    let Some((known, unmeasured)) =
+        results.first().map(|prediction| select_quantiles(&prediction.results))
     else {
         return Vec::new();
     };
@@ -154,35 +163,38 @@ fn quantiles(
         known.iter().map(|quantile| quantile.quantile).chain(unmeasured.iter().copied()).collect();
     shares.sort_by(f64::total_cmp);
     let line = |share: f64| {
-        let find = |prediction: &AssumptionResults| {
-            of(&prediction.results)
+        let find_quantile = |prediction: &AssumptionResults| {
+            select_quantiles(&prediction.results)
                 .0
                 .iter()
                 .find(|quantile| quantile.quantile.total_cmp(&share).is_eq())
                 .copied()
         };
-        let each: Vec<Option<Quantile>> = results.iter().map(find).collect();
-        let values: Vec<String> = each
+        let per_assumption: Vec<Option<Quantile>> = results.iter().map(find_quantile).collect();
+        let values: Vec<String> = per_assumption
             .iter()
-            .map(|quantile| quantile.map_or("?".to_owned(), |quantile| ms(quantile.value_ms)))
+            .map(|quantile| {
+                quantile.map_or("?".to_owned(), |quantile| format_ms(quantile.value_ms))
+            })
             .collect();
         // The range is known only if the quantile is known under every assumption.
-        let range = each.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
+        let range = per_assumption.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
             "not measured".to_owned(),
-            |all| {
+            |quantiles| {
                 let low_ms =
-                    all.iter().map(|quantile| quantile.low_ms).fold(f64::INFINITY, f64::min);
-                let high_ms =
-                    all.iter().try_fold(0.0, |most, quantile| Some(quantile.high_ms?.max(most)));
-                format!("{} to {}", ms(low_ms), high_ms.map_or("?".to_owned(), ms))
+                    quantiles.iter().map(|quantile| quantile.low_ms).fold(f64::INFINITY, f64::min);
+                let high_ms = quantiles
+                    .iter()
+                    .try_fold(0.0, |max_ms, quantile| Some(quantile.high_ms?.max(max_ms)));
+                format!("{} to {}", format_ms(low_ms), high_ms.map_or("?".to_owned(), format_ms))
             },
         );
-        row(&format!("  {name}, p{}", (share * 1_000.0).round() / 10.0), &values, &range)
+        format_row(&format!("  {name}, p{}", (share * 1_000.0).round() / 10.0), &values, &range)
     };
     shares.into_iter().map(line).collect()
 }
 
-fn versions(staleness: &KStaleness) -> String {
+fn k_staleness_row(staleness: &KStaleness) -> String {
     let chance = format!("{:.3}%", staleness.within * 100.0);
     let noun = if staleness.k == 1 { "version" } else { "versions" };
     format!("{:<30}{chance:>10}", format!("  within the last {} {noun}", staleness.k))

@@ -36,17 +36,17 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
             whole = Some((sweep, FinishedCells::default()));
         }
         let Some((sweep, cells)) = &mut whole else { continue };
-        cells.read(sweep, &text).context(name)?;
+        cells.add_shard_file(sweep, &text).context(name)?;
     }
     let Some((sweep, cells)) = whole else { bail!("there are no shard files") };
-    output::report_programs(&cells.programs());
+    output::warn_of_mixed_versions(&cells.programs());
     let missing = describe_missing(&sweep, &cells);
     let mut summary = SweepSummary::new(&sweep, &cells, 0);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     if let Some(out @ Out::ShardFile(path)) = &arguments.out {
         replace(path, cells.text(&sweep).as_bytes())?;
         missing.iter().for_each(|missing| warn(missing));
-        let text = format!("{} of {} runs are in {out}", cells.count(), sweep.cells());
+        let text = format!("{} of {} runs are in {out}", cells.count(), sweep.cell_count());
         print(&if arguments.json { summary.json()? } else { text })?;
         return Ok(ExitCode::SUCCESS);
     }
@@ -62,7 +62,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         replace(out.path(), &output::csv(&table)?)?;
     }
     summary.rows = Some(&table);
-    print(&if arguments.json { summary.json()? } else { output::people(&table) })?;
+    print(&if arguments.json { summary.json()? } else { output::text_table(&table) })?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -75,7 +75,7 @@ fn read_header(text: &str) -> Result<Sweep> {
 
 /// Returns a sentence that names the missing runs, or `None` if all are there.
 fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
-    let missing = cells.missing(sweep);
+    let missing = cells.missing_cells(sweep);
     if missing.is_empty() {
         return None;
     }
@@ -91,6 +91,6 @@ fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
         named.push(format!("and {} more", missing.len() - NAMED));
     }
     let count = missing.len();
-    let all = sweep.cells();
+    let all = sweep.cell_count();
     Some(format!("{count} of {all} runs are missing{of}: {}", named.join(", ")))
 }

@@ -13,7 +13,9 @@ use std::thread;
 
 use anyhow::{Result, anyhow, bail};
 use ringside_lab::{Instant, Scenario};
-use ringside_planning::sweep::{FinishedCells, PlanError, RowMode, Sweep as Planned, SweepPlan};
+use ringside_planning::sweep::{
+    FinishedCells, PlanError, RowMode, Sweep as PlannedSweep, SweepPlan,
+};
 
 use crate::identity::check_apart;
 use crate::source::Source;
@@ -46,15 +48,15 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     };
     let before = cells.count();
     if before > 0 {
-        note(&format!("{before} of {} runs are already finished", sweep.cells()));
+        note(&format!("{before} of {} runs are already finished", sweep.cell_count()));
     }
-    let mut due = cells.missing(&sweep);
+    let mut due = cells.missing_cells(&sweep);
     due.retain(|cell| arguments.shard.is_none_or(|shard| shard.contains(*cell)));
     let mut programs = cells.programs();
     if !due.is_empty() {
         programs.insert(sweep.program().to_owned());
     }
-    output::report_programs(&programs);
+    output::warn_of_mixed_versions(&programs);
     let stop = Stop::on_signals()?;
     let jobs = arguments.jobs.or_else(|| thread::available_parallelism().ok());
     let jobs = jobs.unwrap_or(NonZero::<usize>::MIN);
@@ -77,7 +79,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
 }
 
 /// Returns the sweep that the command line asks for.
-fn plan(arguments: &Sweep) -> Result<Planned> {
+fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
     let name = &arguments.scenario;
     let source = Source::read(name, &arguments.changes)?;
     if source.link().is_some() {
@@ -106,9 +108,11 @@ fn plan(arguments: &Sweep) -> Result<Planned> {
         trials: arguments.trials,
         skip_impossible: arguments.skip_impossible,
     };
-    Planned::new(plan).map_err(|error| match error {
+    PlannedSweep::new(plan).map_err(|error| match error {
         PlanError::Grid(_) | PlanError::Impossible { .. } => anyhow!("--vary: {error}"),
-        PlanError::Seeds | PlanError::TooMany => anyhow!("--seeds {}: {error}", arguments.seeds),
+        PlanError::Seeds | PlanError::TooManyCells => {
+            anyhow!("--seeds {}: {error}", arguments.seeds)
+        }
         PlanError::Scenario(error) => source.locate_error(&error),
     })
 }
@@ -117,7 +121,7 @@ fn plan(arguments: &Sweep) -> Result<Planned> {
 /// `is_finished` is whether all due runs are finished now.
 fn finish(
     arguments: &Sweep,
-    sweep: &Planned,
+    sweep: &PlannedSweep,
     cells: &FinishedCells,
     part: Option<ShardFile>,
     before: u64,
@@ -125,7 +129,7 @@ fn finish(
 ) -> Result<()> {
     let mut summary = SweepSummary::new(sweep, cells, cells.count() - before);
     summary.out = arguments.out.as_ref().map(Out::to_string);
-    let counts = format!("{} of {} runs", cells.count(), sweep.cells());
+    let counts = format!("{} of {} runs", cells.count(), sweep.cell_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {
         part.map_or(Ok(()), |part| part.put_in_order(sweep, cells))?;
         if !is_finished {
@@ -139,7 +143,7 @@ fn finish(
     }
     let of = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Finished };
     let table = sweep.table(cells, of);
-    let is_whole = cells.count() == sweep.cells();
+    let is_whole = cells.count() == sweep.cell_count();
     if let (Some(out), Some(part)) = (&arguments.out, part) {
         // If no run is finished, an older table stays.
         if !table.rows.is_empty() {
@@ -159,5 +163,5 @@ fn finish(
         note(&format!("interrupted: {counts} are finished, but not saved; use --out to save them"));
     }
     summary.rows = Some(&table);
-    print(&if arguments.json { summary.json()? } else { output::people(&table) })
+    print(&if arguments.json { summary.json()? } else { output::text_table(&table) })
 }

@@ -21,7 +21,7 @@ pub(super) struct SweepSummary<'a> {
     pub(super) first_seed: u64,
     /// The number of seeds for each combination of settings.
     pub(super) seeds: u32,
-    pub(super) runs: Runs,
+    pub(super) runs: RunCounts,
     /// The versions of Ringside that produced the runs. There can be several if the sweep was resumed or merged.
     pub(super) programs: BTreeSet<String>,
     /// The combinations of settings that were not run because they are invalid, such as R greater than N.
@@ -34,7 +34,7 @@ pub(super) struct SweepSummary<'a> {
 
 /// The progress of a sweep, as numbers of runs.
 #[derive(Clone, Copy, Serialize)]
-pub(super) struct Runs {
+pub(super) struct RunCounts {
     /// The number of runs in the whole sweep.
     pub(super) all: u64,
     /// The number of finished runs, including those that earlier invocations of `ringside` finished.
@@ -51,7 +51,7 @@ impl<'a> SweepSummary<'a> {
             out: None,
             first_seed: sweep.first_seed(),
             seeds: sweep.seeds(),
-            runs: Runs { all: sweep.cells(), finished: cells.count(), ran },
+            runs: RunCounts { all: sweep.cell_count(), finished: cells.count(), ran },
             programs: cells.programs(),
             skipped: sweep.skipped(),
             rows: None,
@@ -64,12 +64,12 @@ impl<'a> SweepSummary<'a> {
 }
 
 /// Prints a warning if the runs of a sweep come from more than one version of Ringside.
-pub(super) fn report_programs(programs: &BTreeSet<String>) {
-    if programs.len() > 1 {
-        let programs: Vec<&str> = programs.iter().map(String::as_str).collect();
+pub(super) fn warn_of_mixed_versions(versions: &BTreeSet<String>) {
+    if versions.len() > 1 {
+        let versions: Vec<&str> = versions.iter().map(String::as_str).collect();
         warn(&format!(
             "the runs come from several versions of Ringside ({}), whose results may differ",
-            programs.join(" and ")
+            versions.join(" and ")
         ));
     }
 }
@@ -88,68 +88,76 @@ pub(super) fn csv(table: &SweepTable) -> Result<Vec<u8>> {
 
 /// How the numbers in a column of the text table are formatted.
 #[derive(Clone, Copy)]
-enum Form {
+enum ColumnFormat {
     Plain,
     /// One digit after the decimal point.
-    OneDigit,
+    OneDecimal,
     Percent,
 }
 
 /// The result columns that the text table shows. Each entry has a two-line heading, the column's name in
 /// [`SweepTable`], and the format.
-const COLUMNS: [(&str, &str, Form); 12] = [
-    ("\nreads", "reads_ok", Form::Plain),
-    ("\nstale", "stale_rate", Form::Percent),
-    ("95%\nfrom", "stale_rate_low", Form::Percent),
-    ("95%\nto", "stale_rate_high", Form::Percent),
-    ("age\np99", "age_p99_ms", Form::OneDigit),
-    ("conv.\np99.9", "convergence_p99.9_ms", Form::OneDigit),
-    ("read\np99", "read_p99_ms", Form::OneDigit),
-    ("write\np99", "write_p99_ms", Form::OneDigit),
-    ("reads\nok", "read_availability", Form::Percent),
-    ("writes\nok", "write_availability", Form::Percent),
-    ("PBS\nfresh", "predicted_fresh_at_0_ms", Form::Percent),
-    ("PBS\nt-vis.", "predicted_t_visibility_p99.9_ms", Form::OneDigit),
+const MAIN_COLUMNS: [(&str, &str, ColumnFormat); 12] = [
+    ("\nreads", "reads_ok", ColumnFormat::Plain),
+    ("\nstale", "stale_rate", ColumnFormat::Percent),
+    ("95%\nfrom", "stale_rate_low", ColumnFormat::Percent),
+    ("95%\nto", "stale_rate_high", ColumnFormat::Percent),
+    ("age\np99", "age_p99_ms", ColumnFormat::OneDecimal),
+    ("conv.\np99.9", "convergence_p99.9_ms", ColumnFormat::OneDecimal),
+    ("read\np99", "read_p99_ms", ColumnFormat::OneDecimal),
+    ("write\np99", "write_p99_ms", ColumnFormat::OneDecimal),
+    ("reads\nok", "read_availability", ColumnFormat::Percent),
+    ("writes\nok", "write_availability", ColumnFormat::Percent),
+    ("PBS\nfresh", "predicted_fresh_at_0_ms", ColumnFormat::Percent),
+    ("PBS\nt-vis.", "predicted_t_visibility_p99.9_ms", ColumnFormat::OneDecimal),
 ];
 
 /// Formats the results as a text table, with the settings that the sweep varies, followed by [`MAIN_COLUMNS`].
-pub(super) fn people(table: &SweepTable) -> String {
+pub(super) fn text_table(table: &SweepTable) -> String {
     // The first columns identify a row: one column for each varied setting, and then the seed if each seed has its own
     // row.
     let has_seeds = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
-    let settings = table.varied_count + usize::from(has_seeds);
+    let setting_column_count = table.varied_count + usize::from(has_seeds);
     // Each heading has two lines. A setting's path is split at its last dot, so `cluster.r` becomes "cluster" above
     // "r".
-    let fields =
-        table.columns[..settings].iter().map(|field| field.rsplit_once('.').unwrap_or(("", field)));
-    let others = COLUMNS.iter().filter_map(|(heading, ..)| heading.split_once('\n'));
-    let (upper, lower) =
-        fields.chain(others).map(|(upper, lower)| (upper.to_owned(), lower.to_owned())).unzip();
+    let setting_headings = table.columns[..setting_column_count]
+        .iter()
+        .map(|field| field.rsplit_once('.').unwrap_or(("", field)));
+    let result_headings = MAIN_COLUMNS.iter().filter_map(|(heading, ..)| heading.split_once('\n'));
+    let (upper, lower) = setting_headings
+        .chain(result_headings)
+        .map(|(upper, lower)| (upper.to_owned(), lower.to_owned()))
+        .unzip();
     let mut lines: Vec<Vec<String>> = vec![upper, lower];
     for (index, row) in table.rows.iter().enumerate() {
-        let mut line: Vec<String> = row[..settings].iter().map(Field::to_string).collect();
-        line.extend(COLUMNS.iter().map(|(_, name, form)| form.format(table.field(index, name))));
+        let mut line: Vec<String> =
+            row[..setting_column_count].iter().map(Field::to_string).collect();
+        line.extend(
+            MAIN_COLUMNS
+                .iter()
+                .map(|(_, name, column_format)| column_format.format(table.field(index, name))),
+        );
         lines.push(line);
     }
     let widths: Vec<usize> = (0..lines[0].len())
         .map(|column| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0))
         .collect();
-    let line = |cells: &Vec<String>| {
+    let format_line = |cells: &Vec<String>| {
         let padded = cells.iter().zip(&widths).map(|(cell, width)| format!("{cell:>width$}"));
         padded.collect::<Vec<_>>().join(" ")
     };
-    let mut lines: Vec<String> = lines.iter().map(line).collect();
+    let mut lines: Vec<String> = lines.iter().map(format_line).collect();
     lines.push("\nTimes are in ms. from, to: the confidence interval of stale. conv.: the convergence time.".to_owned());
     lines.push("PBS predicts the fresh reads right after a write, and the time until 99.9% are fresh (t-vis.).".to_owned());
-    lines.extend(caveats(table));
+    lines.extend(caveat_lines(table));
     lines.join("\n")
 }
 
-impl Form {
+impl ColumnFormat {
     fn format(self, field: Option<&Field>) -> String {
         match (self, field) {
             (_, None | Some(Field::None)) => "-".to_owned(),
-            (Self::OneDigit, Some(Field::Number(number))) => format!("{number:.1}"),
+            (Self::OneDecimal, Some(Field::Number(number))) => format!("{number:.1}"),
             (Self::Percent, Some(Field::Number(share))) => format!("{:.2}%", share * 100.0),
             (_, Some(field)) => field.to_string(),
         }
@@ -158,7 +166,7 @@ impl Form {
 
 /// Returns the notes on why the PBS predictions may not apply. Rows with the same caveats share one line, which says
 /// how many rows it covers.
-fn caveats(table: &SweepTable) -> Vec<String> {
+fn caveat_lines(table: &SweepTable) -> Vec<String> {
     let mut groups: Vec<(String, usize)> = Vec::new();
     for row in 0..table.rows.len() {
         let Some(Field::Text(caveats)) = table.field(row, "prediction_caveats") else { continue };
@@ -167,10 +175,13 @@ fn caveats(table: &SweepTable) -> Vec<String> {
             None => groups.push((caveats.clone(), 1)),
         }
     }
-    let rows = |count: usize| match count {
+    let describe_row_count = |count: usize| match count {
         all if all == table.rows.len() => "all rows".to_owned(),
         1 => "1 row".to_owned(),
         count => format!("{count} rows"),
     };
-    groups.into_iter().map(|(caveats, count)| format!("PBS, {}: {caveats}", rows(count))).collect()
+    groups
+        .into_iter()
+        .map(|(caveats, count)| format!("PBS, {}: {caveats}", describe_row_count(count)))
+        .collect()
 }

@@ -39,7 +39,7 @@ impl ShardFile {
         let mut text = String::new();
         file.read_to_string(&mut text).with_context(option)?;
         check_beginning(path, &text, sweep)?;
-        cells.read(sweep, &text).map_err(|error| {
+        cells.add_shard_file(sweep, &text).map_err(|error| {
             anyhow!("--out {}: {error}; remove the file or choose another --out", path.display())
         })?;
         // A last line without an end was being written when its writer was stopped.

@@ -77,23 +77,23 @@ impl Lab {
 
 impl KeyHoldings {
     /// Whether a node is worth mentioning: it is a replica, or it stores the key without being a replica.
-    pub fn has_part(&self, held: &NodeHolding) -> bool {
-        self.replicas.contains(&held.node) || held.is_deleted || !held.values.is_empty()
+    pub fn is_relevant(&self, holding: &NodeHolding) -> bool {
+        self.replicas.contains(&holding.node) || holding.is_deleted || !holding.values.is_empty()
     }
 
     /// Lists what the nodes hold: `A: v0; B: v1; C: nothing`.
     pub(super) fn describe(&self) -> String {
-        let describe_node = |held: &NodeHolding| {
-            let what = if held.is_deleted {
+        let describe_node = |holding: &NodeHolding| {
+            let contents = if holding.is_deleted {
                 text!("a tombstone").to_owned()
             } else {
-                describe_values(&held.values)
+                describe_values(&holding.values)
             };
-            format!("{}: {what}", held.node)
+            format!("{}: {contents}", holding.node)
         };
         self.nodes
             .iter()
-            .filter(|held| self.has_part(held))
+            .filter(|holding| self.is_relevant(holding))
             .map(describe_node)
             .collect::<Vec<_>>()
             .join("; ")
@@ -112,15 +112,16 @@ impl KeyHoldings {
                 "The replicas of {key} are {nodes}."
             ));
         }
-        let down = self.nodes.iter().filter(|held| !held.is_up && self.has_part(held));
-        sentences.extend(down.map(|held| text!("{node} is down.", node = held.node)));
+        let down = self.nodes.iter().filter(|holding| !holding.is_up && self.is_relevant(holding));
+        sentences.extend(down.map(|holding| text!("{node} is down.", node = holding.node)));
         for Hint { holder, replica, values } in &self.hints {
-            let what = if values.is_empty() && self.data_type.is_none() {
+            let contents = if values.is_empty() && self.data_type.is_none() {
                 text!("a tombstone").to_owned()
             } else {
                 describe_values(values)
             };
-            sentences.push(text!("{holder} keeps {what} as a hint for {replica}."));
+            sentences
+                .push(text!("{holder} keeps {what} as a hint for {replica}.", what = contents));
         }
         sentences
     }
@@ -128,7 +129,7 @@ impl KeyHoldings {
 
 /// Returns a sentence for each version of a key in the cluster. The sentence gives the version's vector clock, or its
 /// timestamp under last write wins.
-pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
+pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
     let key = lab.key(key);
     let cluster = lab.cluster();
     let mut sentences = Vec::new();
@@ -148,7 +149,7 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
             text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
         } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
             clock.raise(actor, counter);
-            text!("The clock of {name} is {clock}.", clock = notation(clock.iter()))
+            text!("The clock of {name} is {clock}.", clock = format_vector_clock(clock.iter()))
         } else {
             // There is a gap, so list the dots separately. If the write A3 has seen only A1, the clock `[(A,3)]` would
             // wrongly claim that it has seen A2.
@@ -156,8 +157,8 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
             let dots = beyond.chain([(actor, counter)]);
             text!(
                 "The clock of {name} is {clock}, plus the writes {dots}.",
-                clock = notation(version.past.vector().iter()),
-                dots = notation(dots)
+                clock = format_vector_clock(version.past.vector().iter()),
+                dots = format_vector_clock(dots)
             )
         };
         if !sentences.contains(&sentence) {
@@ -168,7 +169,7 @@ pub(super) fn clocks(lab: &Lab, key: &str) -> Vec<String> {
 }
 
 /// Writes counters as the Dynamo paper does: `[(A,2),(B,1)]`.
-fn notation(counters: impl Iterator<Item = (Actor, u64)>) -> String {
+fn format_vector_clock(counters: impl Iterator<Item = (Actor, u64)>) -> String {
     let pairs: Vec<String> =
         counters.map(|(actor, counter)| format!("({actor},{counter})")).collect();
     format!("[{}]", pairs.join(","))

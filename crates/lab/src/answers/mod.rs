@@ -102,7 +102,7 @@ impl Answer {
     }
 
     /// Describes the request as a clause: `Ann writes x = v1`.
-    pub fn question(&self) -> String {
+    pub fn describe_request(&self) -> String {
         let key = client_text(&self.key);
         let Some(requested) = self.request() else { return text!("show {key}") };
         let who = client_name(ClientId::of(requested.request));
@@ -122,7 +122,7 @@ impl Answer {
     pub fn sentence(&self) -> String {
         match &self.subject {
             AnswerSubject::Request(_) => {
-                format!("{}: {}.", capitalised(&self.question()), self.summary)
+                format!("{}: {}.", capitalised(&self.describe_request()), self.summary)
             }
             AnswerSubject::Show(_) => text!(
                 "Values of {key} by node: {held}.",

@@ -50,7 +50,7 @@ impl<'run> ReadExplainer<'run> {
         let missed = if anomalies.iter().any(Anomaly::is_stale) {
             self.explain_missed_write()
         } else {
-            self.explain_missed_read()
+            self.explain_newer_earlier_read()
         };
         let surprises = [
             missed,
@@ -174,7 +174,7 @@ impl<'run> ReadExplainer<'run> {
     }
 
     /// Names an earlier read that returned a newer version than this read.
-    fn explain_missed_read(&self) -> Option<String> {
+    fn explain_newer_earlier_read(&self) -> Option<String> {
         let ended_requests = self
             .earlier_requests
             .iter()
@@ -203,7 +203,7 @@ impl<'run> ReadExplainer<'run> {
         let earlier = writes.next()?;
         let who = later.client_name();
         let other = earlier.describe();
-        let is_repeated = ClientId::of(later.request) == ClientId::of(earlier.request)
+        let is_retry = ClientId::of(later.request) == ClientId::of(earlier.request)
             && later.value == earlier.value;
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
             // Only with dotted version vectors do siblings prove that one writer had not seen the other write. In any
@@ -214,7 +214,7 @@ impl<'run> ReadExplainer<'run> {
                     write = later.describe()
                 )
             }
-            Some(value) if is_repeated => text!(
+            Some(value) if is_retry => text!(
                 "Siblings: {who} got no confirmation for {value} and wrote it again, so both writes stay."
             ),
             Some(value) => text!("Siblings: {who} wrote {value} without having seen {other}."),

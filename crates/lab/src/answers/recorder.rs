@@ -10,7 +10,7 @@ use ringside_sorted::sort_by_key;
 use ringside_store::settings::Order;
 use ringside_store::{Instant, Operation, RequestId, Settings};
 
-use super::holdings::clocks;
+use super::holdings::describe_clocks;
 use super::read_reasons::ReadExplainer;
 use super::record::RequestRecord;
 use super::{
@@ -30,7 +30,7 @@ pub struct Recorder {
     record_indices: BTreeMap<RequestId, usize>,
     /// The scenario's future commands, other than `show`, in order of time. Each has its index in the scenario's
     /// events.
-    pending_requests: VecDeque<(Instant, usize, Command)>,
+    pending_commands: VecDeque<(Instant, usize, Command)>,
     /// The scenario's future `show` commands, in the same form.
     pending_shows: VecDeque<(Instant, usize, Command)>,
     show_answers: Vec<Answer>,
@@ -47,16 +47,16 @@ impl Recorder {
             .map(|(index, event)| (Instant::ZERO + event.at, index, event.command.clone()))
             .collect();
         sort_by_key(&mut events, |(at, ..)| *at);
-        let (shows, requests) = events.into_iter().partition(|(.., command)| {
+        let (shows, other_commands) = events.into_iter().partition(|(.., command)| {
             matches!(command, Command::Show(_) | Command::ShowClocks(_))
         });
         Self {
             records: Vec::new(),
             record_indices: BTreeMap::new(),
-            pending_requests: requests,
+            pending_commands: other_commands,
             pending_shows: shows,
             show_answers: Vec::new(),
-            version_order: plain_version_order(&lab.scenario().store),
+            version_order: sole_version_order(&lab.scenario().store),
             has_workload: false,
         }
     }
@@ -89,7 +89,7 @@ impl Recorder {
             // The remarks name the replicas, the nodes that are down, and the hints.
             let mut remarks = holdings.remarks(key);
             if matches!(command, Command::ShowClocks(_)) {
-                remarks.extend(clocks(lab, key));
+                remarks.extend(describe_clocks(lab, key));
             }
             self.show_answers.push(Answer {
                 line: example_line(lab, event_index),
@@ -107,13 +107,14 @@ impl Recorder {
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
-                self.version_order = plain_version_order(settings);
+                self.version_order = sole_version_order(settings);
             }
             EntryKind::Invoked { request, .. } if !ClientId::of(*request).is_user() => {
                 self.has_workload = true;
             }
             EntryKind::Invoked { request, operation, key, value, .. } => {
-                let event = self.take_event(entry.at, ClientId::of(*request), key.name());
+                let event =
+                    self.take_scheduled_command(entry.at, ClientId::of(*request), key.name());
                 self.record_indices.insert(*request, self.records.len());
                 self.records.push(RequestRecord {
                     request: *request,
@@ -140,14 +141,14 @@ impl Recorder {
 
     /// Finds the scheduled command that caused a request, removes it from `pending_commands`, and returns it with its
     /// index in the scenario's events. Returns `None` if the request was not scheduled, but made by the user.
-    fn take_event(
+    fn take_scheduled_command(
         &mut self,
         now: Instant,
         client: ClientId,
         key: &str,
     ) -> Option<(usize, Command)> {
-        while self.pending_requests.pop_front_if(|(at, ..)| *at < now).is_some() {}
-        let mut due_events = self.pending_requests.iter().take_while(|(at, ..)| *at == now);
+        while self.pending_commands.pop_front_if(|(at, ..)| *at < now).is_some() {}
+        let mut due_events = self.pending_commands.iter().take_while(|(at, ..)| *at == now);
         let position = due_events.position(|(.., command)| match command {
             Command::Retry(person) => person.client() == client,
             // A preload writes a key's starting value, using a client that is located at a node.
@@ -158,7 +159,7 @@ impl Recorder {
                 .request()
                 .is_some_and(|request| request.client == client && request.key == key),
         })?;
-        self.pending_requests.remove(position).map(|(_, index, command)| (index, command))
+        self.pending_commands.remove(position).map(|(_, index, command)| (index, command))
     }
 
     /// Returns the answers so far, in the order in which they were requested.
@@ -177,7 +178,7 @@ impl Recorder {
             let earlier = &key_records[end.saturating_sub(MAX_EARLIER_REQUESTS)..end];
             answers.push(Answer {
                 line: record.event.and_then(|event| example_line(lab, event)),
-                ..self.answer(lab, record, earlier)
+                ..self.build_answer(lab, record, earlier)
             });
         }
         answers.extend(self.show_answers.iter().cloned());
@@ -186,7 +187,12 @@ impl Recorder {
     }
 
     /// Builds the answer to one request. `earlier` holds the latest requests on the key that began before it ended.
-    fn answer(&self, lab: &Lab, record: &RequestRecord, earlier: &[&RequestRecord]) -> Answer {
+    fn build_answer(
+        &self,
+        lab: &Lab,
+        record: &RequestRecord,
+        earlier: &[&RequestRecord],
+    ) -> Answer {
         let key = lab.key(&record.key);
         let values = record.found().map(|found| values_of_key(&key, found)).unwrap_or_default();
         let summary = match record.status() {
@@ -234,7 +240,7 @@ fn example_line(lab: &Lab, event_index: usize) -> Option<u32> {
 
 /// Returns the rule that orders versions, such as last write wins, if that rule alone decides. Returns `None` if vector
 /// clocks are truncated or keys are linearizable registers, because both also affect the order.
-fn plain_version_order(settings: &Settings) -> Option<Order> {
+fn sole_version_order(settings: &Settings) -> Option<Order> {
     let is_exact = settings.versions.truncation.is_none() && !settings.quorum.register;
     is_exact.then_some(settings.versions.order)
 }

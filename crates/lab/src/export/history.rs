@@ -13,11 +13,11 @@ use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention, Outcome};
 use ringside_sorted::SortedMap;
 use ringside_store::version::{Dot, Siblings, Version};
-use ringside_store::{Event as Step, Key, Operation, RequestId, Response};
+use ringside_store::{Event as NodeEvent, Key, Operation, RequestId, Response};
 use serde::Serialize;
 
 use crate::lab::Lab;
-use crate::observers::metrics::Write as Seen;
+use crate::observers::metrics::Write as SeenWrite;
 use crate::observers::verdict::{had_no_effect, latest_wins};
 use crate::scenario::Scenario;
 
@@ -126,8 +126,8 @@ impl Transcript {
                 // `Info(None)` means that the operation has not ended.
                 let end = Completion::Info(None);
                 // If this put is part of a read-modify-write, find its read.
-                let read = ClientId::modified_by(*request);
-                let read = self.last_read.filter(|(request, _)| Some(*request) == read);
+                let read_request = ClientId::modified_by(*request);
+                let read = self.last_read.filter(|(request, _)| Some(*request) == read_request);
                 let modifies = read.map(|(_, id)| id);
                 let register_operation = RegisterOperation {
                     process,
@@ -140,10 +140,10 @@ impl Transcript {
                     is_partial: false,
                     is_unordered: false,
                 };
-                let id = self.next_id();
+                let id = self.allocate_id();
                 write_line(file, id, Phase::Invoke, &register_operation)?;
-                let key = (ClientId::of(*request), register_operation.key.clone());
-                let seen = self.seen_versions.get(&key).cloned().unwrap_or_default();
+                let client_and_key = (ClientId::of(*request), register_operation.key.clone());
+                let seen = self.seen_versions.get(&client_and_key).cloned().unwrap_or_default();
                 let mut open = OpenOperation {
                     id,
                     operation: register_operation,
@@ -156,7 +156,7 @@ impl Transcript {
                 self.open_operations.insert(*request, open);
             }
             EntryKind::Node {
-                event: Step::Coordinating { request, key, dot: Some(dot), .. },
+                event: NodeEvent::Coordinating { request, key, dot: Some(dot), .. },
                 ..
             } => {
                 if let Some(value) = self.names_by_request.get(request) {
@@ -218,8 +218,8 @@ impl Transcript {
     ) -> bool {
         let latest_wins = self.latest_wins;
         let is_replaced = |older: &Arc<Version>| {
-            // `Seen` wraps a version with the rule that decides which versions replace it.
-            let older = Seen::new(older, latest_wins);
+            // `SeenWrite` wraps a version with the rule that decides which versions replace it.
+            let older = SeenWrite::new(older, latest_wins);
             versions.iter().any(|version| older.is_replaced_by(version))
         };
         let seen = self
@@ -277,25 +277,25 @@ impl Transcript {
 
     /// Writes the invocation of the operation that expires a put's value. The value may expire at any later time.
     fn begin_expiry(&mut self, open: &mut OpenOperation, file: &mut dyn Write) -> io::Result<()> {
-        let id = self.next_id();
+        let id = self.allocate_id();
         open.expiry = Some(id);
         write_line(file, id, Phase::Invoke, &expiry_operation(&open.operation))
     }
 
     /// Begins an expiry for every put in progress that has no expiry yet.
     fn begin_expiry_of_open_puts(&mut self, file: &mut dyn Write) -> io::Result<()> {
-        let mut open = std::mem::take(&mut self.open_operations);
-        let mut puts = open.values_mut().filter(|open| {
+        let mut open_operations = std::mem::take(&mut self.open_operations);
+        let mut puts = open_operations.values_mut().filter(|open| {
             let is_put = matches!(open.operation.call, Call::Write(Datum::Value(_)));
             is_put && open.expiry.is_none()
         });
         let result = puts.try_for_each(|open| self.begin_expiry(open, file));
         drop(puts);
-        self.open_operations = open;
+        self.open_operations = open_operations;
         result
     }
 
-    fn next_id(&mut self) -> OperationId {
+    fn allocate_id(&mut self) -> OperationId {
         let id = OperationId(self.next_operation_id);
         // An ID only has to differ from the IDs of the operations in progress, so wrapping is safe.
         self.next_operation_id = self.next_operation_id.wrapping_add(1);

@@ -62,7 +62,7 @@ impl Shiviz {
                 let from = format::endpoint_name(message.from);
                 Some(format!("{} from {from} arrives", kind(message)))
             }
-            (None, _) => log::line(entry).map(|line| line.text),
+            (None, _) => log::entry_line(entry).map(|line| line.text),
         })?;
         let host = host.shown();
         let clock = self.tick(host, entry, message);

@@ -103,8 +103,11 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
             )
         }
         // Chaos injects random faults, with an intensity from 0 to 1.
-        Intervention::Chaos(dial) if *dial > 0.0 => {
-            text!("chaos is at {dial}: faults strike at random", dial = number(&dial.to_string()))
+        Intervention::Chaos(intensity) if *intensity > 0.0 => {
+            text!(
+                "chaos is at {dial}: faults strike at random",
+                dial = number(&intensity.to_string())
+            )
         }
         Intervention::Chaos(_) => text!("chaos is off, and its faults end").to_owned(),
         Intervention::Quorum(quorum) => {

@@ -34,7 +34,7 @@ pub enum ModelCheckResult {
         /// The number of states that were explored until the anomaly was found.
         states: u32,
         /// The number of steps in the shortest run.
-        moves: u32,
+        step_count: u32,
         /// The shortest run that shows the anomaly.
         run: Box<ShortestRun>,
     },
@@ -43,7 +43,7 @@ pub enum ModelCheckResult {
         /// The number of states that were explored.
         states: u32,
         /// No run of up to this many steps shows the anomaly.
-        moves: u32,
+        step_count: u32,
     },
     /// Model checking does not support this case. The string gives the reason.
     Unsupported(String),
@@ -63,7 +63,7 @@ pub struct ShortestRun {
     /// Sentences that describe the run's starting state. Empty for the default starting state.
     pub start: Vec<String>,
     /// The time of each step, with a sentence that describes the step.
-    pub moves: Vec<(Instant, String)>,
+    pub steps: Vec<(Instant, String)>,
     /// Whether any step is a fault, such as a crash or a lost message.
     pub has_faults: bool,
     /// Whether this run is known to be the shortest from any starting state. This is `false` if the search reached a
@@ -143,17 +143,19 @@ impl Inquiry {
                 // If this outcome does not have the anomaly, `?` returns `None`, and the search continues with the next
                 // call.
                 let request = self.question.shown_by(&replay.lab)?.request;
-                let moves = replay.moves.len() as u32;
+                let step_count = replay.steps.len() as u32;
                 Some(match self.build_shortest_run(*replay, request) {
-                    Ok(run) => ModelCheckResult::Possible { states, moves, run: Box::new(run) },
+                    Ok(run) => {
+                        ModelCheckResult::Possible { states, step_count, run: Box::new(run) }
+                    }
                     Err(error) => ModelCheckResult::Unsupported(error.to_string()),
                 })
             }
             Ok(SearchProgress::Exhausted) => {
                 Some(ModelCheckResult::Never { states, scope: Box::new(self.scope.clone()) })
             }
-            Ok(SearchProgress::Stopped(moves)) => {
-                Some(ModelCheckResult::Undecided { states, moves })
+            Ok(SearchProgress::Stopped(step_count)) => {
+                Some(ModelCheckResult::Undecided { states, step_count })
             }
             Err(error) => Some(ModelCheckResult::Unsupported(error.to_string())),
         }
@@ -162,8 +164,8 @@ impl Inquiry {
     /// Runs the search to its end, and returns the result.
     pub fn finish(mut self) -> ModelCheckResult {
         loop {
-            if let Some(answer) = self.advance(u32::MAX) {
-                return answer;
+            if let Some(result) = self.advance(u32::MAX) {
+                return result;
             }
         }
     }
@@ -177,11 +179,11 @@ impl Inquiry {
         let at = replay.lab.now();
         // The replay holds back messages to control their order. Release them, so that the shared run can continue.
         replay.release_all();
-        let [n, r, w] = self.search.setup().sizes();
+        let [n, r, w] = self.search.setup().n_r_w();
         let anomaly = self.question.describe();
-        let moves = replay.moves.iter().map(|(_, description)| description);
+        let step_descriptions = replay.steps.iter().map(|(_, description)| description);
         let sentences: Vec<&str> =
-            replay.start_description.iter().chain(moves).map(String::as_str).collect();
+            replay.start_description.iter().chain(step_descriptions).map(String::as_str).collect();
         let scenario = Scenario {
             title: format!("{anomaly}: N {n}, R {r}, W {w}"),
             description: crate::format::shortened(&sentences.join(" "), 600),
@@ -190,8 +192,8 @@ impl Inquiry {
         };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
-        let Replay { start_description: start, moves, has_faults, .. } = replay;
-        let is_shortest = self.search.is_shortest(moves.len() as u32);
+        let Replay { start_description: start, steps, has_faults, .. } = replay;
+        let is_shortest = self.search.is_shortest(steps.len() as u32);
         let key = self.script().key.clone();
         Ok(ShortestRun {
             link: lab.link(),
@@ -199,7 +201,7 @@ impl Inquiry {
             key,
             request,
             start,
-            moves,
+            steps,
             has_faults,
             is_shortest,
         })
@@ -227,31 +229,35 @@ impl ModelCheckResult {
             Self::Never { states, .. } => {
                 count!(*states, "# state was checked.", "All # states were checked.")
             }
-            Self::Possible { moves, run, .. } if !run.is_shortest => {
-                text!("One such run takes {moves} steps; there may be a shorter one.")
+            Self::Possible { step_count, run, .. } if !run.is_shortest => {
+                text!(
+                    "One such run takes {moves} steps; there may be a shorter one.",
+                    moves = step_count
+                )
             }
-            Self::Possible { moves, run, .. } if run.has_faults => {
+            Self::Possible { step_count, run, .. } if run.has_faults => {
                 count!(
-                    *moves,
+                    *step_count,
                     "The shortest such run takes # step.",
                     "The shortest such run takes # steps."
                 )
             }
             // No step is a fault, so the sentence counts the steps as messages.
-            Self::Possible { moves, .. } => {
+            Self::Possible { step_count, .. } => {
                 count!(
-                    *moves,
+                    *step_count,
                     "The shortest such run takes # message.",
                     "The shortest such run takes # messages."
                 )
             }
-            Self::Undecided { states, moves: 0 } => {
+            Self::Undecided { states, step_count: 0 } => {
                 count!(*states, "Not decided: # state checked.", "Not decided: # states checked.")
             }
-            Self::Undecided { states, moves } => count!(
+            Self::Undecided { states, step_count } => count!(
                 *states,
                 "Not decided: # state checked, covering all runs of up to {moves} messages.",
-                "Not decided: # states checked, covering all runs of up to {moves} messages."
+                "Not decided: # states checked, covering all runs of up to {moves} messages.",
+                moves = step_count
             ),
             Self::Unsupported(reason) => text!("Not decided. {reason}"),
         }
@@ -280,7 +286,7 @@ impl ShortestRun {
             stop: false,
         };
         let mut steps: Vec<Step> =
-            self.moves.iter().map(|(at, description)| step(*at, description.clone())).collect();
+            self.steps.iter().map(|(at, description)| step(*at, description.clone())).collect();
         steps.push(Step { stop: true, ..step(self.at, format!("{}.", question.describe())) });
         steps[0].caption = [&self.start[..], &[steps[0].caption.clone()]].concat().join(" ");
         let rule = if self.is_shortest {

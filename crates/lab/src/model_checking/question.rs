@@ -90,7 +90,7 @@ impl Question {
             Moment::BackwardRead(filter) => (Self::BackwardRead, filter),
             Moment::MissedWrite(filter) => (Self::OwnWriteMissed, filter),
             Moment::Conflict(filter) => (Self::Siblings, filter),
-            Moment::LostUpdate(filter) => (Self::LostWrite, filter),
+            Moment::LostWrite(filter) => (Self::LostWrite, filter),
             _ => return None,
         };
         (*filter == OperationFilter::default()).then_some(question)

@@ -24,7 +24,7 @@ pub struct Replay {
     /// Sentences that describe the starting state. Empty for the default starting state.
     pub(super) start_description: Vec<String>,
     /// The time and the description of each step.
-    pub moves: Vec<(Instant, String)>,
+    pub steps: Vec<(Instant, String)>,
     /// Whether any step is a fault.
     pub(super) has_faults: bool,
     /// The time that every message takes, if it is not held.
@@ -55,13 +55,13 @@ impl Replay {
         let mut replay = Self {
             lab: lab.clone(),
             start_description: start.description.clone(),
-            moves: Vec::new(),
+            steps: Vec::new(),
             has_faults: false,
             message_delay: start.message_delay(),
             operations: vec![None; script.operations.len()],
             messages: Vec::new(),
         };
-        let applied = run.steps.iter().try_for_each(|step| replay.apply_move(script, *step));
+        let applied = run.steps.iter().try_for_each(|step| replay.apply_step(script, *step));
         let expected = run.answers.iter().map(|answer| answer.as_ref().map(dots));
         let actual = replay
             .operations
@@ -83,13 +83,13 @@ impl Replay {
 
     /// Carries out one step of the interleaving, and records its description. Returns `None` if the simulated cluster
     /// does not allow the step.
-    fn apply_move(&mut self, script: &Script, step: RunStep) -> Option<()> {
+    fn apply_step(&mut self, script: &Script, step: RunStep) -> Option<()> {
         let has_held_write = |node: NodeId| {
             self.held_messages().any(|message| {
                 message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
             })
         };
-        self.moves.push((self.lab.now(), text::of_move(script, step, has_held_write)));
+        self.steps.push((self.lab.now(), text::of_move(script, step, has_held_write)));
         self.has_faults |= !matches!(step, RunStep::Begin { .. } | RunStep::Deliver(_));
         // The number of half delays to wait until the step has had its effect. Messages are held halfway, so a released
         // message needs half a delay to arrive. A new request or a duplicate needs a whole delay.

@@ -33,7 +33,7 @@ pub struct Scope {
 impl Scope {
     pub(super) fn new(setup: &ModelSetup, script: &Script, question: Question) -> Self {
         let nodes = setup.node_count(script);
-        let [n, ..] = setup.sizes();
+        let [n, ..] = setup.n_r_w();
         let cluster = if nodes == n {
             count!(nodes, "# node, which is the replica", "# nodes, all of them replicas")
         } else {

@@ -15,7 +15,7 @@ use crate::lab::Lab;
 
 /// The maximum number of states that one call of [`OutcomeSearch::advance`] explores. The limits on all explorers
 /// together are checked between calls.
-const STATES_PER_SLICE: u32 = 2_000;
+const MAX_STATES_PER_CALL: u32 = 2_000;
 
 /// The result of one call of [`OutcomeSearch::advance`].
 #[derive(Debug)]
@@ -50,7 +50,7 @@ pub struct OutcomeSearch {
     /// The number of states that the ended searches explored.
     finished_states: u32,
     /// The number of steps that the ended searches tried.
-    finished_moves: u64,
+    finished_steps: u64,
 }
 
 /// The search from one starting state.
@@ -73,7 +73,7 @@ impl OutcomeSearch {
             searches: Vec::new(),
             abandoned_at_depth: None,
             finished_states: 0,
-            finished_moves: 0,
+            finished_steps: 0,
         }
     }
 
@@ -93,14 +93,14 @@ impl OutcomeSearch {
     }
 
     /// Returns the number of steps that were tried so far.
-    pub fn moves(&self) -> u64 {
-        self.finished_moves + self.explorers().map(Explorer::steps_tried).sum::<u64>()
+    pub fn steps_tried(&self) -> u64 {
+        self.finished_steps + self.explorers().map(Explorer::steps_tried).sum::<u64>()
     }
 
     /// Whether a run of `step_count` steps is known to be the shortest. It is not known if an abandoned search might
     /// have found a shorter run.
-    pub fn is_shortest(&self, moves: u32) -> bool {
-        self.abandoned_at_depth.is_none_or(|depth| moves <= depth + 1)
+    pub fn is_shortest(&self, step_count: u32) -> bool {
+        self.abandoned_at_depth.is_none_or(|depth| step_count <= depth + 1)
     }
 
     /// Continues the search until it finds an outcome or ends, but explores at most `max_states` states.
@@ -118,7 +118,7 @@ impl OutcomeSearch {
         };
         if let Some(start) = pending_starts.pop() {
             let lab = start.open(&self.script)?;
-            let explorer = Explorer::new(self.plan(&start, &lab), self.limits);
+            let explorer = Explorer::new(self.build_plan(&start, &lab), self.limits);
             self.searches.push(StartSearch { start, lab, explorer });
             return Ok(SearchProgress::Searching);
         }
@@ -140,7 +140,7 @@ impl OutcomeSearch {
             return Ok(SearchProgress::Searching);
         }
         let StartSearch { start, lab, explorer } = &mut self.searches[index];
-        Ok(match explorer.advance(max_states.min(STATES_PER_SLICE)) {
+        Ok(match explorer.advance(max_states.min(MAX_STATES_PER_CALL)) {
             Progress::Searching => SearchProgress::Searching,
             Progress::Outcome(run) => {
                 SearchProgress::Outcome(Box::new(Replay::new(start, lab, &self.script, &run)?))
@@ -149,8 +149,8 @@ impl OutcomeSearch {
                 self.end_search(index);
                 SearchProgress::Searching
             }
-            Progress::Stopped(moves) => {
-                SearchProgress::Stopped(self.abandoned_at_depth.unwrap_or(moves))
+            Progress::Stopped(depth) => {
+                SearchProgress::Stopped(self.abandoned_at_depth.unwrap_or(depth))
             }
         })
     }
@@ -158,7 +158,7 @@ impl OutcomeSearch {
     fn end_search(&mut self, index: usize) {
         let StartSearch { explorer, .. } = self.searches.remove(index);
         self.finished_states += explorer.states();
-        self.finished_moves += explorer.steps_tried();
+        self.finished_steps += explorer.steps_tried();
     }
 
     fn explorers(&self) -> impl Iterator<Item = &Explorer> {
@@ -167,7 +167,7 @@ impl OutcomeSearch {
 
     /// Builds the input of an explorer: the nodes of `lab`, which is in the starting state, and the script's
     /// operations.
-    fn plan(&self, start: &StartState, lab: &Lab) -> Plan {
+    fn build_plan(&self, start: &StartState, lab: &Lab) -> Plan {
         let cluster = lab.cluster();
         let operations = &self.script.operations;
         let key = Key::new(&self.script.key);

@@ -154,7 +154,7 @@ impl ModelSetup {
     }
 
     /// Returns N, R and W.
-    pub const fn sizes(&self) -> [u16; 3] {
+    pub const fn n_r_w(&self) -> [u16; 3] {
         [self.cluster.n, self.cluster.r, self.cluster.w]
     }
 

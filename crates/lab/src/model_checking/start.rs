@@ -37,7 +37,7 @@ pub(super) struct StartState {
     cluster: Cluster,
     store: Settings,
     /// All nodes in ring order, starting at the key, so the replicas come first.
-    ring: Vec<NodeId>,
+    ring_order: Vec<NodeId>,
     /// The nodes that the script names as coordinators.
     named_nodes: Vec<NodeId>,
     /// Whether the initial value gets its timestamp from the fastest clock instead of the slowest.
@@ -54,7 +54,7 @@ pub(super) struct StartState {
 struct NodeClass {
     role: Role,
     /// The node's ID, or `None` if the ID does not affect the outcome.
-    name: Option<NodeId>,
+    id: Option<NodeId>,
 }
 
 /// The role of a node for the script's key.
@@ -116,7 +116,7 @@ impl StartState {
         let mut start = Self {
             cluster,
             store: without_timers(setup),
-            ring: Vec::new(),
+            ring_order: Vec::new(),
             named_nodes: named_nodes.collect(),
             is_initial_value_ahead: false,
             partition_side: Vec::new(),
@@ -124,7 +124,8 @@ impl StartState {
         };
         let lab = Lab::open(start.scenario())?;
         let position = Key::new(&script.key).position();
-        start.ring = lab.cluster().ring().preference_list(position, start.cluster.nodes).to_vec();
+        start.ring_order =
+            lab.cluster().ring().preference_list(position, start.cluster.nodes).to_vec();
         Ok(start)
     }
 
@@ -164,9 +165,9 @@ impl StartState {
         let mut shapes = Vec::new();
         let mut sides = Vec::new();
         // The last node is never on the listed side, so that a split and its mirror image are not both visited.
-        for bit_mask in 1..1_u32 << (self.ring.len() - 1) {
+        for bit_mask in 1..1_u32 << (self.ring_order.len() - 1) {
             let is_listed = |(index, _): &(usize, &NodeId)| bit_mask >> index & 1 == 1;
-            let listed = self.ring.iter().enumerate().filter(is_listed);
+            let listed = self.ring_order.iter().enumerate().filter(is_listed);
             let mut side: Vec<NodeId> = listed.map(|(_, node)| *node).collect();
             let inside = self.side_shape(&side, true);
             let outside = self.side_shape(&side, false);
@@ -183,7 +184,7 @@ impl StartState {
     /// Returns the shape of one side of a partition: the sorted classes of its nodes. It uses the nodes in `side` if
     /// `is_inside` is set, and otherwise the other nodes. Two sides with equal shapes behave alike.
     fn side_shape(&self, side: &[NodeId], is_inside: bool) -> Vec<NodeClass> {
-        let members = self.ring.iter().filter(|node| side.contains(node) == is_inside);
+        let members = self.ring_order.iter().filter(|node| side.contains(node) == is_inside);
         let mut shape: Vec<NodeClass> = members.map(|node| self.node_class(*node, side)).collect();
         ringside_sorted::sort_few(&mut shape);
         // Interchangeable nodes that store nothing can only coordinate, so their number does not matter.
@@ -195,8 +196,8 @@ impl StartState {
     fn node_class(&self, node: NodeId, side: &[NodeId]) -> NodeClass {
         let n = usize::from(self.cluster.n);
         let same_side =
-            self.ring.iter().filter(|other| side.contains(other) == side.contains(&node));
-        let role = if self.ring[..n].contains(&node) {
+            self.ring_order.iter().filter(|other| side.contains(other) == side.contains(&node));
+        let role = if self.ring_order[..n].contains(&node) {
             Role::Replica
         } else if same_side.take(n).any(|other| *other == node) {
             Role::Fallback
@@ -207,9 +208,9 @@ impl StartState {
         // And truncation drops the entries of a vector clock in the order of node IDs.
         let order_matters =
             self.store.quorum.ask == Ask::Quorum || self.store.versions.truncation.is_some();
-        let name_matters =
-            order_matters || self.named_nodes.contains(&node) || self.skew(node) != 0;
-        NodeClass { role, name: name_matters.then_some(node) }
+        let id_matters =
+            order_matters || self.named_nodes.contains(&node) || self.skew_us(node) != 0;
+        NodeClass { role, id: id_matters.then_some(node) }
     }
 
     /// Returns the symmetry class of each node, as the index of the first node that is interchangeable with it.
@@ -227,12 +228,12 @@ impl StartState {
     }
 
     /// Returns the skew of a node's clock in microseconds.
-    fn skew(&self, node: NodeId) -> i64 {
+    fn skew_us(&self, node: NodeId) -> i64 {
         self.cluster.clocks.iter().find(|clock| clock.node == node).map_or(0, |clock| clock.skew.0)
     }
 
     /// Returns how far the slowest clock is behind, in microseconds.
-    fn max_clock_lag(&self) -> i64 {
+    fn max_clock_lag_us(&self) -> i64 {
         self.cluster.clocks.iter().map(|clock| -clock.skew.0).fold(0, i64::max)
     }
 
@@ -240,7 +241,11 @@ impl StartState {
     /// `is_initial_value_ahead` is set.
     fn initial_writer(&self) -> NodeId {
         let sign = if self.is_initial_value_ahead { -1 } else { 1 };
-        self.ring.iter().copied().min_by_key(|node| sign * self.skew(*node)).unwrap_or(NodeId(0))
+        self.ring_order
+            .iter()
+            .copied()
+            .min_by_key(|node| sign * self.skew_us(*node))
+            .unwrap_or(NodeId(0))
     }
 
     /// Returns the time that each message takes when an interleaving is replayed as an ordinary run.
@@ -264,7 +269,7 @@ impl StartState {
         let mut lab = Lab::open(self.scenario())?;
         let wait = |lab: &mut Lab, us: u64| lab.advance_to(lab.now() + Duration::from_us(us));
         // A slow clock shows zero until its lag has passed. Wait for that, so that its timestamps have the full skew.
-        wait(&mut lab, self.max_clock_lag().min(MAX_CLOCK_WAIT_US).unsigned_abs());
+        wait(&mut lab, self.max_clock_lag_us().min(MAX_CLOCK_WAIT_US).unsigned_abs());
         if let Some(initial_value) = script.initial_value {
             // One client writes the value and the other client reads it, so that both have seen it.
             let operations = [
@@ -296,9 +301,10 @@ impl StartState {
         let mut cluster = self.cluster.clone();
         // Only the differences between clocks matter. If the slowest clock is too far behind to wait for, shift all
         // clocks forward.
-        let shift_us = self.max_clock_lag() - MAX_CLOCK_WAIT_US;
+        let shift_us = self.max_clock_lag_us() - MAX_CLOCK_WAIT_US;
         if shift_us > 0 {
-            let clock = |node| Clock { node, skew: Skew(self.skew(node) + shift_us), drift_ppm: 0 };
+            let clock =
+                |node| Clock { node, skew: Skew(self.skew_us(node) + shift_us), drift_ppm: 0 };
             cluster.clocks = (0..cluster.nodes).map(NodeId).map(clock).collect();
         }
         let latency = LatencyModel::Constant(self.message_delay());

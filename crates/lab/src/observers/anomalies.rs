@@ -72,9 +72,9 @@ impl Anomaly {
         match self {
             Self::Stale { .. } => MarkKind::StaleRead,
             Self::WentBack => MarkKind::BackwardRead,
-            Self::MissedOwnWrite => MarkKind::MissedWrite,
+            Self::MissedOwnWrite => MarkKind::MissedOwnWrite,
             Self::Conflict { .. } => MarkKind::Conflict,
-            Self::Lost { .. } => MarkKind::LostUpdate,
+            Self::Lost { .. } => MarkKind::LostWrite,
             Self::Overwritten { .. } => MarkKind::Overwritten,
             Self::NotLinearizable => MarkKind::NotLinearizable,
         }
@@ -208,7 +208,7 @@ mod tests {
              client\u{2019}s own write; conflict of 2 versions"
         );
         let kinds: Vec<MarkKind> = found.iter().map(|anomaly| anomaly.mark_kind()).collect();
-        let sessions = [MarkKind::BackwardRead, MarkKind::MissedWrite];
+        let sessions = [MarkKind::BackwardRead, MarkKind::MissedOwnWrite];
         assert_eq!(kinds[1..3], sessions);
         assert_eq!((kinds[0], kinds[3]), (MarkKind::StaleRead, MarkKind::Conflict));
     }

@@ -36,11 +36,13 @@ pub enum MarkKind {
     /// A read that missed a version that its client had read before.
     BackwardRead,
     /// A read that missed a version that its client had written before.
-    MissedWrite,
+    #[serde(rename = "missed_write")]
+    MissedOwnWrite,
     /// A read that returned siblings.
     Conflict,
     /// A lost write: a write that was acknowledged and then dropped.
-    LostUpdate,
+    #[serde(rename = "lost_update")]
+    LostWrite,
     /// An operation that got no quorum or no answer.
     Failure,
     /// An SLO alert began or ended.
@@ -58,9 +60,9 @@ impl MarkKind {
         Self::Fault,
         Self::StaleRead,
         Self::BackwardRead,
-        Self::MissedWrite,
+        Self::MissedOwnWrite,
         Self::Conflict,
-        Self::LostUpdate,
+        Self::LostWrite,
         Self::Overwritten,
         Self::Failure,
         Self::Alert,
@@ -73,9 +75,9 @@ impl MarkKind {
             Self::Fault => text!("fault"),
             Self::StaleRead => text!("stale read"),
             Self::BackwardRead => text!("backward read"),
-            Self::MissedWrite => text!("missed own write"),
+            Self::MissedOwnWrite => text!("missed own write"),
             Self::Conflict => text!("conflict"),
-            Self::LostUpdate => text!("lost write"),
+            Self::LostWrite => text!("lost write"),
             Self::Overwritten => text!("lost update"),
             Self::Failure => text!("failed operation"),
             Self::Alert => text!("alert"),
@@ -127,7 +129,7 @@ impl MarkLog {
     ) {
         let alert_mark =
             |at| Mark { at, number: entry_number, kind: MarkKind::Alert, request: None };
-        metrics.take_alerts().into_iter().map(alert_mark).for_each(|mark| self.push(mark));
+        metrics.take_alert_times().into_iter().map(alert_mark).for_each(|mark| self.push(mark));
         for FoundAnomaly { at, request, anomaly } in metrics.take_anomalies() {
             let request = request.or(ended_request);
             if let Some(request) = request {

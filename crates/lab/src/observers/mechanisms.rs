@@ -26,7 +26,8 @@ pub struct Mechanisms {
     /// Queues and overload at nodes.
     pub mailbox: MailboxCounters,
     /// Digest reads and speculative reads.
-    pub asking: ReadStrategyCounters,
+    #[serde(rename = "asking")]
+    pub read_strategies: ReadStrategyCounters,
     /// The counts that each node last reported. They are running totals, so `record` needs them to compute the
     /// increase.
     #[serde(skip)]
@@ -103,7 +104,8 @@ pub struct SiblingCounters {
     /// The total number of versions that the conflicting reads returned.
     pub versions_returned: u64,
     /// The highest number of versions of one key at one replica.
-    pub widest: u64,
+    #[serde(rename = "widest")]
+    pub max_versions: u64,
     /// Writes whose vector clock was truncated.
     pub truncated: u64,
 }
@@ -122,7 +124,8 @@ pub struct StreamCounters {
     /// Keys that a node handed to their new owner and then dropped.
     pub keys_handed_over: u64,
     /// The number of times that a node learned of a change in a member's status, such as joining or leaving.
-    pub standings_learned: u64,
+    #[serde(rename = "standings_learned")]
+    pub status_changes_learned: u64,
 }
 
 /// Counters of tombstones and expiry.
@@ -151,7 +154,8 @@ pub struct MailboxCounters {
     /// Messages that were queued.
     pub queued: u64,
     /// The highest number of messages that were queued at one node.
-    pub longest: u64,
+    #[serde(rename = "longest")]
+    pub longest_queue: u64,
     /// Messages that a full mailbox refused.
     pub refused: u64,
     /// Requests that a coordinator refused because it had reached its limit of requests in progress.
@@ -187,7 +191,7 @@ impl Mechanisms {
             ("deletes and expiry", self.tombstones.rows().into()),
             ("failure detector", self.failure_detector.rows().into()),
             ("mailboxes", self.mailbox.rows().into()),
-            ("read strategies", self.asking.rows().into()),
+            ("read strategies", self.read_strategies.rows().into()),
         ];
         let nonzero = all.into_iter().map(|(name, mut rows)| {
             rows.retain(|(_, count)| *count > 0);
@@ -222,7 +226,7 @@ impl Mechanisms {
             }
             EntryKind::Queued { waiting, .. } => {
                 self.mailbox.queued += 1;
-                update_max(&mut self.mailbox.longest, u64::from(*waiting));
+                update_max(&mut self.mailbox.longest_queue, u64::from(*waiting));
             }
             EntryKind::Lost { why: Loss::Full, .. } => self.mailbox.refused += 1,
             EntryKind::Returned {
@@ -243,19 +247,19 @@ impl Mechanisms {
     fn observe_operation(&mut self, event: &Event) {
         match event {
             Event::Stored { siblings, .. } => {
-                update_max(&mut self.siblings.widest, u64::from(*siblings));
+                update_max(&mut self.siblings.max_versions, u64::from(*siblings));
             }
             Event::Overloaded { .. } => self.mailbox.overloaded += 1,
             Event::Truncated { .. } => self.siblings.truncated += 1,
-            Event::DigestAnswered { .. } => self.asking.digests += 1,
-            Event::DigestMismatch { .. } => self.asking.digest_mismatches += 1,
-            Event::Speculating { .. } => self.asking.speculated += 1,
-            Event::SpeculationWon { .. } => self.asking.speculations_won += 1,
+            Event::DigestAnswered { .. } => self.read_strategies.digests += 1,
+            Event::DigestMismatch { .. } => self.read_strategies.digest_mismatches += 1,
+            Event::Speculating { .. } => self.read_strategies.speculated += 1,
+            Event::SpeculationWon { .. } => self.read_strategies.speculations_won += 1,
             Event::WritingBack { .. } => self.read_repair.waited += 1,
             Event::Repairing { .. } => self.read_repair.sent += 1,
             Event::Repaired { changed, siblings, .. } => {
                 self.read_repair.changed += u64::from(*changed);
-                update_max(&mut self.siblings.widest, u64::from(*siblings));
+                update_max(&mut self.siblings.max_versions, u64::from(*siblings));
             }
             Event::HintKept { held, .. } => {
                 self.hints.writes += 1;
@@ -281,7 +285,7 @@ impl Mechanisms {
             }
             Event::Exchanged { changed, siblings, .. } => {
                 self.anti_entropy.keys_fixed += u64::from(*changed);
-                update_max(&mut self.siblings.widest, u64::from(*siblings));
+                update_max(&mut self.siblings.max_versions, u64::from(*siblings));
             }
             Event::ExchangeThrottled { left, .. } => {
                 self.anti_entropy.throttled += u64::from(*left);
@@ -293,7 +297,7 @@ impl Mechanisms {
                 self.failure_detector.recovered += 1;
                 self.failure_detector.refuted += u64::from(*refuted);
             }
-            Event::MemberChanged { .. } => self.streaming.standings_learned += 1,
+            Event::MemberChanged { .. } => self.streaming.status_changes_learned += 1,
             Event::StreamBegan { resumed, .. } => {
                 self.streaming.begun += 1;
                 self.streaming.resumed += u64::from(*resumed);
@@ -348,11 +352,11 @@ impl ExchangeCounters {
 impl SiblingCounters {
     const fn rows(&self) -> [CounterRow; 4] {
         // One version per key is the normal case. Report it as zero, so that `Mechanisms::rows` leaves the row out.
-        let widest = if self.widest > 1 { self.widest } else { 0 };
+        let max_versions = if self.max_versions > 1 { self.max_versions } else { 0 };
         [
             ("conflicting reads", self.conflicting_reads),
             ("versions returned", self.versions_returned),
-            ("max siblings per key", widest),
+            ("max siblings per key", max_versions),
             ("clocks truncated", self.truncated),
         ]
     }
@@ -366,7 +370,7 @@ impl StreamCounters {
             ("ranges completed", self.completed),
             ("keys fetched", self.keys),
             ("keys handed over", self.keys_handed_over),
-            ("membership changes", self.standings_learned),
+            ("membership changes", self.status_changes_learned),
         ]
     }
 }
@@ -391,7 +395,7 @@ impl MailboxCounters {
     const fn rows(&self) -> [CounterRow; 4] {
         [
             ("messages queued", self.queued),
-            ("longest queue", self.longest),
+            ("longest queue", self.longest_queue),
             ("messages refused", self.refused),
             ("requests refused", self.overloaded),
         ]

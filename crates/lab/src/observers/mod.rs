@@ -40,7 +40,7 @@ use line::TimelineColumns;
 use merkle::Exchanges;
 use operations::UserOperations;
 use verdict::Histories;
-use versions::Lineages;
+use versions::VersionLogs;
 
 /// An observer that collects the data for one view.
 pub(crate) trait Observer: Clone {
@@ -104,7 +104,7 @@ observers! {
     histories: Histories,
     interventions: Interventions,
     line: TimelineColumns,
-    lineages: Lineages,
+    lineages: VersionLogs,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,
 }

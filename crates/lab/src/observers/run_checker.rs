@@ -38,7 +38,7 @@ impl RunChecker {
 
     /// Reads an entry of the journal.
     pub(crate) fn observe(&mut self, entry: &Entry) {
-        if self.metrics.close_seconds(entry.at) {
+        if self.metrics.evaluate_ended_seconds(entry.at) {
             self.collect_findings(entry.number.saturating_sub(1), None);
         }
         if is_about_operations(&entry.kind) {
@@ -79,7 +79,7 @@ impl RunChecker {
     /// Adds marks for the findings of the metrics since the previous call. `number` is the number of the latest journal
     /// entry. `ended` is that entry, if the findings are about it.
     fn collect_findings(&mut self, number: u64, ended: Option<&Entry>) {
-        if self.metrics.has_findings() {
+        if self.metrics.has_new_alerts_or_anomalies() {
             let ended = ended.and_then(|entry| entry.kind.request());
             self.marks.collect_findings(&mut self.metrics, &mut self.anomalies, number, ended);
         }

@@ -82,10 +82,10 @@ impl EventLog {
 
     /// Returns a copy with the latest `max_events` events.
     fn clone_latest(&self, max_events: usize) -> Self {
-        let first = self.events.len().saturating_sub(max_events);
-        let events: VecDeque<TimedEvent> = self.events.range(first..).cloned().collect();
-        let oldest = events.front().filter(|_| first > 0).map(|event| event.at);
-        Self { complete_since: oldest.or(self.complete_since), events }
+        let first_index = self.events.len().saturating_sub(max_events);
+        let events: VecDeque<TimedEvent> = self.events.range(first_index..).cloned().collect();
+        let complete_since = events.front().filter(|_| first_index > 0).map(|event| event.at);
+        Self { complete_since: complete_since.or(self.complete_since), events }
     }
 
     /// Lists the events that affect a key, oldest first.
@@ -98,7 +98,7 @@ impl EventLog {
 ///
 /// Each key that the user has sent requests for has its own log, so that a fast workload does not push its events out.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lineages {
+pub(crate) struct VersionLogs {
     shared_log: EventLog,
     /// The logs of the keys that the user has sent requests for, the most recently used last.
     user_logs: Vec<(Key, EventLog)>,
@@ -106,7 +106,7 @@ pub(crate) struct Lineages {
     open_operations: HashTable<RequestId, (Key, Operation, Option<Value>)>,
 }
 
-impl Observer for Lineages {
+impl Observer for VersionLogs {
     fn begin(_: &Cluster) -> Self {
         Self::default()
     }
@@ -184,7 +184,7 @@ impl Observer for Lineages {
     }
 }
 
-impl Lineages {
+impl VersionLogs {
     /// Appends an event to the key's own log if it has one, or else to the shared log.
     fn push_event(&mut self, at: Instant, key: &Key, kind: VersionEvent) {
         let event = TimedEvent { key: Some(key.clone()), at, kind };

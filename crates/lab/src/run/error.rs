@@ -64,7 +64,7 @@ pub enum CommandError {
     /// The cluster's state does not allow it.
     Cluster(ClusterError),
     /// The regions differ from the data centres, of which there are this many.
-    RegionsAreCentres(usize),
+    RegionCountMismatch(usize),
     /// It plans a command for a moment that is not in the future.
     PlanInThePast {
         /// The moment of the plan.
@@ -85,7 +85,7 @@ impl Reason for CommandError {
         let (field, reason) = match *self {
             Self::Value(ref error) => return error.to_string(),
             Self::Cluster(ref error) => return error.reason(),
-            Self::RegionsAreCentres(centres) => (
+            Self::RegionCountMismatch(centres) => (
                 "regions.count",
                 count!(
                     centres as u64,

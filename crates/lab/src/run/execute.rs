@@ -107,7 +107,7 @@ impl Run {
         let value = value.map(Value::new);
         // A `Command::Request` may have its own R or W, and faults such as lost messages. `handling` passes these to
         // the cluster. A retry repeats the request without the faults.
-        let (request, retry) = if let Command::Request(detailed) = command {
+        let (request, retry_command) = if let Command::Request(detailed) = command {
             let request = self.cluster.request_with(
                 client,
                 operation,
@@ -132,7 +132,7 @@ impl Run {
             )
         };
         if let Some(person) = Person::of(client) {
-            self.last_requests.insert(person, retry);
+            self.last_requests.insert(person, retry_command);
         }
         Ok(request)
     }
@@ -187,7 +187,7 @@ impl Run {
         match centre_count {
             Some(centre_count) if region_count > 1 && usize::from(region_count) != centre_count => {
                 // This error tells the user that the regions must be the same as the data centres.
-                Err(CommandError::RegionsAreCentres(centre_count))
+                Err(CommandError::RegionCountMismatch(centre_count))
             }
             _ => Ok(()),
         }

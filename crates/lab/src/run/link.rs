@@ -1,7 +1,7 @@
 //! Links: a run packed into the fragment of a URL.
 //!
 //! ```text
-//!   base64url( format: 1 byte | checksum: 4 bytes | deflate( postcard( Packed ) ) ) [?anything]
+//!   base64url( format: 1 byte | checksum: 4 bytes | deflate( postcard( LinkContent ) ) ) [?anything]
 //! ```
 //!
 //! This file calls the base64url text the "run" part of a link. The optional part after the question mark is the "view"
@@ -33,7 +33,8 @@ const MAX_UNPACKED_BYTES: usize = 4_000_000;
 pub(crate) struct LinkContent {
     pub(crate) scenario: Scenario,
     pub(crate) commands: Vec<(Instant, Command)>,
-    pub(crate) moment: Instant,
+    #[serde(rename = "moment")]
+    pub(crate) copied_at: Instant,
 }
 
 impl LinkContent {

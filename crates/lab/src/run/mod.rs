@@ -51,7 +51,7 @@ pub(crate) struct Run {
     /// commands that are still to be replayed.
     commands: Vec<(Instant, Command)>,
     /// The number of commands at the start of `commands` that have been executed.
-    executed_commands: usize,
+    executed_count: usize,
     /// The lowest R that a request has used in place of the cluster's R, or `u16::MAX` if no request has done so.
     pub(crate) min_request_r: u16,
     /// The lowest W that a request has used in place of the cluster's W, or `u16::MAX` if no request has done so.
@@ -91,7 +91,7 @@ impl Run {
             schedule,
             commands: Vec::new(),
             journal_translations: JournalTranslations::default(),
-            executed_commands: 0,
+            executed_count: 0,
             min_request_r: u16::MAX,
             min_request_w: u16::MAX,
             last_requests: SortedMap::new(),
@@ -104,18 +104,18 @@ impl Run {
     ///
     /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub(crate) fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
-        let LinkContent { scenario, commands, moment } = LinkContent::unpack(link)?;
+        let LinkContent { scenario, commands, copied_at: moment } = LinkContent::unpack(link)?;
         // A command may name a node that joins later, so `node_count` includes the nodes that join through the schedule
         // or through earlier commands. If a command runs before its node has joined, the cluster refuses it then.
         let scheduled = scenario.events.iter().map(|event| &event.command);
-        let mut nodes =
-            scheduled.fold(scenario.cluster.nodes, |nodes, command| command.nodes_after(nodes));
+        let mut node_count = scheduled
+            .fold(scenario.cluster.nodes, |node_count, command| command.nodes_after(node_count));
         for (index, (at, command)) in commands.iter().enumerate() {
-            let locate = |error: ScenarioError| error.within(format!("commands[{index}]"));
-            command.check(nodes).map_err(locate)?;
+            let add_path = |error: ScenarioError| error.within(format!("commands[{index}]"));
+            command.check(node_count).map_err(add_path)?;
             // Checks that a request fits the type of its key, which may be a counter or a set.
-            scenario.check_type(command).map_err(locate)?;
-            nodes = command.nodes_after(nodes);
+            scenario.check_type(command).map_err(add_path)?;
+            node_count = command.nodes_after(node_count);
             // The commands must be in order of time, and none may be later than the time at which the link was copied.
             let previous_at = index.checked_sub(1).map(|previous| commands[previous].0);
             if previous_at.is_some_and(|previous_at| previous_at > *at) || *at > moment {
@@ -136,7 +136,7 @@ impl Run {
     pub(crate) fn link(&self) -> LinkContent {
         let scenario = self.scenario.clone();
         let commands = self.commands().to_vec();
-        LinkContent { scenario, commands, moment: self.now() }
+        LinkContent { scenario, commands, copied_at: self.now() }
     }
 
     /// Like [`Run::link`], but includes future commands. `furthest` is the latest time that the run reached before any
@@ -145,7 +145,7 @@ impl Run {
         let scenario = self.scenario.clone();
         let commands = self.commands.clone();
         let moment = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
-        LinkContent { scenario, commands, moment }
+        LinkContent { scenario, commands, copied_at: moment }
     }
 
     /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its
@@ -175,7 +175,7 @@ impl Run {
 
     /// Returns a clone from which the run can continue. Its journal has only the entries from `first_entry` on. `self`
     /// is borrowed mutably, but is unchanged afterwards.
-    pub(crate) fn copy_since(&mut self, first_entry: u64) -> Self {
+    pub(crate) fn clone_with_journal_from(&mut self, first_entry: u64) -> Self {
         // Take the journal out before cloning, because it is the largest part of a run.
         let journal = std::mem::take(self.cluster.journal_mut());
         let mut copy = self.clone();
@@ -186,7 +186,7 @@ impl Run {
 
     /// The user's commands up to now, each with its time.
     pub(crate) fn commands(&self) -> &[(Instant, Command)] {
-        &self.commands[..self.executed_commands]
+        &self.commands[..self.executed_count]
     }
 
     /// The user's commands, including those in the future after a seek to the past.
@@ -201,15 +201,15 @@ impl Run {
 
     /// Records a command that the user has just given, and discards the future commands that were still to be replayed.
     pub(crate) fn add_command(&mut self, command: Command) {
-        self.commands.truncate(self.executed_commands);
+        self.commands.truncate(self.executed_count);
         self.commands.push((self.now(), command));
-        self.executed_commands += 1;
+        self.executed_count += 1;
     }
 
     /// Returns the time of the next scheduled command and the time of the user's next command.
     fn next_due_times(&self) -> (Option<Instant>, Option<Instant>) {
         let scheduled_at = self.schedule.next_at();
-        let user_at = self.commands.get(self.executed_commands).map(|(at, _)| *at);
+        let user_at = self.commands.get(self.executed_count).map(|(at, _)| *at);
         (scheduled_at, user_at)
     }
 
@@ -228,8 +228,8 @@ impl Run {
         let command = if is_scheduled {
             self.schedule.pop()
         } else {
-            self.executed_commands += 1;
-            self.commands.get(self.executed_commands - 1).map(|(_, command)| command.clone())
+            self.executed_count += 1;
+            self.commands.get(self.executed_count - 1).map(|(_, command)| command.clone())
         };
         let command = command?;
         match self.execute(&command) {

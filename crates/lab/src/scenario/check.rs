@@ -86,15 +86,15 @@ impl Scenario {
         let mut node_count = self.cluster.nodes;
         for index in indices_by_time {
             let event = &self.events[index];
-            let locate = |error: ScenarioError| error.within(format!("events[{index}]"));
-            check_max_duration("at", event.at).map_err(locate)?;
-            event.command.check(node_count).map_err(|error| locate(error.within("do")))?;
+            let add_path = |error: ScenarioError| error.within(format!("events[{index}]"));
+            check_max_duration("at", event.at).map_err(add_path)?;
+            event.command.check(node_count).map_err(|error| add_path(error.within("do")))?;
             // Checks that a request fits the type of its key, which may be a counter or a set.
-            self.check_type(&event.command).map_err(|error| locate(error.within("do")))?;
+            self.check_type(&event.command).map_err(|error| add_path(error.within("do")))?;
             // Checks that the command is compatible with the cluster's data centres.
             let placement_check = self.cluster.check_command(&event.command);
             placement_check
-                .map_err(|error| locate(error.within(event.command.name()).within("do")))?;
+                .map_err(|error| add_path(error.within(event.command.name()).within("do")))?;
             node_count = event.command.nodes_after(node_count);
         }
         if let Some(story) = &self.story {
@@ -160,11 +160,11 @@ impl Cluster {
         // The conversion validates the service's values. Its result is not needed here.
         self.service.to_sim().map_err(|error| error.within("service"))?;
         for (index, clock) in self.clocks.iter().enumerate() {
-            let locate = |error: ScenarioError| error.within(format!("clocks[{index}]"));
-            clock.check(self.nodes).map_err(locate)?;
+            let add_path = |error: ScenarioError| error.within(format!("clocks[{index}]"));
+            clock.check(self.nodes).map_err(add_path)?;
             if self.clocks[..index].iter().any(|other| other.node == clock.node) {
                 let reason = text!("node {node} is named twice", node = clock.node);
-                return Err(locate(ScenarioError::new("node", reason)));
+                return Err(add_path(ScenarioError::new("node", reason)));
             }
         }
         Ok(())
@@ -188,8 +188,8 @@ pub(crate) fn check_settings(settings: &Settings) -> CheckResult {
 }
 
 impl Clock {
-    pub(crate) fn check(&self, nodes: u16) -> CheckResult {
-        check_node_or_person("node", self.node, nodes)?;
+    pub(crate) fn check(&self, node_count: u16) -> CheckResult {
+        check_node_or_person("node", self.node, node_count)?;
         check_max_duration("skew", Duration::from_us(self.skew.0.unsigned_abs()))?;
         check_range("drift_ppm", self.drift_ppm, -MAX_DRIFT_PPM..=MAX_DRIFT_PPM)
     }
@@ -215,16 +215,16 @@ impl Service {
 }
 
 impl Network {
-    fn check(&self, nodes: u16) -> CheckResult {
+    fn check(&self, node_count: u16) -> CheckResult {
         check_positive("client_timeout", self.client_timeout)?;
         check_range("loss", self.loss, 0.0..=1.0)?;
         check_range("duplication", self.duplication, 0.0..=1.0)?;
         check_range("reordering", self.reordering, 0.0..=1.0)?;
         for (index, link) in self.links.iter().enumerate() {
-            let locate = |error: ScenarioError| error.within(format!("links[{index}]"));
-            check_node("from", link.from, nodes).map_err(locate)?;
-            check_node("to", link.to, nodes).map_err(locate)?;
-            check_range("loss", link.loss.unwrap_or(0.0), 0.0..=1.0).map_err(locate)?;
+            let add_path = |error: ScenarioError| error.within(format!("links[{index}]"));
+            check_node("from", link.from, node_count).map_err(add_path)?;
+            check_node("to", link.to, node_count).map_err(add_path)?;
+            check_range("loss", link.loss.unwrap_or(0.0), 0.0..=1.0).map_err(add_path)?;
         }
         check_regions(self.regions).map_err(|error| error.within("regions"))?;
         // The conversion validates the latency models. Its result is not needed here.

@@ -281,11 +281,11 @@ impl Command {
 
     /// Returns the number of nodes after the command, given the number before it. The number grows by one if the
     /// command lets a new node join, or plans such a join.
-    pub(crate) fn nodes_after(&self, nodes: u16) -> u16 {
+    pub(crate) fn nodes_after(&self, node_count: u16) -> u16 {
         match self {
-            Self::Join(node) if node.0 == nodes => nodes.saturating_add(1).min(MAX_NODES),
-            Self::Plan(planned) => planned.command.nodes_after(nodes),
-            _ => nodes,
+            Self::Join(node) if node.0 == node_count => node_count.saturating_add(1).min(MAX_NODES),
+            Self::Plan(planned) => planned.command.nodes_after(node_count),
+            _ => node_count,
         }
     }
 
@@ -295,20 +295,20 @@ impl Command {
     ///
     /// Returns an error that names the invalid value. Errors that depend on the cluster's state, such as a node that is
     /// already down, are found only when the command is executed.
-    pub(crate) fn check(&self, nodes: u16) -> CheckResult {
-        self.check_values(nodes).map_err(|error| error.within(self.name()))
+    pub(crate) fn check(&self, node_count: u16) -> CheckResult {
+        self.check_values(node_count).map_err(|error| error.within(self.name()))
     }
 
     /// Does the checks of [`Command::check`]. Where the command has a single unnamed value, the field name is `""`.
-    fn check_values(&self, nodes: u16) -> CheckResult {
+    fn check_values(&self, node_count: u16) -> CheckResult {
         match self {
             Self::Deliver(receivers) => {
-                receivers.iter().try_for_each(|node| check_node("", *node, nodes))
+                receivers.iter().try_for_each(|node| check_node("", *node, node_count))
             }
-            Self::Sync(from, to) => check_link(DirectedLink { from: *from, to: *to }, nodes),
+            Self::Sync(from, to) => check_link(DirectedLink { from: *from, to: *to }, node_count),
             Self::Quorum { n, r, w } => {
                 check::checked_quorum(*n, *r, *w)?;
-                check_replicas(*n, nodes)
+                check_replicas(*n, node_count)
             }
             Self::Workload(workload) => workload.check(),
             Self::Service(service) => service.to_sim().map(|_| ()),
@@ -325,52 +325,52 @@ impl Command {
             | Self::Wipe(node)
             | Self::Pause(node)
             | Self::Resume(node)
-            | Self::Leave(node) => check_node("", *node, nodes),
+            | Self::Leave(node) => check_node("", *node, node_count),
             Self::Slow { node, by } => {
-                check_node("node", *node, nodes)?;
+                check_node("node", *node, node_count)?;
                 check_max_duration("by", *by)
             }
-            Self::Clock(clock) => clock.check(nodes),
-            Self::Join(node) => check_join(*node, nodes),
+            Self::Clock(clock) => clock.check(node_count),
+            Self::Join(node) => check_join(*node, node_count),
             Self::Remove { node, by } => {
-                check_node("node", *node, nodes)?;
-                by.map_or(Ok(()), |by| check_node("by", by, nodes))
+                check_node("node", *node, node_count)?;
+                by.map_or(Ok(()), |by| check_node("by", by, node_count))
             }
-            Self::Partition(side) => check_partition(side, nodes),
+            Self::Partition(side) => check_partition(side, node_count),
             Self::Isolate(node) => {
-                check_node("", *node, nodes)?;
-                check_partition(&[*node], nodes)
+                check_node("", *node, node_count)?;
+                check_partition(&[*node], node_count)
             }
-            Self::Cut(links) | Self::HealLinks(links) => check_links(links, nodes),
-            Self::Clog(link) | Self::Unclog(link) => check_link(*link, nodes),
+            Self::Cut(links) | Self::HealLinks(links) => check_links(links, node_count),
+            Self::Clog(link) | Self::Unclog(link) => check_link(*link, node_count),
             Self::SlowLink { from, to, by } => {
-                check_link(DirectedLink { from: *from, to: *to }, nodes)?;
+                check_link(DirectedLink { from: *from, to: *to }, node_count)?;
                 check_max_duration("by", *by)
             }
             Self::LossyLink { from, to, share } => {
-                check_link(DirectedLink { from: *from, to: *to }, nodes)?;
+                check_link(DirectedLink { from: *from, to: *to }, node_count)?;
                 share.map_or(Ok(()), |share| check_range("share", share, 0.0..=1.0))
             }
-            Self::Swizzle { nodes: isolated, every } => check_swizzle(isolated, *every, nodes),
+            Self::Swizzle { nodes: isolated, every } => check_swizzle(isolated, *every, node_count),
             Self::Delay { message: _, by } => check_positive("by", *by),
-            Self::Plan(planned) => planned.check(nodes),
-            _ => self.check_key_command(nodes),
+            Self::Plan(planned) => planned.check(node_count),
+            _ => self.check_key_command(node_count),
         }
     }
 
     /// Checks the commands that name a key. Accepts all other commands, because `check_values` passes on only those
     /// that need no check.
-    fn check_key_command(&self, nodes: u16) -> CheckResult {
-        self.request().map_or(Ok(()), |request| check_user_request(&request, nodes))?;
+    fn check_key_command(&self, node_count: u16) -> CheckResult {
+        self.request().map_or(Ok(()), |request| check_user_request(&request, node_count))?;
         match self {
-            Self::Inform { key, through } => check_key_and_coordinator(key, *through, nodes),
+            Self::Inform { key, through } => check_key_and_coordinator(key, *through, node_count),
             Self::InformPeople { key } | Self::Show(key) | Self::ShowClocks(key) => {
-                check_key_and_coordinator(key, None, nodes)
+                check_key_and_coordinator(key, None, node_count)
             }
-            Self::Request(request) => request.check(nodes),
+            Self::Request(request) => request.check(node_count),
             Self::Preload { key, value } => {
                 check_length("value", value, MAX_VALUE_BYTES)?;
-                check_key_and_coordinator(key, None, nodes)
+                check_key_and_coordinator(key, None, node_count)
             }
             _ => Ok(()),
         }
@@ -438,8 +438,8 @@ impl Command {
             Self::Reordering(share) => {
                 text!("reorder {share:.1}% of messages", share = share * 100.0)
             }
-            Self::Chaos(dial) if *dial > 0.0 => {
-                text!("set chaos to {dial}", dial = number(&dial.to_string()))
+            Self::Chaos(fault_rate) if *fault_rate > 0.0 => {
+                text!("set chaos to {dial}", dial = number(&fault_rate.to_string()))
             }
             Self::Chaos(_) => text!("end chaos").to_owned(),
             Self::Crash(node) => text!("crash {node}"),
@@ -496,7 +496,7 @@ pub(crate) fn link_endpoints(links: &[DirectedLink]) -> Vec<(NodeId, NodeId)> {
 
 fn describe_request(request: UserRequest<'_>) -> String {
     let key = client_text(request.key);
-    let order = match request.value {
+    let description = match request.value {
         Some(value) if request.operation.is_update() => {
             // Describes an update of a counter or a set, such as `add 2 to likes`.
             update_order(request.operation, &client_text(value), &key)
@@ -506,16 +506,20 @@ fn describe_request(request: UserRequest<'_>) -> String {
         }
         None => format!("{} {key}", operation_name(request.operation)),
     };
-    let order = match request.through {
-        Some(node) => text!("{order} through {node}"),
-        None => order,
+    let description = match request.through {
+        Some(node) => text!("{order} through {node}", order = description),
+        None => description,
     };
     // Person 0 is the user.
     let is_other_person = request.client.person().is_some_and(|person| person > 0);
-    if is_other_person { text!("{order}, as another person") } else { order }
+    if is_other_person {
+        text!("{order}, as another person", order = description)
+    } else {
+        description
+    }
 }
 
-fn check_user_request(request: &UserRequest<'_>, nodes: u16) -> CheckResult {
+fn check_user_request(request: &UserRequest<'_>, node_count: u16) -> CheckResult {
     match (request.operation, request.value) {
         (Operation::Get | Operation::Delete, None) => {}
         (Operation::Get | Operation::Delete, Some(_)) => {
@@ -529,37 +533,40 @@ fn check_user_request(request: &UserRequest<'_>, nodes: u16) -> CheckResult {
             ));
         }
     }
-    check_key_and_coordinator(request.key, request.through, nodes)?;
+    check_key_and_coordinator(request.key, request.through, node_count)?;
     if request.operation.is_update() && request.ttl.is_some() {
         return Err(ScenarioError::new("ttl", text!("counters and sets do not expire")));
     }
     request.ttl.map_or(Ok(()), |ttl| check_positive("ttl", ttl))
 }
 
-fn check_key_and_coordinator(key: &str, through: Option<NodeId>, nodes: u16) -> CheckResult {
+fn check_key_and_coordinator(key: &str, through: Option<NodeId>, node_count: u16) -> CheckResult {
     if key.is_empty() {
         return Err(ScenarioError::new("key", text!("must not be empty")));
     }
     check_length("key", key, MAX_KEY_BYTES)?;
-    through.map_or(Ok(()), |node| check_node("through", node, nodes))
+    through.map_or(Ok(()), |node| check_node("through", node, node_count))
 }
 
-fn check_replicas(n: u16, nodes: u16) -> CheckResult {
-    if n <= nodes {
+fn check_replicas(n: u16, node_count: u16) -> CheckResult {
+    if n <= node_count {
         return Ok(());
     }
-    Err(ScenarioError::new("n", text!("n is {n}, but there are only {nodes} nodes")))
+    Err(ScenarioError::new(
+        "n",
+        text!("n is {n}, but there are only {nodes} nodes", nodes = node_count),
+    ))
 }
 
 /// Checks that a joining node is an existing node or the next new node. Nodes are numbered from zero without gaps.
-fn check_join(node: NodeId, nodes: u16) -> CheckResult {
+fn check_join(node: NodeId, node_count: u16) -> CheckResult {
     if node.0 >= MAX_NODES {
         return Err(ScenarioError::new("", text!("the maximum is {MAX_NODES} nodes")));
     }
-    if node.0 <= nodes {
+    if node.0 <= node_count {
         return Ok(());
     }
-    let next = NodeId(nodes);
+    let next = NodeId(node_count);
     let reason = text!("node {node} can't join yet: the next free name is {next}");
     Err(ScenarioError::new("", reason))
 }

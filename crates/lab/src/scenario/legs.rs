@@ -102,22 +102,27 @@ impl Legs {
 
 impl LegModels {
     fn to_sim(&self) -> Result<SimLegs, ScenarioError> {
-        let leg = |name: &str, model: &Option<LatencyModel>| {
+        let convert_leg = |name: &str, model: &Option<LatencyModel>| {
             let latency = model.as_ref().map(LatencyModel::to_latency).transpose();
             latency.map_err(|error| error.within(name))
         };
         Ok(SimLegs {
-            w: leg("w", &self.w)?,
-            a: leg("a", &self.a)?,
-            r: leg("r", &self.r)?,
-            s: leg("s", &self.s)?,
+            w: convert_leg("w", &self.w)?,
+            a: convert_leg("a", &self.a)?,
+            r: convert_leg("r", &self.r)?,
+            s: convert_leg("s", &self.s)?,
         })
     }
 }
 
 fn preset_to_sim(legs: &pbs::Legs) -> SimLegs {
-    let leg = |delay: &Delay| -> Option<Latency> { delay.to_latency() };
-    SimLegs { w: leg(&legs.w), a: leg(&legs.a), r: leg(&legs.r), s: leg(&legs.s) }
+    let convert_leg = |delay: &Delay| -> Option<Latency> { delay.to_latency() };
+    SimLegs {
+        w: convert_leg(&legs.w),
+        a: convert_leg(&legs.a),
+        r: convert_leg(&legs.r),
+        s: convert_leg(&legs.s),
+    }
 }
 
 /// Returns the simulator's form of optional legs. With `None`, writes and reads take as long as other messages.

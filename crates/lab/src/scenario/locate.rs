@@ -65,8 +65,8 @@ impl JsonCursor<'_> {
     fn skip_string(&mut self) -> Range<usize> {
         let start = self.offset;
         self.offset += string_length(self.text.get(start..).unwrap_or_default());
-        let inside = (start + 1).min(self.offset);
-        inside..self.offset.saturating_sub(1).max(inside)
+        let content_start = (start + 1).min(self.offset);
+        content_start..self.offset.saturating_sub(1).max(content_start)
     }
 
     /// Skips a value with everything inside it, and returns the value's byte range.
@@ -157,7 +157,8 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
     // One segment for each open object or array: `.name` for the current field, or `[index]` for the current item.
     let mut path: Vec<String> = Vec::new();
     while let Some(byte) = cursor.peek() {
-        let is_name = matches!(prefix.as_bytes()[..cursor.offset].last(), Some(b'{' | b','));
+        let may_be_field_name =
+            matches!(prefix.as_bytes()[..cursor.offset].last(), Some(b'{' | b','));
         match byte {
             b'[' => path.push("[0]".to_owned()),
             // The name of the first field replaces this placeholder.
@@ -168,14 +169,15 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
                 let index = path
                     .last()
                     .and_then(|segment| segment.strip_prefix('[')?.strip_suffix(']')?.parse().ok());
-                let next =
+                let next_segment =
                     index.map_or_else(String::new, |index: usize| format!("[{}]", index + 1));
                 path.pop();
-                path.push(next);
+                path.push(next_segment);
             }
             b'"' => {
                 let name = cursor.skip_string();
-                if let Some(last) = path.last_mut().filter(|last| is_name && !last.starts_with('['))
+                if let Some(last) =
+                    path.last_mut().filter(|last| may_be_field_name && !last.starts_with('['))
                 {
                     *last = format!(".{}", prefix.get(name).unwrap_or_default());
                 }
@@ -207,11 +209,12 @@ pub fn field_value(text: &str, path: &str) -> Option<String> {
 ///
 /// If `value` is a number, a Boolean or `null`, it is inserted without quotation marks, unless `force_string` is set.
 /// Anything else is inserted as a JSON string. Returns the new text, or `None` if there is no value at that path.
-pub fn replace_value(text: &str, path: &str, value: &str, as_text: bool) -> Option<String> {
+pub fn replace_value(text: &str, path: &str, value: &str, force_string: bool) -> Option<String> {
     let range = find_value(text, path)?;
     let is_scalar = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
-    let scalar =
-        serde_json::from_str::<Value>(value).ok().filter(|parsed| is_scalar(parsed) && !as_text);
+    let scalar = serde_json::from_str::<Value>(value)
+        .ok()
+        .filter(|parsed| is_scalar(parsed) && !force_string);
     let json = scalar
         .map_or_else(|| Value::String(value.to_owned()).to_string(), |scalar| scalar.to_string());
     let before = text.get(..range.start)?;

@@ -269,15 +269,15 @@ impl<'de> Visitor<'de> for PackedKeysVisitor {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<PackedKeys, A::Error> {
-        let missing = || de::Error::invalid_length(0, &Self);
-        let key_count = sequence.next_element()?.ok_or_else(missing)?;
+        let missing_field_error = || de::Error::invalid_length(0, &Self);
+        let key_count = sequence.next_element()?.ok_or_else(missing_field_error)?;
         if key_count != HAS_SHARES_MARKER {
             return Ok(PackedKeys { key_count, modify_share: 0.0, insert_share: 0.0 });
         }
         Ok(PackedKeys {
-            key_count: sequence.next_element()?.ok_or_else(missing)?,
-            modify_share: sequence.next_element()?.ok_or_else(missing)?,
-            insert_share: sequence.next_element()?.ok_or_else(missing)?,
+            key_count: sequence.next_element()?.ok_or_else(missing_field_error)?,
+            modify_share: sequence.next_element()?.ok_or_else(missing_field_error)?,
+            insert_share: sequence.next_element()?.ok_or_else(missing_field_error)?,
         })
     }
 }

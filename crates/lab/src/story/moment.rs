@@ -37,7 +37,9 @@ pub enum Moment {
     /// A lost write: a write is acknowledged and later dropped. Despite this variant's name, the lost update in the
     /// usual sense is [`Moment::Overwritten`].
     #[serde(alias = "lost_write")]
-    LostUpdate(OperationFilter),
+    #[serde(rename = "lost_update")]
+    #[strum(serialize = "lost_update")]
+    LostWrite(OperationFilter),
     /// A lost update: two clients read the same version and write it back modified, and one write overwrites the other.
     Overwritten(OperationFilter),
     /// A read finds no value.
@@ -218,9 +220,9 @@ impl Moment {
         let filter = match (self, mark.kind) {
             (Self::StaleRead(filter), MarkKind::StaleRead)
             | (Self::BackwardRead(filter), MarkKind::BackwardRead)
-            | (Self::MissedWrite(filter), MarkKind::MissedWrite)
+            | (Self::MissedWrite(filter), MarkKind::MissedOwnWrite)
             | (Self::Conflict(filter), MarkKind::Conflict)
-            | (Self::LostUpdate(filter), MarkKind::LostUpdate)
+            | (Self::LostWrite(filter), MarkKind::LostWrite)
             | (Self::Overwritten(filter), MarkKind::Overwritten) => filter,
             (Self::Alert(_), MarkKind::Alert) => return true,
             _ => return false,
@@ -255,7 +257,7 @@ impl Moment {
 
     /// Returns the condition's filter if the condition is about operations that end with this outcome.
     fn filter_for_outcome(&self, outcome: &Outcome) -> Option<&OperationFilter> {
-        let live_versions = match outcome {
+        let live_version_count = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
                 Some(siblings.iter().filter(|version| !version.is_tombstone()).count())
             }
@@ -264,14 +266,14 @@ impl Moment {
         match self {
             Self::Succeeds(filter) => outcome.is_ok().then_some(filter),
             Self::Fails(filter) => (!outcome.is_ok()).then_some(filter),
-            Self::NotFound(filter) => (live_versions == Some(0)).then_some(filter),
+            Self::NotFound(filter) => (live_version_count == Some(0)).then_some(filter),
             _ => None,
         }
     }
 
     /// Whether a node's event meets the condition. `request_key` is the key of the operation that the event belongs to.
     fn matches_event(&self, node: NodeId, event: &Event, request_key: Option<&str>) -> bool {
-        let passes =
+        let matches_filter =
             |filter: &NodeFilter, peer: Option<NodeId>, key: Option<&ringside_store::Key>| {
                 filter.matches(node, peer, key.map(ringside_store::Key::name))
             };
@@ -279,10 +281,10 @@ impl Moment {
             (Self::HintKept(filter), Event::HintKept { key, target, .. })
             | (Self::HintRefused(filter), Event::HintRefused { key, target, .. })
             | (Self::HintDelivered(filter), Event::HandedOff { key, target, hint: true, .. }) => {
-                passes(filter, Some(*target), Some(key))
+                matches_filter(filter, Some(*target), Some(key))
             }
             (Self::HintsExpired(filter), Event::HintsExpired { target, .. }) => {
-                passes(filter, Some(*target), None)
+                matches_filter(filter, Some(*target), None)
             }
             (Self::DigestMismatch(filter), Event::DigestMismatch { .. }) => {
                 filter.matches(node, None, request_key)
@@ -290,26 +292,28 @@ impl Moment {
             (Self::Speculation(filter), Event::Speculating { replica, .. }) => {
                 filter.matches(node, Some(*replica), request_key)
             }
-            (Self::Streamed(filter), Event::StreamEnded { .. }) => passes(filter, None, None),
+            (Self::Streamed(filter), Event::StreamEnded { .. }) => {
+                matches_filter(filter, None, None)
+            }
             (Self::Difference(filter), Event::KeysCompared { peer, differing, .. }) => {
-                differing.iter().any(|key| passes(filter, Some(*peer), Some(key)))
+                differing.iter().any(|key| matches_filter(filter, Some(*peer), Some(key)))
             }
             (Self::Exchanged(filter), Event::Exchanged { peer, key, changed: true, .. }) => {
-                passes(filter, Some(*peer), Some(key))
+                matches_filter(filter, Some(*peer), Some(key))
             }
             (Self::Suspects(filter), Event::Suspected { peer, .. })
             | (Self::Recovers(filter), Event::Recovered { peer, .. }) => {
-                passes(filter, Some(*peer), None)
+                matches_filter(filter, Some(*peer), None)
             }
             (Self::Joined(filter), Event::MemberChanged { member, status: Status::Normal })
             | (Self::Left(filter), Event::MemberChanged { member, status: Status::Left }) => {
-                passes(filter, Some(*member), None)
+                matches_filter(filter, Some(*member), None)
             }
             (Self::ReadRepair(filter), Event::Repaired { key, changed: true, .. })
             | (Self::Expired(filter), Event::Expired { key })
             | (Self::TombstoneDropped(filter), Event::TombstoneCollected { key, .. })
             | (Self::Truncated(filter), Event::Truncated { key, .. }) => {
-                passes(filter, None, Some(key))
+                matches_filter(filter, None, Some(key))
             }
             _ => false,
         }

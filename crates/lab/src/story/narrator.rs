@@ -49,7 +49,7 @@ pub struct Narrator {
 impl Narrator {
     /// Creates a narrator that has shown the first `steps_shown` steps.
     #[must_use]
-    pub fn after(steps_shown: usize) -> Self {
+    pub fn with_steps_shown(steps_shown: usize) -> Self {
         Self { steps_shown, ..Self::default() }
     }
 
@@ -173,7 +173,7 @@ impl TimedStory {
     pub fn rehearse_with(&self, lab: &mut Lab, on_tick: &mut dyn FnMut(&Lab, f64)) -> Rehearsal {
         let mut narrator = Narrator::default();
         let mut rehearsal = Rehearsal::default();
-        let mut stride = TimeConverter::default();
+        let mut time_converter = TimeConverter::default();
         loop {
             match narrator.cue(self, lab) {
                 Cue::End => return rehearsal,
@@ -181,7 +181,7 @@ impl TimedStory {
                 Cue::Show(_) => rehearsal.steps_ms.push(rehearsal.length_ms),
                 Cue::Run(stretch) => {
                     let mut remaining_ms = TICK_MS;
-                    let until = stride.advance(lab.now(), stretch, &mut remaining_ms);
+                    let until = time_converter.advance(lab.now(), stretch, &mut remaining_ms);
                     lab.advance_to(until);
                     narrator.add_elapsed(TICK_MS - remaining_ms);
                     rehearsal.length_ms += TICK_MS - remaining_ms;

@@ -34,12 +34,12 @@ const BEFORE_WRITE_MS: f64 = 2_400.0;
 /// The real time for which the run pauses between a write and its read, in milliseconds.
 const BEFORE_READ_MS: f64 = 1_000.0;
 /// The virtual time between planning an operation and its start. A command can only be planned for the future.
-const AT_ONCE: Duration = Duration::from_ms(1);
+const PLANNING_DELAY: Duration = Duration::from_ms(1);
 
 /// Returns the scenario of the opening. It is built in code, so that a first visit does not have to download the parser
 /// for scenario files.
 pub fn scenario() -> Scenario {
-    let between = |min, max| LatencyModel::Uniform {
+    let uniform_latency = |min, max| LatencyModel::Uniform {
         min: Duration::from_ms(min),
         max: Duration::from_ms(max),
     };
@@ -53,7 +53,7 @@ pub fn scenario() -> Scenario {
         .to_owned(),
         seed: SEED,
         cluster: Cluster { nodes: 5, r: 1, ..Cluster::default() },
-        network: Network { latency: between(2, 80), ..Network::default() },
+        network: Network { latency: uniform_latency(2, 80), ..Network::default() },
         workload: Workload { keys: 3, ..Workload::default() },
         events: vec![Event { at: Duration::ZERO, command: put(0) }],
         ..Scenario::default()
@@ -61,7 +61,7 @@ pub fn scenario() -> Scenario {
 }
 
 /// Whether `other` is the scenario of the opening, apart from its seed.
-pub fn is_scenario(other: &Scenario) -> bool {
+pub fn is_opening_scenario(other: &Scenario) -> bool {
     *other == Scenario { seed: other.seed, ..scenario() }
 }
 
@@ -78,7 +78,7 @@ pub enum OpeningCue {
     /// Afterwards, pass the elapsed real time to [`Opening::add_elapsed`], and call [`Opening::cue`] again.
     Run(Stretch),
     /// Execute this command, and ask again.
-    Act(Command),
+    Execute(Command),
     /// Pause the run until the user continues it.
     Stop,
     /// All rounds are over.
@@ -90,13 +90,13 @@ pub enum OpeningCue {
 pub enum OpeningStage {
     /// The first round has not begun, and the replicas are idle.
     #[default]
-    AtRest,
+    BeforeFirstRound,
     /// The first write or the first read is being shown.
     FirstRound,
     /// The first read has its answer, and the run is paused so that the user can look at it.
     Answered,
     /// The second round or a later round is being shown.
-    GoingOn,
+    LaterRounds,
 }
 
 /// Tracks the progress of the opening, and decides what happens next.
@@ -104,11 +104,11 @@ pub enum OpeningStage {
 pub struct Opening {
     stage: OpeningStage,
     /// The number of operations that have been planned. Writes and reads alternate, beginning with a write.
-    planned: usize,
+    planned_count: usize,
     /// The virtual time at which the last planned operation begins.
-    begins: Instant,
+    last_start: Instant,
     /// The real time since the last operation ended, in milliseconds.
-    since_ms: f64,
+    idle_ms: f64,
 }
 
 impl Opening {
@@ -118,24 +118,26 @@ impl Opening {
     }
 
     /// Adds real time that has passed, in milliseconds.
-    pub fn pass(&mut self, real_ms: f64) {
-        self.since_ms += real_ms;
+    pub fn add_elapsed(&mut self, real_ms: f64) {
+        self.idle_ms += real_ms;
     }
 
     /// Returns the instruction for the present moment of the run.
     pub fn cue(&mut self, lab: &Lab) -> OpeningCue {
         let now = lab.now();
-        if now < self.begins {
+        if now < self.last_start {
             // Run at real-time speed until the planned operation begins.
-            return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.begins));
+            return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.last_start));
         }
-        let last = lab.observers.user_operations.last();
+        let last_request = lab.observers.user_operations.last();
         // An operation has a deadline only while it is in progress. Play it slowly enough to watch its messages.
-        if let Some(open) = last.filter(|request| lab.cluster().deadline(*request).is_some()) {
-            self.since_ms = 0.0;
-            return OpeningCue::Run(lab.pace(Attention::Secondary(open)));
+        if let Some(open_request) =
+            last_request.filter(|request| lab.cluster().deadline(*request).is_some())
+        {
+            self.idle_ms = 0.0;
+            return OpeningCue::Run(lab.pace(Attention::Secondary(open_request)));
         }
-        match (self.stage, self.planned) {
+        match (self.stage, self.planned_count) {
             // The first write and the first read have both ended.
             (OpeningStage::FirstRound, 2) => {
                 self.stage = OpeningStage::Answered;
@@ -143,40 +145,41 @@ impl Opening {
             }
             (OpeningStage::Answered, _) => {
                 // The user has continued after the stop, so count the pause before the next write as already over.
-                (self.stage, self.since_ms) = (OpeningStage::GoingOn, BEFORE_WRITE_MS);
+                (self.stage, self.idle_ms) = (OpeningStage::LaterRounds, BEFORE_WRITE_MS);
             }
             _ => {}
         }
-        let writes = self.planned.is_multiple_of(2);
-        if self.since_ms < if writes { BEFORE_WRITE_MS } else { BEFORE_READ_MS } {
+        let is_write_next = self.planned_count.is_multiple_of(2);
+        if self.idle_ms < if is_write_next { BEFORE_WRITE_MS } else { BEFORE_READ_MS } {
             return OpeningCue::Run(Stretch::paused(now));
         }
         // Before the next write, let the remaining messages of the previous round arrive.
-        if let Some(stretch) = stragglers(lab).filter(|_| writes) {
+        if let Some(stretch) = pace_for_remaining_messages(lab).filter(|_| is_write_next) {
             return OpeningCue::Run(stretch);
         }
-        if self.planned == 2 * ROUNDS {
+        if self.planned_count == 2 * ROUNDS {
             return OpeningCue::End;
         }
-        if self.stage == OpeningStage::AtRest {
+        if self.stage == OpeningStage::BeforeFirstRound {
             self.stage = OpeningStage::FirstRound;
         }
         let get = Command::Get { key: KEY.to_owned(), through: Some(READER) };
-        let command = Box::new(if writes { put(self.planned / 2 + 1) } else { get });
-        (self.planned, self.begins, self.since_ms) = (self.planned + 1, now + AT_ONCE, 0.0);
+        let command = Box::new(if is_write_next { put(self.planned_count / 2 + 1) } else { get });
+        (self.planned_count, self.last_start, self.idle_ms) =
+            (self.planned_count + 1, now + PLANNING_DELAY, 0.0);
         // Plan the request instead of sending it directly, so that the app does not treat it as an action of the user.
-        OpeningCue::Act(Command::Plan(Planned { at: self.begins.since_start(), command }))
+        OpeningCue::Execute(Command::Plan(Planned { at: self.last_start.since_start(), command }))
     }
 }
 
 /// Returns a stretch of slow playback up to the next arrival of a message from the earlier operations. Returns `None`
 /// if all these messages have arrived.
-fn stragglers(lab: &Lab) -> Option<Stretch> {
+fn pace_for_remaining_messages(lab: &Lab) -> Option<Stretch> {
     /// Virtual microseconds per real millisecond: a tenth of real-time speed.
     const US_PER_MS: f64 = 100.0;
-    let own = lab
+    let user_messages = lab
         .in_flight()
         .filter(|message| message.held.is_none() && ClientId::of(message.request).is_user());
-    let until = own.map(|message| message.arrives).min()?;
+    let until = user_messages.map(|message| message.arrives).min()?;
     Some(Stretch { until, us_per_ms: US_PER_MS, skips: false })
 }

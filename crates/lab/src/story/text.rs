@@ -20,7 +20,7 @@ impl Moment {
             | Self::BackwardRead(filter)
             | Self::MissedWrite(filter)
             | Self::Conflict(filter)
-            | Self::LostUpdate(filter)
+            | Self::LostWrite(filter)
             | Self::Overwritten(filter)
             | Self::NotFound(filter) => filter.key = Some(key.to_owned()),
             _ => return None,
@@ -51,7 +51,7 @@ impl Moment {
                 text!("{read} returns siblings", read = describe_read(filter))
             }
             Self::NotFound(filter) => text!("{read} finds nothing", read = describe_read(filter)),
-            Self::LostUpdate(filter) => {
+            Self::LostWrite(filter) => {
                 text!("{write} is acknowledged and then lost", write = describe_write(filter))
             }
             Self::Overwritten(filter) => {
@@ -198,14 +198,14 @@ impl Invariant {
     /// Returns the trigger that fires when this invariant (a guarantee of the store) is violated. Returns `None` if no
     /// single event shows a violation.
     pub fn violation_trigger(self) -> Option<Moment> {
-        let any = OperationFilter::default();
+        let any_operation = OperationFilter::default();
         match self {
-            // Despite its name, `LostUpdate` fires when an acknowledged write is lost.
-            Self::Durable => Some(Moment::LostUpdate(any)),
+            // Despite its name, `LostWrite` fires when an acknowledged write is lost.
+            Self::Durable => Some(Moment::LostWrite(any_operation)),
             // `Overlap` says that read and write quorums overlap, so that no read is stale.
-            Self::Overlap => Some(Moment::StaleRead(any)),
-            Self::ReadYourWrites => Some(Moment::MissedWrite(any)),
-            Self::MonotonicReads => Some(Moment::BackwardRead(any)),
+            Self::Overlap => Some(Moment::StaleRead(any_operation)),
+            Self::ReadYourWrites => Some(Moment::MissedWrite(any_operation)),
+            Self::MonotonicReads => Some(Moment::BackwardRead(any_operation)),
             Self::Agreement
             | Self::MonotonicWrites
             | Self::WritesFollowReads

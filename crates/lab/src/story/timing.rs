@@ -121,14 +121,14 @@ impl StepSearch {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         while self.steps.len() < self.story.steps.len() {
             let mut entries = Vec::new();
-            let arrived = self
+            let has_reached_end = self
                 .lab
                 .advance_with(end, ENTRIES_PER_SLICE, &mut |entry| entries.push(entry.clone()));
             let marks = self.lab.take_marks();
             for entry in &entries {
-                self.examine_entry(entry, &marks);
+                self.add_steps_triggered_by(entry, &marks);
             }
-            if arrived {
+            if has_reached_end {
                 self.add_steps_due_by(end);
                 return true;
             }
@@ -151,18 +151,18 @@ impl StepSearch {
             .story
             .steps
             .get(step)
-            .map(|next| UnreachedStep { step, condition: next.when.name() });
+            .map(|next_step| UnreachedStep { step, condition: next_step.when.name() });
         TimedStory { steps: self.steps, unreached }
     }
 
     /// Adds the steps that are triggered by a journal entry or by its marks. A mark has the number of the last entry
     /// before it, and may have a later time than that entry. `marks` is sorted by that number.
-    fn examine_entry(&mut self, entry: &Entry, marks: &[Mark]) {
+    fn add_steps_triggered_by(&mut self, entry: &Entry, marks: &[Mark]) {
         self.add_steps_due_by(entry.at);
         let request = self.operations.observe(entry);
-        let Some(next) = self.story.steps.get(self.steps.len()) else { return };
+        let Some(next_step) = self.story.steps.get(self.steps.len()) else { return };
         let operation = self.operations.get(request);
-        let mut has_triggered = next.when.matches_entry(entry, operation);
+        let mut has_triggered = next_step.when.matches_entry(entry, operation);
         if has_triggered {
             let key = operation.map(|operation| operation.key.clone());
             self.add_step(entry.at, request, key);
@@ -176,16 +176,16 @@ impl StepSearch {
                 self.add_steps_due_by(now);
                 has_triggered = false;
             }
-            has_triggered = has_triggered || self.examine_mark(mark);
+            has_triggered = has_triggered || self.add_step_if_triggered(mark);
         }
     }
 
     /// Tests a mark against the next step's condition, and adds the step if the condition is met. Returns whether it
     /// was met.
-    fn examine_mark(&mut self, mark: &Mark) -> bool {
-        let Some(next) = self.story.steps.get(self.steps.len()) else { return false };
+    fn add_step_if_triggered(&mut self, mark: &Mark) -> bool {
+        let Some(next_step) = self.story.steps.get(self.steps.len()) else { return false };
         let operation = self.operations.get(mark.request);
-        let is_met = next.when.matches_mark(mark, operation);
+        let is_met = next_step.when.matches_mark(mark, operation);
         if is_met {
             let key = operation.map(|operation| operation.key.clone());
             self.add_step(mark.at, mark.request, key);
@@ -233,12 +233,12 @@ impl StepSearch {
             .operations
             .get(request)
             .is_some_and(|operation| operation.operation != Operation::Get);
-        let is_near_question = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
+        let is_near_stop = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
         let is_already_mentioned =
             self.steps.iter().any(|timed_step| timed_step.request == request);
         matches!(step.when, Moment::Succeeds(_))
             && is_write
-            && !is_near_question
+            && !is_near_stop
             && !is_already_mentioned
     }
 }

@@ -19,9 +19,9 @@ pub struct FrameDiff {
     /// earlier time, such as "chaos was off". Otherwise they describe what has changed, such as "chaos is now off".
     pub is_backward: bool,
     /// The time between the two frames.
-    pub apart: Duration,
+    pub time_apart: Duration,
     /// A phrase for each difference, the most important first. Empty if the frames do not differ.
-    pub parts: Vec<String>,
+    pub phrases: Vec<String>,
 }
 
 impl Frame {
@@ -29,8 +29,9 @@ impl Frame {
     pub fn diff_since(&self, other: &Self) -> FrameDiff {
         // Two frames can have the same time. The number of journal entries (`events`) then tells which is earlier.
         let is_backward = (self.now, self.totals.events) < (other.now, other.totals.events);
-        let apart = if is_backward { other.now.since(self.now) } else { self.now.since(other.now) };
-        let mut diff = FrameDiff { is_backward, apart, parts: Vec::new() };
+        let time_apart =
+            if is_backward { other.now.since(self.now) } else { self.now.since(other.now) };
+        let mut diff = FrameDiff { is_backward, time_apart, phrases: Vec::new() };
         diff.compare_nodes(&other.nodes, &self.nodes);
         diff.compare_links(other, self);
         diff.compare_quorum_and_workload(other, self);
@@ -45,14 +46,14 @@ impl Frame {
 impl FrameDiff {
     /// Adds a phrase if `differs` is true. Uses `forward_text` if the diff goes forward in time, and `backward_text` if
     /// it goes back.
-    fn add<T: Into<String>, U: Into<String>>(
+    fn add_phrase_if<T: Into<String>, U: Into<String>>(
         &mut self,
         differs: bool,
         forward_text: impl FnOnce() -> T,
         backward_text: impl FnOnce() -> U,
     ) {
         if differs {
-            self.parts.push(if self.is_backward {
+            self.phrases.push(if self.is_backward {
                 backward_text().into()
             } else {
                 forward_text().into()
@@ -85,7 +86,7 @@ impl FrameDiff {
         for newcomer in from.iter().skip(to.len()) {
             add_phrase(newcomer.id, text!("had not begun to join"));
         }
-        self.parts.extend(nodes_by_phrase.into_iter().map(|(phrase, nodes)| {
+        self.phrases.extend(nodes_by_phrase.into_iter().map(|(phrase, nodes)| {
             text!("{nodes} {words}", nodes = joined(&nodes), words = phrase)
         }));
     }
@@ -95,20 +96,20 @@ impl FrameDiff {
         let cut: Vec<_> = is_cut.iter().filter(|pair| !was_cut.contains(pair)).copied().collect();
         let healed: Vec<_> =
             was_cut.iter().filter(|pair| !is_cut.contains(pair)).copied().collect();
-        self.add(
+        self.add_phrase_if(
             !cut.is_empty(),
             || text!("{links} cut", links = describe_links(&cut)),
             || text!("{links} still cut", links = describe_links(&cut)),
         );
-        self.add(
+        self.add_phrase_if(
             !healed.is_empty(),
             || text!("{links} healed", links = describe_links(&healed)),
             || text!("{links} not cut", links = describe_links(&healed)),
         );
         // A clogged link holds its messages until it is unclogged.
-        let [clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
-        self.add(
-            clogged != now_clogged,
+        let [previously_clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
+        self.add_phrase_if(
+            previously_clogged != now_clogged,
             || count!(now_clogged, "messages now wait on # link", "messages now wait on # links"),
             || count!(now_clogged, "messages waited on # link", "messages waited on # links"),
         );
@@ -116,13 +117,13 @@ impl FrameDiff {
 
     fn compare_quorum_and_workload(&mut self, from: &Frame, to: &Frame) {
         let quorum = to.quorum;
-        let sizes = format!("{}, {}, {}", quorum.n(), quorum.r(), quorum.w());
-        self.add(
+        let quorum_sizes = format!("{}, {}, {}", quorum.n(), quorum.r(), quorum.w());
+        self.add_phrase_if(
             from.quorum != quorum,
-            || text!("N, R, W are now {sizes}"),
-            || text!("N, R, W were {sizes}"),
+            || text!("N, R, W are now {sizes}", sizes = quorum_sizes),
+            || text!("N, R, W were {sizes}", sizes = quorum_sizes),
         );
-        self.add(
+        self.add_phrase_if(
             from.levels != to.levels,
             || {
                 text!(
@@ -138,13 +139,13 @@ impl FrameDiff {
         let differs = visible_settings(&from.workload) != visible_settings(&to.workload);
         if to.workload.on {
             let rate = number(&to.workload.rate.to_string());
-            self.add(
+            self.add_phrase_if(
                 differs,
                 || text!("the workload is now {rate} operations a second"),
                 || text!("the workload was {rate} operations a second"),
             );
         } else {
-            self.add(
+            self.add_phrase_if(
                 differs,
                 || text!("the workload is now off"),
                 || text!("the workload was off"),
@@ -155,26 +156,26 @@ impl FrameDiff {
     fn compare_network(&mut self, from: &Frame, to: &Frame) {
         // `legs` holds the separate delays for the messages of writes and reads.
         let delays = |frame: &Frame| (frame.latency.clone(), frame.legs.clone(), frame.regions);
-        self.add(
+        self.add_phrase_if(
             delays(from) != delays(to),
             || text!("the delays between nodes were changed"),
             || text!("the delays between nodes were different"),
         );
         let differ = |from: f64, to: f64| from.to_bits() != to.to_bits();
         let share = percent(to.loss);
-        self.add(
+        self.add_phrase_if(
             differ(from.loss, to.loss),
             || text!("{share} of messages between nodes are lost now"),
             || text!("{share} of messages between nodes were lost"),
         );
         let share = percent(to.duplication);
-        self.add(
+        self.add_phrase_if(
             differ(from.duplication, to.duplication),
             || text!("{share} of messages between nodes arrive twice now"),
             || text!("{share} of messages between nodes arrived twice"),
         );
         let share = percent(to.reordering);
-        self.add(
+        self.add_phrase_if(
             differ(from.reordering, to.reordering),
             || text!("{share} of messages between nodes are delayed a second time now"),
             || text!("{share} of messages between nodes were delayed a second time"),
@@ -182,17 +183,17 @@ impl FrameDiff {
     }
 
     fn compare_settings(&mut self, from: &Frame, to: &Frame) {
-        self.add(
+        self.add_phrase_if(
             from.settings != to.settings,
             || text!("the mechanisms’ settings changed"),
             || text!("the mechanisms’ settings differed"),
         );
-        self.add(
+        self.add_phrase_if(
             from.coordinator != to.coordinator,
             || text!("the choice of a coordinator changed"),
             || text!("the choice of a coordinator differed"),
         );
-        self.add(
+        self.add_phrase_if(
             from.service != to.service,
             || text!("the nodes\u{2019} service time changed"),
             || text!("the nodes\u{2019} service time differed"),
@@ -201,13 +202,13 @@ impl FrameDiff {
         let differs = from.chaos.to_bits() != to.chaos.to_bits();
         if to.chaos > 0.0 {
             let chaos = number(&to.chaos.to_string());
-            self.add(
+            self.add_phrase_if(
                 differs,
                 || text!("chaos is now at {chaos}"),
                 || text!("chaos was at {chaos}"),
             );
         } else {
-            self.add(differs, || text!("chaos is now off"), || text!("chaos was off"));
+            self.add_phrase_if(differs, || text!("chaos is now off"), || text!("chaos was off"));
         }
     }
 
@@ -217,13 +218,13 @@ impl FrameDiff {
         let key = &to_key.key;
         let differs = from_key.key == to_key.key && from_key.agreed != to_key.agreed;
         if to_key.agreed {
-            self.add(
+            self.add_phrase_if(
                 differs,
                 || text!("the replicas of {key} agree again"),
                 || text!("the replicas of {key} agreed"),
             );
         } else {
-            self.add(
+            self.add_phrase_if(
                 differs,
                 || text!("the replicas of {key} no longer agree"),
                 || text!("the replicas of {key} did not agree"),
@@ -238,21 +239,21 @@ impl FrameDiff {
         let stale = later.stale.saturating_sub(earlier.stale);
         let reads = EndedOperations::between(&earlier.reads, &later.reads);
         let writes = EndedOperations::between(&earlier.writes, &later.writes);
-        let parts = [
+        let counts = [
             (reads.total > 0)
                 .then(|| reads.with_details(count!(reads.total, "# read", "# reads"), stale)),
             (writes.total > 0)
                 .then(|| writes.with_details(count!(writes.total, "# write", "# writes"), 0)),
         ];
-        let parts: Vec<String> = parts.into_iter().flatten().collect();
-        let operations = list(&parts);
-        self.add(
-            !parts.is_empty(),
+        let counts: Vec<String> = counts.into_iter().flatten().collect();
+        let operations = list(&counts);
+        self.add_phrase_if(
+            !counts.is_empty(),
             || operations.as_str(),
             || text!("{operations} were still to come"),
         );
         let lost = later.dropped.saturating_sub(earlier.dropped);
-        self.add(
+        self.add_phrase_if(
             lost > 0,
             || count!(lost, "# message lost", "# messages lost"),
             || count!(lost, "# message had not been lost yet", "# messages had not been lost yet"),

@@ -127,20 +127,20 @@ impl Timeline {
     /// Directly after a seek to an entry, this is the first entry that the same simulator event wrote. Otherwise it is
     /// the first entry with the current time. If there is no such entry, it is the number that the next entry will get.
     pub fn current_entry(&self) -> u64 {
-        let written = self.lab.entries_written();
+        let entries_written = self.lab.entries_written();
         if let Some(last_seek) = self.current_seek() {
             return last_seek.first_entry;
         }
         let now = self.now();
         let current_entries =
             self.lab.journal(0..u64::MAX).rev().take_while(|entry| entry.at == now);
-        current_entries.last().map_or(written, |entry| entry.number)
+        current_entries.last().map_or(entries_written, |entry| entry.number)
     }
 
     /// Searches for the last landmark before the entry with the number `before`. One call searches the entries that the
     /// journal still has, and then replays the entries since one earlier checkpoint. The run itself does not move.
     pub fn search_back(&self, landmark: Landmark, before: u64) -> SearchBack {
-        let mut searched_to = before;
+        let mut oldest_searched = before;
         for entry in self.lab.journal(0..before).rev() {
             if landmark.matches(entry) {
                 return found_at(entry);
@@ -148,29 +148,29 @@ impl Timeline {
             if landmark.is_search_boundary(entry) {
                 return SearchBack::Nothing;
             }
-            searched_to = entry.number;
+            oldest_searched = entry.number;
         }
-        if searched_to == 0 {
+        if oldest_searched == 0 {
             return SearchBack::Nothing;
         }
-        let checkpoint = self.checkpoints.last(|lab| lab.entries_written() < searched_to);
+        let checkpoint = self.checkpoints.last(|lab| lab.entries_written() < oldest_searched);
         let checkpoint_entry = checkpoint.entries_written();
         let mut last_match = None;
         let mut reached_boundary = checkpoint_entry == 0;
         // The replay must also execute the commands that the user gave after the checkpoint.
         let mut lab = checkpoint.clone().with_commands_of(&self.lab);
-        lab.advance_with(self.furthest, searched_to - checkpoint_entry, &mut |entry| {
-            if entry.number < searched_to && landmark.matches(entry) {
+        lab.advance_with(self.furthest, oldest_searched - checkpoint_entry, &mut |entry| {
+            if entry.number < oldest_searched && landmark.matches(entry) {
                 last_match = Some(found_at(entry));
             }
             reached_boundary |= landmark.is_search_boundary(entry);
         });
-        let not_found = if reached_boundary {
+        let result_without_match = if reached_boundary {
             SearchBack::Nothing
         } else {
             SearchBack::ContinueBefore(checkpoint_entry)
         };
-        last_match.unwrap_or(not_found)
+        last_match.unwrap_or(result_without_match)
     }
 
     /// Runs until just after the next landmark, but executes at most `max_steps` simulator events.
@@ -208,8 +208,9 @@ impl Timeline {
         let entries_written = self.lab.entries_written();
         let oldest_entry =
             self.lab.journal(0..u64::MAX).next().map_or(entries_written, |entry| entry.number);
-        let is_full = oldest_entry == 0 || entries_written - oldest_entry >= JOURNAL_CAPACITY;
-        let replayed = (!is_full).then(|| self.with_full_journal());
+        let has_full_journal =
+            oldest_entry == 0 || entries_written - oldest_entry >= JOURNAL_CAPACITY;
+        let replayed = (!has_full_journal).then(|| self.with_full_journal());
         let lab = replayed.as_ref().unwrap_or(&self.lab);
         let mut explanation = lab.explain(request)?;
         self.explain_breach(&mut explanation, lab.checker.anomalies.for_request(request));

@@ -138,11 +138,11 @@ impl Timeline {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
             let remaining = entry_limit.saturating_sub(self.lab.entries_written());
-            let arrived =
+            let has_reached_until =
                 self.lab.advance(until, remaining.min(self.checkpoints.distance(&self.lab)));
             self.record_progress();
-            if arrived || self.lab.entries_written() >= entry_limit {
-                return arrived;
+            if has_reached_until || self.lab.entries_written() >= entry_limit {
+                return has_reached_until;
             }
         }
     }
@@ -196,11 +196,15 @@ impl Timeline {
     pub fn columns(&self) -> &[Column] {
         // The current columns, in `observers.line`, end at the present moment, so use the saved columns while they
         // reach further.
-        let is_ahead = self
+        let saved_columns_reach_further = self
             .columns_before_rewind
             .last()
             .is_some_and(|last| last.entry >= self.lab.entries_written());
-        if is_ahead { &self.columns_before_rewind } else { &self.lab.observers.line.0 }
+        if saved_columns_reach_further {
+            &self.columns_before_rewind
+        } else {
+            &self.lab.observers.line.0
+        }
     }
 
     /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
@@ -294,7 +298,7 @@ impl Timeline {
         self.seek(at);
         if self.lab.entries_written() > entries_written {
             match entries_written.checked_sub(1) {
-                Some(last) => _ = self.seek_entry(last),
+                Some(last_entry) => _ = self.seek_entry(last_entry),
                 None => self.restore_checkpoint(|lab| lab.entries_written() == 0),
             }
             // Steps that write no entries may lie between the last entry and `at`, so execute those steps too.
@@ -329,7 +333,7 @@ impl Timeline {
             first_entry = self.lab.entries_written();
             // Advance in large slices while the entry is far away, and in single steps near it.
             let is_far = number.saturating_sub(first_entry) > ENTRIES_PER_SEEK_SLICE;
-            if self.lab.now() > self.furthest || !self.step_or_run(is_far) {
+            if self.lab.now() > self.furthest || !self.advance_by_slice_or_step(is_far) {
                 return false;
             }
         }
@@ -360,13 +364,13 @@ impl Timeline {
         }
         self.restore_checkpoint(|lab| lab.entries_written() < entries_written);
         self.checkpoint_shortly_before(entries_written);
-        let start = self.lab.clone();
+        let start_state = self.lab.clone();
         // One step can write several entries, so count the steps up to the old position, and replay all but the last.
         let mut steps = 0_u32;
         while self.step() && self.lab.entries_written() < entries_written {
             steps += 1;
         }
-        self.lab = start;
+        self.lab = start_state;
         (0..steps).for_each(|_| _ = self.step());
         true
     }
@@ -383,8 +387,10 @@ impl Timeline {
         let old_commands = self.lab.run.all_commands();
         let common_prefix =
             old_commands.iter().zip(&commands).take_while(|(old, new)| old == new).count();
-        let first_differences = [old_commands.get(common_prefix), commands.get(common_prefix)];
-        let Some(diverges_at) = first_differences.into_iter().flatten().map(|(at, _)| *at).min()
+        let first_differing_commands =
+            [old_commands.get(common_prefix), commands.get(common_prefix)];
+        let Some(diverges_at) =
+            first_differing_commands.into_iter().flatten().map(|(at, _)| *at).min()
         else {
             return;
         };
@@ -410,13 +416,13 @@ impl Timeline {
         if distance <= NEAR_CHECKPOINT_DISTANCE {
             return;
         }
-        let start = self.lab.clone();
+        let start_state = self.lab.clone();
         self.lab.advance(self.furthest, distance);
         if self.lab.entries_written() < number {
             self.checkpoints.keep_near(&mut self.lab);
         } else {
             // A single step wrote so many entries that it passed the target, so go back and save no checkpoint.
-            self.lab = start;
+            self.lab = start_state;
         }
     }
 
@@ -443,7 +449,7 @@ impl Timeline {
     }
 
     /// Advances by a slice if the target is far, or else by one step. Returns `false` if the run can go no further.
-    fn step_or_run(&mut self, is_far: bool) -> bool {
+    fn advance_by_slice_or_step(&mut self, is_far: bool) -> bool {
         if is_far {
             !self.advance(self.furthest, ENTRIES_PER_SEEK_SLICE) || self.is_in_the_past()
         } else {

@@ -53,7 +53,7 @@ impl Companion {
     pub fn twin(shown: &Timeline, setting: TwinSetting) -> Result<Self, ScenarioError> {
         let mut scenario = shown.lab().scenario().clone();
         setting.apply(&mut scenario);
-        let mut companion = Self::beside(Timeline::new(Lab::open(scenario)?), shown);
+        let mut companion = Self::from_run(Timeline::new(Lab::open(scenario)?), shown);
         companion.setting = Some(setting);
         companion.timeline.replace_commands(setting.adapt_commands(&companion.commands));
         Ok(companion)
@@ -61,7 +61,7 @@ impl Companion {
 
     /// Creates a companion from an independent run, such as another branch of the shown run. It does not repeat the
     /// shown run's commands.
-    pub fn beside(other: Timeline, shown: &Timeline) -> Self {
+    pub fn from_run(other: Timeline, shown: &Timeline) -> Self {
         Self {
             comparison: new_comparison(shown, &other),
             timeline: other,
@@ -94,16 +94,16 @@ impl Companion {
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
         // `seek_slice` does a bounded part of the seek, and returns whether the companion has reached that time.
-        let arrived = self.timeline.seek_slice(shown.now());
+        let has_caught_up = self.timeline.seek_slice(shown.now());
         let Self { timeline, readers, comparison, compared_until, .. } = self;
         let mut has_read_all = true;
-        for (side, (reader, run)) in readers.iter_mut().zip([shown, &*timeline]).enumerate() {
+        for (run_index, (reader, run)) in readers.iter_mut().zip([shown, &*timeline]).enumerate() {
             has_read_all &= reader.read(run, &mut |entry: &Entry| {
                 *compared_until = entry.at.max(*compared_until);
-                comparison.observe(side, entry);
+                comparison.observe(run_index, entry);
             });
         }
-        arrived && has_read_all
+        has_caught_up && has_read_all
     }
 
     /// Returns the progress towards the present time of the shown run, from 0 to 1.
@@ -138,8 +138,8 @@ impl Companion {
 
     /// Returns the latency and staleness figures of the shown run and of the companion, in that order. They cover only
     /// the operations that have ended in both runs.
-    pub fn answered(&self) -> [Answered; 2] {
-        self.comparison.answered()
+    pub fn paired_measurements(&self) -> [Answered; 2] {
+        self.comparison.paired_measurements()
     }
 
     /// Counts the operations that have ended in only one run: first for the shown run, then for the companion.

@@ -23,7 +23,7 @@ pub(super) struct Comparison {
     /// The requests of the operations in progress.
     open_requests: [SortedMap<RequestId, ClientRequest>; 2],
     /// For each run, the operations that have ended in that run but not yet in the other run.
-    unpaired_ends: [SortedMap<RequestId, EndedOperation>; 2],
+    unpaired_operations: [SortedMap<RequestId, EndedOperation>; 2],
     /// The checkers that measure each ended operation, for example whether a read was stale.
     checkers: [AnswerChecker; 2],
     /// The measurements of the operations that have ended in both runs.
@@ -33,15 +33,15 @@ pub(super) struct Comparison {
     /// The earliest requested operation whose answers differ.
     first_answer_difference: Option<FirstDifference>,
     /// The number of operations that have ended in both runs.
-    compared: u64,
+    compared_count: u64,
     /// The number of those operations that got different answers.
-    different: u64,
+    different_count: u64,
 }
 
 /// The earliest requested operation that differs, with its outcomes.
 #[derive(Clone, Debug)]
 struct FirstDifference {
-    ends: [EndedOperation; 2],
+    operations: [EndedOperation; 2],
     difference: Difference,
 }
 
@@ -124,34 +124,36 @@ impl Comparison {
     pub(super) fn new(settings: [&Settings; 2]) -> Self {
         Self {
             open_requests: Default::default(),
-            unpaired_ends: Default::default(),
+            unpaired_operations: Default::default(),
             checkers: settings.map(AnswerChecker::new),
             meters: Default::default(),
             first_difference: None,
             first_answer_difference: None,
-            compared: 0,
-            different: 0,
+            compared_count: 0,
+            different_count: 0,
         }
     }
 
     /// Processes a journal entry of one run. `run_index` is 0 or 1.
-    pub(super) fn observe(&mut self, side: usize, entry: &Entry) {
-        let finding = self.checkers[side].check_entry(entry);
+    pub(super) fn observe(&mut self, run_index: usize, entry: &Entry) {
+        let finding = self.checkers[run_index].check_entry(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 let at = entry.at;
                 let operation = *operation;
                 let client_request =
                     ClientRequest { at, operation, key: key.clone(), value: value.clone() };
-                self.open_requests[side].insert(*request, client_request);
+                self.open_requests[run_index].insert(*request, client_request);
             }
             EntryKind::Returned { request, outcome } => {
-                let Some(client_request) = self.open_requests[side].remove(request) else { return };
+                let Some(client_request) = self.open_requests[run_index].remove(request) else {
+                    return;
+                };
                 let took_us = entry.at.since(client_request.at).as_us();
                 let answer = answer_of(outcome);
                 let outcome = outcome.clone();
                 self.pair_with_other_run(
-                    side,
+                    run_index,
                     *request,
                     EndedOperation { request: client_request, answer, outcome, took_us, finding },
                 );
@@ -173,66 +175,67 @@ impl Comparison {
 
     /// Returns the number of operations that have ended in both runs, and how many of them got different answers.
     pub(super) const fn comparison_counts(&self) -> (u64, u64) {
-        (self.compared, self.different)
+        (self.compared_count, self.different_count)
     }
 
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
     pub(super) fn in_english(&self) -> ComparedAnswers {
         let translate = |first: &Option<FirstDifference>| {
-            first
-                .as_ref()
-                .map(|first| in_english(|| build_difference(first.difference.request, &first.ends)))
+            first.as_ref().map(|first| {
+                in_english(|| build_difference(first.difference.request, &first.operations))
+            })
         };
         ComparedAnswers {
-            compared: self.compared,
-            different: self.different,
+            compared: self.compared_count,
+            different: self.different_count,
             first: translate(&self.first_difference),
             first_answer: translate(&self.first_answer_difference),
         }
     }
 
     /// Returns the measurements of each run over the operations that have ended in both runs.
-    pub(super) fn answered(&self) -> [Answered; 2] {
+    pub(super) fn paired_measurements(&self) -> [Answered; 2] {
         self.meters.each_ref().map(Meter::read)
     }
 
     /// Counts, for each run, the operations that have ended only in that run.
     pub(super) fn unpaired(&self) -> [Unpaired; 2] {
-        [0, 1].map(|side| {
-            let ended = self.unpaired_ends[side].keys();
-            let other = &self.open_requests[1 - side];
-            let open = ended.filter(|request| other.contains_key(request)).count() as u64;
-            Unpaired { open, alone: self.unpaired_ends[side].len() as u64 - open }
+        [0, 1].map(|run_index| {
+            let ended = self.unpaired_operations[run_index].keys();
+            let open_in_other_run = &self.open_requests[1 - run_index];
+            let open =
+                ended.filter(|request| open_in_other_run.contains_key(request)).count() as u64;
+            Unpaired { open, alone: self.unpaired_operations[run_index].len() as u64 - open }
         })
     }
 
     /// Compares an operation that has just ended in one run with its counterpart in the other run. If the counterpart
     /// has not ended yet, remembers the operation for later.
-    fn pair_with_other_run(&mut self, side: usize, request: RequestId, end: EndedOperation) {
-        let Some(other) = self.unpaired_ends[1 - side].remove(&request) else {
-            if self.unpaired_ends[side].len() < MAX_UNPAIRED {
-                self.unpaired_ends[side].insert(request, end);
+    fn pair_with_other_run(&mut self, run_index: usize, request: RequestId, ended: EndedOperation) {
+        let Some(other) = self.unpaired_operations[1 - run_index].remove(&request) else {
+            if self.unpaired_operations[run_index].len() < MAX_UNPAIRED {
+                self.unpaired_operations[run_index].insert(request, ended);
             }
             return;
         };
-        let ends = if side == 0 { [end, other] } else { [other, end] };
-        let [a, b] = &ends;
+        let operations = if run_index == 0 { [ended, other] } else { [other, ended] };
+        let [a, b] = &operations;
         if a.request != b.request {
             return;
         }
-        self.compared += 1;
-        for (meter, end) in self.meters.iter_mut().zip(&ends) {
-            end.finding.iter().for_each(|finding| meter.record(finding));
+        self.compared_count += 1;
+        for (meter, ended) in self.meters.iter_mut().zip(&operations) {
+            ended.finding.iter().for_each(|finding| meter.record(finding));
         }
         let answers_differ = a.answer != b.answer;
-        self.different += u64::from(answers_differ);
+        self.different_count += u64::from(answers_differ);
         if !answers_differ && a.took_us == b.took_us {
             return;
         }
         if answers_differ {
-            keep_if_earlier(&mut self.first_answer_difference, request, &ends);
+            keep_if_earlier(&mut self.first_answer_difference, request, &operations);
         }
-        keep_if_earlier(&mut self.first_difference, request, &ends);
+        keep_if_earlier(&mut self.first_difference, request, &operations);
     }
 }
 
@@ -263,8 +266,8 @@ fn describe_outcome(outcome: &Outcome) -> String {
     }
 }
 
-fn build_difference(request: RequestId, ends: &[EndedOperation; 2]) -> Difference {
-    let [a, b] = ends;
+fn build_difference(request: RequestId, operations: &[EndedOperation; 2]) -> Difference {
+    let [a, b] = operations;
     let ClientRequest { at, operation, key, .. } = &a.request;
     let who = capitalised(&client_name(ClientId::of(request)));
     Difference {
@@ -282,16 +285,16 @@ fn build_difference(request: RequestId, ends: &[EndedOperation; 2]) -> Differenc
 fn keep_if_earlier(
     first_difference: &mut Option<FirstDifference>,
     request: RequestId,
-    ends: &[EndedOperation; 2],
+    operations: &[EndedOperation; 2],
 ) {
-    let order_key = (ends[0].request.at, request);
+    let order_key = (operations[0].request.at, request);
     let is_earlier = |current: &FirstDifference| {
         order_key < (current.difference.invoked, current.difference.request)
     };
     if first_difference.as_ref().is_none_or(is_earlier) {
         *first_difference = Some(FirstDifference {
-            ends: ends.clone(),
-            difference: build_difference(request, ends),
+            operations: operations.clone(),
+            difference: build_difference(request, operations),
         });
     }
 }

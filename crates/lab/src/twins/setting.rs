@@ -86,7 +86,9 @@ impl TwinSetting {
     /// `None` if there is no such setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
         let all = all_values(1..=MAX_REPLICAS, 1..=MAX_NODES);
-        all.into_iter().flatten().find(|setting| setting.name() == name && setting.value() == value)
+        all.into_iter()
+            .flatten()
+            .find(|setting| setting.url_name() == name && setting.url_value() == value)
     }
 
     /// Returns the same variant as `self`, but with the value that the run has now. Returns `None` for `Latency` if the
@@ -120,12 +122,12 @@ impl TwinSetting {
     }
 
     /// Returns the setting's name as it is written in URLs.
-    pub const fn name(self) -> &'static str {
+    pub const fn url_name(self) -> &'static str {
         self.label().english()
     }
 
     /// Returns the setting's name in the reader's language.
-    pub fn title(&self) -> &'static str {
+    pub fn display_name(&self) -> &'static str {
         self.label().text()
     }
 
@@ -150,7 +152,7 @@ impl TwinSetting {
     }
 
     /// Returns the setting's value as it is written in URLs.
-    pub fn value(self) -> String {
+    pub fn url_value(self) -> String {
         match self {
             Self::N(count) | Self::R(count) | Self::W(count) => count.to_string(),
             Self::Loss(share) => format!("{}%", (share * 1e4).round() / 1e2),
@@ -162,11 +164,11 @@ impl TwinSetting {
     }
 
     /// Returns the setting's value in the reader's language.
-    pub fn shown_value(&self) -> String {
+    pub fn display_value(&self) -> String {
         match (self, self.value_label()) {
             (_, Some(label)) => label.text().to_owned(),
             (Self::Loss(share), _) => text!("{number}%", number = rounded(share * 1e2, 2)),
-            _ => self.value(),
+            _ => self.url_value(),
         }
     }
 

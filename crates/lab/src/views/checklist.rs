@@ -83,7 +83,7 @@ impl ActionPlanner<'_> {
     /// Plans a write, and a read that returns the written value.
     fn read_back(&self) -> Vec<TaskAction> {
         let mut actions: Vec<TaskAction> = self.heal_if_cut().into_iter().collect();
-        actions.extend([self.write(self.unused_value(0), None), self.read(None)]);
+        actions.extend([self.write_action(self.unused_value(0), None), self.read_action(None)]);
         actions
     }
 
@@ -98,8 +98,11 @@ impl ActionPlanner<'_> {
             TaskAction { label, commands: vec![Command::Quorum { n: quorum.n(), r: 1, w: 1 }] }
         });
         let mut actions: Vec<TaskAction> = set_quorum.into_iter().collect();
-        actions.extend((!self.is_cut(first, second)).then(|| cut_off(second)));
-        actions.extend([self.write(self.unused_value(0), Some(first)), self.read(Some(second))]);
+        actions.extend((!self.is_cut(first, second)).then(|| cut_off_action(second)));
+        actions.extend([
+            self.write_action(self.unused_value(0), Some(first)),
+            self.read_action(Some(second)),
+        ]);
         Ok(actions)
     }
 
@@ -123,8 +126,8 @@ impl ActionPlanner<'_> {
         let mut actions: Vec<TaskAction> = set_quorum.into_iter().collect();
         let connected_pair =
             self.two_replicas().filter(|[first, second]| !self.is_cut(*first, *second));
-        actions.extend(connected_pair.map(|[_, second]| cut_off(second)));
-        actions.push(self.write(self.unused_value(0), None));
+        actions.extend(connected_pair.map(|[_, second]| cut_off_action(second)));
+        actions.push(self.write_action(self.unused_value(0), None));
         Ok(actions)
     }
 
@@ -147,7 +150,7 @@ impl ActionPlanner<'_> {
                 .map(|(person, value, node)| self.request_command(person, Some(value), Some(node)))
                 .into(),
         });
-        actions.push(self.read(None));
+        actions.push(self.read_action(None));
         Ok(actions)
     }
 
@@ -160,19 +163,19 @@ impl ActionPlanner<'_> {
         let Some([first, second]) = self.two_replicas() else {
             return Err(TaskError::TooFewRunningReplicas);
         };
-        let cut = (!self.is_cut(first, second)).then(|| cut_off(second));
+        let cut = (!self.is_cut(first, second)).then(|| cut_off_action(second));
         let mut actions: Vec<TaskAction> = cut.into_iter().collect();
         actions.extend([
-            self.write(self.unused_value(0), Some(first)),
-            heal(),
-            self.read(Some(first)),
+            self.write_action(self.unused_value(0), Some(first)),
+            heal_action(),
+            self.read_action(Some(first)),
         ]);
         Ok(actions)
     }
 
     /// Returns the action that heals the network, or `None` if no link is cut.
     fn heal_if_cut(&self) -> Option<TaskAction> {
-        (!self.frame.cuts.is_empty()).then(heal)
+        (!self.frame.cuts.is_empty()).then(heal_action)
     }
 
     /// Returns two running replicas, preferably two that are cut off from each other. Returns `None` if fewer than two
@@ -219,7 +222,7 @@ impl ActionPlanner<'_> {
         VALUES.into_iter().filter(|value| !is_held(value)).nth(index).unwrap_or(VALUES[index])
     }
 
-    fn write(&self, value: &str, through: Option<NodeId>) -> TaskAction {
+    fn write_action(&self, value: &str, through: Option<NodeId>) -> TaskAction {
         let label = match through {
             Some(node) => text!("Write \u{201c}{value}\u{201d} through {node}"),
             None => text!("Write \u{201c}{value}\u{201d}"),
@@ -230,7 +233,7 @@ impl ActionPlanner<'_> {
         }
     }
 
-    fn read(&self, through: Option<NodeId>) -> TaskAction {
+    fn read_action(&self, through: Option<NodeId>) -> TaskAction {
         let label = match through {
             Some(node) => text!("Read through {node}"),
             None => text!("Read").to_owned(),
@@ -252,10 +255,10 @@ impl ActionPlanner<'_> {
     }
 }
 
-fn cut_off(node: NodeId) -> TaskAction {
+fn cut_off_action(node: NodeId) -> TaskAction {
     TaskAction { label: text!("Cut off {node}"), commands: vec![Command::Isolate(node)] }
 }
 
-fn heal() -> TaskAction {
+fn heal_action() -> TaskAction {
     TaskAction { label: text!("Heal").to_owned(), commands: vec![Command::Heal] }
 }

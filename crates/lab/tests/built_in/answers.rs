@@ -184,7 +184,7 @@ fn the_runs_of_the_two_deletes_differ_in_one_act() {
     let added: Vec<_> = more.iter().filter(|event| !less.contains(event)).collect();
     assert_eq!((added.len(), more.len() - less.len()), (1, 1));
     let end = Instant::from_us(16_000_000);
-    let mut twins = Companion::beside(returns.clone(), &stays);
+    let mut twins = Companion::from_run(returns.clone(), &stays);
     stays.advance_to(end);
     returns.advance_to(end);
     while !twins.follow(&stays) {}

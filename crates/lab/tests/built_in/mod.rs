@@ -62,7 +62,7 @@ fn check(name: &str) {
     laws::check(&run.lab, &marks, &run.keys(), name);
     invariants::compare_with_marks(&run.lab, &marks, name);
     if run.lab.scenario().has_data_types() {
-        assert!(run.verdicts().values().all(|verdict| verdict.unknown.is_some()), "{name}");
+        assert!(run.verdicts().values().all(|verdict| verdict.unknown_reason.is_some()), "{name}");
     } else {
         verdict::agree(&run, name);
     }

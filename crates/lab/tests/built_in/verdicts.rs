@@ -200,7 +200,11 @@ fn each_broken_guarantee_and_each_remedy_has_the_expected_verdict() {
             verdict.sessions.iter().filter(is_broken).map(|session| session.guarantee).collect();
         assert_eq!(&found, broken, "{context}");
         assert_eq!(verdict.sessions.len(), 4);
-        assert_eq!((verdict.left_out, &verdict.unknown), (0, &None), "{context}");
+        assert_eq!(
+            (verdict.unchecked_operations, &verdict.unknown_reason),
+            (0, &None),
+            "{context}"
+        );
         assert_eq!(verdict.witness.is_some(), !linearizable, "{context}");
         if !witness.is_empty() {
             assert_eq!(&descriptions(verdict.witness.as_ref()), witness, "{context}");

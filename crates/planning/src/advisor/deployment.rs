@@ -75,7 +75,7 @@ impl Deployment {
 
     /// Returns the WARS model for these legs and `n` replicas. R and W are set to 1 as placeholders, because the
     /// advisor evaluates every R and W from the same trials.
-    pub(super) fn model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
+    pub(super) fn wars_model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
         let wars = pbs::Wars::new(n, 1, 1, self.reads_to, legs.clone())?;
         Ok(match self.nodes {
             Some(nodes) => wars.with_cluster(nodes, self.through),
@@ -87,8 +87,8 @@ impl Deployment {
     pub fn max_replicas(&self) -> u16 {
         // A layout lists the region of every node, so the length of that list is also a number of nodes.
         let layouts = self.models.iter().flat_map(|model| &model.legs.layouts);
-        let nodes = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
-        nodes.min().unwrap_or(u16::MAX)
+        let node_counts = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
+        node_counts.min().unwrap_or(u16::MAX)
     }
 
     /// Returns a scenario that simulates the N, R and W of `row`. The scenario uses the deployment's first latency
@@ -126,7 +126,7 @@ impl Deployment {
         .clone_into(&mut scenario.description);
         scenario.duration = Duration::from_secs(60);
         let nodes = self.nodes.unwrap_or(n + EXTRA_NODES).max(n).min(MAX_NODES);
-        let (nodes, regions) = regions(legs, n, nodes);
+        let (nodes, regions) = nodes_and_regions(legs, n, nodes);
         if self.reads_to == pbs::ReadsTo::Quorum {
             scenario.store.quorum.ask = Ask::Quorum;
         }
@@ -155,11 +155,11 @@ impl Deployment {
         // average. Reads make up the rest of the operations, and at least half of them.
         let write_interval_s = self.write_every.as_ms() / 1e3;
         let keys = (WRITES_PER_SECOND * write_interval_s).round().clamp(1.0, MAX_KEYS);
-        let writes = keys / write_interval_s;
+        let writes_per_second = keys / write_interval_s;
         let workload = &mut scenario.workload;
         workload.keys = keys as u32;
-        workload.rate = MIN_OPERATIONS_PER_SECOND.max(2.0 * writes);
-        workload.read_share = 1.0 - writes / workload.rate;
+        workload.rate = MIN_OPERATIONS_PER_SECOND.max(2.0 * writes_per_second);
+        workload.read_share = 1.0 - writes_per_second / workload.rate;
         scenario.check()?;
         Ok(scenario)
     }
@@ -167,10 +167,10 @@ impl Deployment {
 
 /// Returns the number of nodes that a scenario needs for these delays, and the scenario's regions. If no replica is
 /// remote, the result is `preferred_nodes` and no regions.
-fn regions(legs: &pbs::Legs, n: u16, nodes: u16) -> (u16, Option<Regions>) {
+fn nodes_and_regions(legs: &pbs::Legs, n: u16, preferred_nodes: u16) -> (u16, Option<Regions>) {
     // `remote_ms` is the extra one-way delay to a replica in another region.
     if legs.remote_ms <= 0.0 {
-        return (nodes, None);
+        return (preferred_nodes, None);
     }
     let apart = duration(legs.remote_ms);
     let node_regions = legs.layouts.iter().flat_map(|layout| &layout.regions);
@@ -182,5 +182,5 @@ fn regions(legs: &pbs::Legs, n: u16, nodes: u16) -> (u16, Option<Regions>) {
     }
     // Without layouts, each of the `n` replicas gets its own region. Every region has the same number of nodes, and at
     // least two, so that it has a node that is not a replica and can coordinate.
-    ((nodes / n).max(2) * n, Some(Regions { count: n, apart }))
+    ((preferred_nodes / n).max(2) * n, Some(Regions { count: n, apart }))
 }

@@ -134,21 +134,21 @@ impl Advisor {
         let ranges = Ranges::new(&deployment.models);
         // The ranges need the chance of a fresh read at some further times, in addition to the times that the SLO
         // names.
-        let times_ms = ranges.times_ms(&slo.times_ms());
-        let grids = |n, down| {
+        let times_ms = ranges.times_to_predict_ms(&slo.times_ms());
+        let build_grids = |n, down| {
             let legs = ranges.legs.iter();
-            let grid = |legs: &Legs| {
+            let build_grid = |legs: &Legs| {
                 // `Wars` is the model of PBS, named after its four message legs W, A, R and S.
-                let wars = deployment.model(n, legs);
+                let wars = deployment.wars_model(n, legs);
                 let wars = wars.map_err(|error| ScenarioError::new("", error.reason()))?;
                 let grid = QuorumGrid::new(wars, down, &times_ms, seed);
                 grid.map_err(|error| ScenarioError::new("", error.reason()))
             };
-            legs.map(grid).collect::<Result<Vec<_>, _>>()
+            legs.map(build_grid).collect::<Result<Vec<_>, _>>()
         };
         let grids_for_n = |n| {
-            let degraded = if (1..n).contains(&down) { grids(n, down)? } else { Vec::new() };
-            Ok(GridsForN { n, all_up: grids(n, 0)?, degraded })
+            let degraded = if (1..n).contains(&down) { build_grids(n, down)? } else { Vec::new() };
+            Ok(GridsForN { n, all_up: build_grids(n, 0)?, degraded })
         };
         let grids_by_n = n.map(grids_for_n).collect::<Result<_, ScenarioError>>()?;
         Ok(Self { deployment, slo, replicas_down: down, ranges, times_ms, grids_by_n })
@@ -158,9 +158,9 @@ impl Advisor {
     ///
     /// After 200,000 trials, a predicted share is accurate to 0.2 percentage points, and a reported 99.9th percentile
     /// lies between the true 99.88th and 99.92nd percentiles.
-    pub fn run(&mut self, ordinals: Range<u32>) {
+    pub fn run(&mut self, trial_numbers: Range<u32>) {
         for grid in self.grids_mut() {
-            grid.run(ordinals.clone());
+            grid.run(trial_numbers.clone());
         }
     }
 
@@ -171,12 +171,12 @@ impl Advisor {
     /// Fails if `other` was created with different arguments, or has run some of the same trials. `self` is then
     /// unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
-        let shapes = |advisor: &Self| -> Vec<(u16, usize)> {
+        let grid_counts = |advisor: &Self| -> Vec<(u16, usize)> {
             advisor.grids_by_n.iter().map(|grids| (grids.n, grids.degraded.len())).collect()
         };
         let is_same = self.deployment == other.deployment
             && (&self.slo, self.replicas_down) == (&other.slo, other.replicas_down)
-            && shapes(self) == shapes(other);
+            && grid_counts(self) == grid_counts(other);
         if !is_same {
             return Err(MergeError::Different);
         }

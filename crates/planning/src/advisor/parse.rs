@@ -163,10 +163,10 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
             let min = min.parse().ok().filter(|count| *count > 0);
             vec![Requirement::Replicas { min: min.ok_or(RequirementProblem::UnknownForm)? }]
         }
-        ([false, false, false], [name, within])
+        ([false, false, false], [percentile_text, within])
             if !is_lower_limit && (is_upper_limit || mentions_reads || mentions_writes) =>
         {
-            let percentile = parse_percentile(name)?;
+            let percentile = parse_percentile(percentile_text)?;
             let within = parse_duration(within)?;
             // Each requirement is paired with whether the text mentions the other kind of operation. So a limit on
             // reads is dropped if the text mentions only writes, and vice versa. If it mentions both or neither, both

@@ -122,7 +122,8 @@ impl Predictions<'_> {
             let Choice { grid, r, w, .. } = self.choices[index];
             grid.p_stale(r, w, self.write_every_ms / ratio)
         };
-        let per_model = self.ranges.models.iter().map(|model| model.increasing_share(share));
+        let per_model =
+            self.ranges.models.iter().map(|model| model.range_of_increasing_share(share));
         per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 }

@@ -89,8 +89,8 @@ impl Distribution {
         let total_weight: f64 = merged.iter().map(|bucket| bucket.weight).sum();
         let unbounded = merged.last().filter(|last| last.to_ms.is_infinite());
         let bounded_share = 1.0 - unbounded.map_or(0.0, |last| last.weight / total_weight);
-        let sample_limit = if has_counts { 1.0 - 1.0 / total_weight } else { 1.0 };
-        let max_known_quantile = bounded_share.min(sample_limit).max(0.0);
+        let sample_size_limit = if has_counts { 1.0 - 1.0 / total_weight } else { 1.0 };
+        let max_known_quantile = bounded_share.min(sample_size_limit).max(0.0);
         (total_weight > 0.0).then_some(Self {
             buckets: merged,
             total_weight,
@@ -232,9 +232,10 @@ impl Distribution {
     /// counted every time in a bucket with an upper bound.
     pub(super) fn unmeasured_tail(&self) -> Option<(f64, f64)> {
         let longest_ms = self.buckets.last()?.to_ms;
-        let is_open =
+        let has_unmeasured_tail =
             self.max_known_quantile < 1.0 && (!self.has_counts || longest_ms.is_infinite());
-        is_open.then_some((1.0 - self.max_known_quantile, longest_ms.min(UNMEASURED_MS)))
+        has_unmeasured_tail
+            .then_some((1.0 - self.max_known_quantile, longest_ms.min(UNMEASURED_MS)))
     }
 
     /// Combines several distributions by adding their counts. Returns `None` if any distribution has no counts, because
@@ -268,23 +269,24 @@ impl Distribution {
         }
         // If the operations waited for all replicas, no replica was slower than the slowest operation. Otherwise a
         // replica may have been arbitrarily slow without being noticed, so the last bucket has no upper bound.
-        let longest_ms = self.buckets.last().filter(|_| quorum.needed == quorum.asked);
-        let longest_ms = longest_ms.map_or(f64::INFINITY, |bucket| bucket.to_ms);
+        let bounding_bucket = self.buckets.last().filter(|_| quorum.needed == quorum.asked);
+        let longest_ms = bounding_bucket.map_or(f64::INFINITY, |bucket| bucket.to_ms);
         let mut buckets = Vec::new();
-        let mut cumulative = 0.0;
+        let mut operation_share = 0.0;
         let mut covered_share = 0.0;
         let mut from_ms = 0.0;
         for bucket in &self.buckets {
-            cumulative += bucket.weight / self.total_weight;
+            operation_share += bucket.weight / self.total_weight;
             from_ms = bucket.from_ms;
             // Convert the share of operations that have finished by the end of this bucket into the share of single
             // replicas that have answered by then.
-            let share = quorum.replica_quantile(cumulative.min(self.max_known_quantile));
-            if share > covered_share + EPSILON {
-                buckets.push(Bucket { weight: share - covered_share, ..*bucket });
-                covered_share = share;
+            let replica_share =
+                quorum.replica_quantile(operation_share.min(self.max_known_quantile));
+            if replica_share > covered_share + EPSILON {
+                buckets.push(Bucket { weight: replica_share - covered_share, ..*bucket });
+                covered_share = replica_share;
             }
-            if cumulative > self.max_known_quantile + EPSILON {
+            if operation_share > self.max_known_quantile + EPSILON {
                 break;
             }
         }

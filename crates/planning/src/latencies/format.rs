@@ -142,16 +142,16 @@ impl Format {
             })
         };
         // Whether most rows have a cell that says "read" or "write".
-        let names_operations = operation_table::rows_name_operations(sheet);
-        if delay_header.is_some_and(|header| !is_unit_row(&header)) && !names_operations {
+        let has_operation_names = operation_table::rows_name_operations(sheet);
+        if delay_header.is_some_and(|header| !is_unit_row(&header)) && !has_operation_names {
             vec![Self::Delays]
-        } else if percentile_table::fits(sheet) {
+        } else if percentile_table::is_percentile_table(sheet) {
             vec![Self::Percentiles]
-        } else if operation_header.is_some() || names_operations {
+        } else if operation_header.is_some() || has_operation_names {
             vec![Self::Operations]
         // There is no header, and the first column has numbers such as 50, 95 and 99. They could be percentiles or
         // delays.
-        } else if percentile_table::may_fit(sheet) {
+        } else if percentile_table::may_be_percentile_table(sheet) {
             vec![Self::Percentiles, Self::Delays]
         } else {
             vec![Self::Delays]
@@ -161,25 +161,25 @@ impl Format {
     /// Parses `text` in this format.
     pub(super) fn read(
         self,
-        name: &str,
+        file_name: &str,
         text: &str,
         options: &Options,
     ) -> Result<Latencies, LatencyFileError> {
         let sheet = || Sheet::new(text, usize::MAX);
         match self {
-            Self::Hdr => hdr_log::read(name, text, options),
-            Self::Nodetool => nodetool::read(name, text, options),
-            Self::Prometheus => prometheus::read_exposition(name, text, options),
-            Self::Ycsb => ycsb::read(name, text, options),
-            Self::Json => read_json_latencies(name, text, options),
+            Self::Hdr => hdr_log::read(file_name, text, options),
+            Self::Nodetool => nodetool::read(file_name, text, options),
+            Self::Prometheus => prometheus::read_exposition(file_name, text, options),
+            Self::Ycsb => ycsb::read(file_name, text, options),
+            Self::Json => read_json_latencies(file_name, text, options),
             Self::Delays => delay_table::read(&sheet(), options),
-            Self::Percentiles => percentile_table::read(name, &sheet(), options),
-            Self::Operations => operation_table::read(name, &sheet(), options),
+            Self::Percentiles => percentile_table::read(file_name, &sheet(), options),
+            Self::Operations => operation_table::read(file_name, &sheet(), options),
         }
     }
 
     /// Whether the format has timestamps, so that the user can select a time range.
-    pub(super) const fn has_intervals(self) -> bool {
+    pub(super) const fn has_timestamps(self) -> bool {
         matches!(self, Self::Hdr | Self::Ycsb)
     }
 }
@@ -198,7 +198,7 @@ fn is_json(text: &str) -> bool {
 /// Reads latencies from JSON. The JSON is a response of the Prometheus API, or the one-way delays of the four legs, or
 /// a scenario. For a scenario, the delays come from its network settings.
 fn read_json_latencies(
-    name: &str,
+    file_name: &str,
     text: &str,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
@@ -209,7 +209,7 @@ fn read_json_latencies(
     };
     let json = read_json(text).map_err(with_line)?;
     if prometheus::is_response(&json) {
-        return prometheus::read_api(name, &json, options);
+        return prometheus::read_api(file_name, &json, options);
     }
     let summary = if json.get("network").is_some() {
         text!("a scenario\u{2019}s network")

@@ -55,7 +55,7 @@ impl Decoder {
     pub(super) fn add(
         &mut self,
         base64: &str,
-        sums: &mut Vec<Counts>,
+        sums: &mut Vec<BucketCounts>,
     ) -> Result<(), LatencyProblem> {
         let decompressed = zlib_stream(base64, &mut self.compressed)?
             .and_then(|stream| self.inflater.unpack(stream));
@@ -64,7 +64,7 @@ impl Decoder {
         let existing_index = sums.iter().position(|sum| sum.layout == layout);
         let index = existing_index.unwrap_or(sums.len());
         if existing_index.is_none() {
-            sums.push(Counts { layout, counts: Vec::new() });
+            sums.push(BucketCounts { layout, counts: Vec::new() });
         }
         let result = match count_size {
             Some(count_size) => sums[index].add_fixed(counts, count_size, &mut self.bucket_budget),
@@ -83,12 +83,12 @@ fn zlib_stream<'buffer>(
     buffer.resize(base64.len(), 0);
     let Ok(length) = BASE64.decode_slice(base64, buffer) else { return Ok(None) };
     let mut compressed = &buffer[..length];
-    let cookie = take(&mut compressed).map(u32::from_be_bytes);
+    let cookie = take_bytes(&mut compressed).map(u32::from_be_bytes);
     let version = cookie.unwrap_or_default() & VERSION_MASK;
     if DOUBLE_COOKIES.iter().any(|double| cookie == Some(*double)) {
         return Err(LatencyProblem::DoubleHistogram);
     }
-    let stream = take(&mut compressed)
+    let stream = take_bytes(&mut compressed)
         .and_then(|length| compressed.get(..u32::from_be_bytes(length) as usize));
     // The outer cookie of a compressed histogram is one more than `V0`, `V1` or `V2`.
     let is_compressed = [V0, V1, V2].contains(&version.wrapping_sub(1));
@@ -100,28 +100,28 @@ fn zlib_stream<'buffer>(
 ///
 /// Returns `None` if the header is damaged. Also returns `None` if the header shifts the bucket indices or scales the
 /// values. The format allows both, but histograms in logs use neither.
-fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
-    let cookie = u32::from_be_bytes(take(&mut bytes)?);
+fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])> {
+    let cookie = u32::from_be_bytes(take_bytes(&mut bytes)?);
     let version = cookie & VERSION_MASK;
     // Version 0 has no length field, so its counts are everything after the remaining 28 bytes of the header.
-    let mut length = bytes.len().checked_sub(28)?;
+    let mut counts_length = bytes.len().checked_sub(28)?;
     let mut is_supported = version == V0;
     if version != V0 {
-        length = u32::from_be_bytes(take(&mut bytes)?) as usize;
-        let shift = u32::from_be_bytes(take(&mut bytes)?);
+        counts_length = u32::from_be_bytes(take_bytes(&mut bytes)?) as usize;
+        let shift = u32::from_be_bytes(take_bytes(&mut bytes)?);
         is_supported = [V1, V2].contains(&version) && shift == 0;
     }
-    let significant_digits = u32::from_be_bytes(take(&mut bytes)?);
-    let lowest = u64::from_be_bytes(take(&mut bytes)?);
-    let _highest: [u8; 8] = take(&mut bytes)?;
+    let significant_digits = u32::from_be_bytes(take_bytes(&mut bytes)?);
+    let lowest_discernible_value = u64::from_be_bytes(take_bytes(&mut bytes)?);
+    let _highest: [u8; 8] = take_bytes(&mut bytes)?;
     // `scale` is the factor that converts stored integers to values. Version 0 has the total count in these bytes
     // instead, so `scale` is ignored for that version.
-    let scale = f64::from_be_bytes(take(&mut bytes)?);
+    let scale = f64::from_be_bytes(take_bytes(&mut bytes)?);
     is_supported &= version == V0 || scale.total_cmp(&1.0).is_eq();
     let count_size = (version != V2).then_some((cookie & !VERSION_MASK) as usize >> 4);
     if !is_supported
         || significant_digits > 5
-        || lowest == 0
+        || lowest_discernible_value == 0
         || count_size.is_some_and(|size| ![2, 4, 8].contains(&size))
     {
         return None;
@@ -129,13 +129,13 @@ fn parse_header(mut bytes: &[u8]) -> Option<(Layout, Option<usize>, &[u8])> {
     // `HdrHistogram` gives each of the first `2 * 10^significant_digits` units its own bucket, and rounds that number
     // of buckets up to a power of two. `half_bits` is the base-2 logarithm of half the rounded number.
     let half_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
-    let layout = Layout { unit_bits: lowest.ilog2(), half_bits };
+    let layout = BucketLayout { unit_bits: lowest_discernible_value.ilog2(), half_bits };
     // Refuse a layout whose unit is so large that the bucket bounds could overflow.
-    (layout.unit_bits + half_bits < 62).then_some((layout, count_size, bytes.get(..length)?))
+    (layout.unit_bits + half_bits < 62).then_some((layout, count_size, bytes.get(..counts_length)?))
 }
 
 /// Removes and returns the first `SIZE` bytes of a slice.
-fn take<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
+fn take_bytes<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
     let (first, rest) = bytes.split_first_chunk()?;
     *bytes = rest;
     Some(*first)
@@ -145,12 +145,12 @@ fn take<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
 /// buckets are one unit wide. The next `2^half_bits` buckets are two units wide, the next `2^half_bits` are four units
 /// wide, and so on. A unit is `2^unit_bits` recorded values wide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Layout {
+struct BucketLayout {
     unit_bits: u32,
     half_bits: u32,
 }
 
-impl Layout {
+impl BucketLayout {
     /// Returns the number of buckets that cover all 63-bit values.
     const fn bucket_count(self) -> usize {
         ((64 - self.unit_bits - self.half_bits) as usize) << self.half_bits
@@ -161,14 +161,14 @@ impl Layout {
         // `doublings` is how often the bucket width has doubled before this bucket. `lower_in_widths` is the bucket's
         // lower bound, as a multiple of its own width.
         let doublings = ((index >> self.half_bits) as u32).saturating_sub(1);
-        let sub_bucket = index as u64 - ((doublings as u64) << self.half_bits);
+        let lower_in_widths = index as u64 - ((doublings as u64) << self.half_bits);
         let width_bits = self.unit_bits + doublings;
-        (sub_bucket << width_bits, (sub_bucket + 1) << width_bits)
+        (lower_in_widths << width_bits, (lower_in_widths + 1) << width_bits)
     }
 }
 
 /// Adds each entry of `other_sums` to the entry of `sums` that has the same bucket layout.
-pub(super) fn merge_sums(sums: &mut Vec<Counts>, other_sums: Vec<Counts>) {
+pub(super) fn merge_sums(sums: &mut Vec<BucketCounts>, other_sums: Vec<BucketCounts>) {
     for mut other in other_sums {
         let Some(sum) = sums.iter_mut().find(|sum| sum.layout == other.layout) else {
             sums.push(other);
@@ -185,12 +185,12 @@ pub(super) fn merge_sums(sums: &mut Vec<Counts>, other_sums: Vec<Counts>) {
 
 /// The count of each bucket, summed over histograms that have the same bucket layout.
 #[derive(Debug)]
-pub(super) struct Counts {
-    layout: Layout,
+pub(super) struct BucketCounts {
+    layout: BucketLayout,
     counts: Vec<u64>,
 }
 
-impl Counts {
+impl BucketCounts {
     /// Adds the varint counts of a version 2 histogram. Returns `None` if they are damaged.
     fn add_varints(&mut self, mut bytes: &[u8], bucket_budget: &mut usize) -> Option<()> {
         let mut index = 0_usize;
@@ -305,7 +305,7 @@ mod tests {
         BASE64.encode(bytes)
     }
 
-    fn distribution(sums: &[Counts]) -> Distribution {
+    fn distribution(sums: &[BucketCounts]) -> Distribution {
         let buckets = sums.iter().flat_map(|sum| sum.buckets(1.0)).collect();
         Distribution::new(buckets, true).expect("it has times")
     }

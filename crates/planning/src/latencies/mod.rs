@@ -117,7 +117,7 @@ pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, La
     let format = options.format.map_or_else(|| Format::detect(&text, options), Ok)?;
     let mut latencies = format.read(name, &text, options)?;
     // If an option does not apply to this file, tell the user that it was ignored.
-    if (options.from_s.is_some() || options.to_s.is_some()) && !format.has_intervals() {
+    if (options.from_s.is_some() || options.to_s.is_some()) && !format.has_timestamps() {
         latencies
             .notes
             .push(text!("the whole file is read, because it has no intervals").to_owned().into());
@@ -153,7 +153,7 @@ impl Latencies {
         let (LatencyData::Measured(series), LatencyData::Measured(other_series)) =
             (&mut self.content, other.content)
         else {
-            return Err(LatencyProblem::CombinedDelays.into());
+            return Err(LatencyProblem::CannotCombineDelays.into());
         };
         // `describe_uses` returns one text for each kind of operation, such as `reads: READ`. If joining the files
         // changes the number of texts, the files' own summaries no longer say what is used, so a note is added below.

@@ -118,13 +118,15 @@ impl Latencies {
             LatencyData::Measured(series) => series,
         };
         let mut operations = RoundTrips::from_series(series, SeriesKind::Read, SeriesKind::Write)?;
-        let mut local =
+        let mut local_work =
             RoundTrips::from_series(series, SeriesKind::LocalRead, SeriesKind::LocalWrite)?;
         // If the user says where the times were measured, that overrides what the names of the series suggest.
         match setup.measured_at {
-            Some(MeasurementPoint::Replica) => (operations, local) = (None, local.or(operations)),
+            Some(MeasurementPoint::Replica) => {
+                (operations, local_work) = (None, local_work.or(operations))
+            }
             Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
-                (operations, local) = (operations.or(local), None);
+                (operations, local_work) = (operations.or(local_work), None);
             }
             None => {}
         }
@@ -146,7 +148,7 @@ impl Latencies {
                 ReadsTo::Quorum => text!("reads are assumed to ask only as many replicas as they need, as in Cassandra"),
             }));
         }
-        let models = splitting::models(operations.as_ref(), local.as_ref(), setup.rtt)?;
+        let models = splitting::models(operations.as_ref(), local_work.as_ref(), setup.rtt)?;
         let max_known_quantile = models
             .iter()
             .flat_map(|model| &model.measured)
@@ -170,14 +172,14 @@ impl RoundTrips {
     /// only one of the two kinds was measured, its times are used for both. Returns `None` if neither was measured.
     fn from_series(
         series: &[Series],
-        read: SeriesKind,
-        write: SeriesKind,
+        read_kind: SeriesKind,
+        write_kind: SeriesKind,
     ) -> Result<Option<Self>, LatencyProblem> {
         // If no series names its operation, the times count as reads of whole operations, but not as local work.
-        let is_unnamed = read == SeriesKind::Read
+        let is_unnamed = read_kind == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
-        let reads = sum_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read })?;
-        let writes = sum_of_kind(series, write)?;
+        let reads = sum_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read_kind })?;
+        let writes = sum_of_kind(series, write_kind)?;
         let reads_and_writes = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
         Ok(reads_and_writes.map(|(reads, writes)| Self {
             max_known_quantile: reads.max_known_quantile().min(writes.max_known_quantile()),
@@ -264,10 +266,11 @@ fn sum_of_kind(
 
 /// If the file lacks reads or writes, returns a note that the same times are used for both.
 fn missing_kind_note(series: &[Series]) -> Option<String> {
-    let has = |kinds: [SeriesKind; 2]| series.iter().any(|series| kinds.contains(&series.kind));
+    let has_any_of =
+        |kinds: [SeriesKind; 2]| series.iter().any(|series| kinds.contains(&series.kind));
     let message = match (
-        has([SeriesKind::Read, SeriesKind::LocalRead]),
-        has([SeriesKind::Write, SeriesKind::LocalWrite]),
+        has_any_of([SeriesKind::Read, SeriesKind::LocalRead]),
+        has_any_of([SeriesKind::Write, SeriesKind::LocalWrite]),
     ) {
         (true, true) => return None,
         (true, false) => text!("it has no writes, so they are assumed to take as long as reads"),

@@ -67,7 +67,7 @@ struct NodetoolTable {
 
 /// Reads the latency columns of all tables.
 pub(super) fn read(
-    name: &str,
+    file_name: &str,
     text: &str,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
@@ -118,16 +118,16 @@ pub(super) fn read(
     let format = format!("{}, {count}", Format::Nodetool.name());
     Ok(Latencies {
         is_cassandra: true,
-        ..parse_log.into_latencies(&format, name, series, options)?
+        ..parse_log.into_latencies(&format, file_name, series, options)?
     })
 }
 
 /// Parses all tables in a text, and skips any text between them.
 fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
     let mut tables = Vec::<NodetoolTable>::new();
-    let mut title = None;
+    let mut pending_title = None;
     // The last non-empty line of the current table. An incomplete table is reported at this line.
-    let mut last_line = 1;
+    let mut last_table_line = 1;
     let has_hosts = text.lines().any(|line| is_header(line) && !split_host(line).0.is_empty());
     let split = |line| if has_hosts { split_host(line) } else { ("", line) };
     let mut lines: Vec<(u32, (&str, &str))> = (1..).zip(text.lines().map(split)).collect();
@@ -144,13 +144,14 @@ fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
             tables
                 .last_mut()
                 .map_or(Ok(()), NodetoolTable::finish)
-                .map_err(|problem| problem.at_line(last_line))?;
+                .map_err(|problem| problem.at_line(last_table_line))?;
             if new_title.is_some() {
-                title = new_title;
+                pending_title = new_title;
                 continue;
             }
-            let title =
-                format!("{host} {}", title.take().unwrap_or("proxy")).trim_start().to_owned();
+            let title = format!("{host} {}", pending_title.take().unwrap_or("proxy"))
+                .trim_start()
+                .to_owned();
             tables.push(NodetoolTable {
                 title,
                 has_commas: line.contains(','),
@@ -158,14 +159,14 @@ fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
             });
         }
         if let Some(table) = tables.last_mut().filter(|table| !table.is_complete) {
-            last_line = if line.trim().is_empty() { last_line } else { line_number };
+            last_table_line = if line.trim().is_empty() { last_table_line } else { line_number };
             table.read_line(line).map_err(|problem| problem.at_line(line_number))?;
         }
     }
     let Some(table) = tables.last_mut() else {
         return Err(LatencyProblem::NoNodetoolTable.into());
     };
-    table.finish().map_err(|problem| problem.at_line(last_line))?;
+    table.finish().map_err(|problem| problem.at_line(last_table_line))?;
     number_duplicate_titles(&mut tables);
     Ok(tables)
 }
@@ -206,7 +207,7 @@ impl NodetoolTable {
         match self.current_row {
             Some((share, cell_count)) if cell_count < self.columns.len() => {
                 // Some system locales print a decimal comma.
-                let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row())?;
+                let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row_error())?;
                 // Add the pair (percentile, value) to this column's `Percentiles`.
                 self.columns[cell_count].1.0.push((share, value));
                 self.current_row = Some((share, cell_count + 1));
@@ -232,13 +233,13 @@ impl NodetoolTable {
                 None if self.current_row.is_some() && cell.starts_with(char::is_alphabetic) => {
                     self.is_complete = true;
                 }
-                None => return Err(self.invalid_row()),
+                None => return Err(self.invalid_row_error()),
             },
         }
         Ok(())
     }
 
-    fn invalid_row(&self) -> LatencyProblem {
+    fn invalid_row_error(&self) -> LatencyProblem {
         LatencyProblem::NotANodetoolRow { column_count: self.columns.len() }
     }
 

@@ -64,11 +64,12 @@ pub(super) fn rows_name_operations(sheet: &Sheet) -> bool {
 
 /// Whether a column's name suggests latencies of whole operations, such as `duration`, `read_us` or `response time`.
 fn is_latency_header(name: &str) -> bool {
-    let is_bare = series::split_words(name).count() == 1 || Unit::in_name(name).is_some();
+    let is_one_word_or_has_unit =
+        series::split_words(name).count() == 1 || Unit::in_name(name).is_some();
     let mentions_operation = SeriesKind::from_name(name) != SeriesKind::Unknown
         || has_word(name, &["response", "request", "round"]);
     let suggests_latency = has_word(name, &LATENCY_WORDS)
-        || (mentions_operation && (is_bare || has_word(name, &["time"])));
+        || (mentions_operation && (is_one_word_or_has_unit || has_word(name, &["time"])));
     suggests_latency
         && !Unit::is_rate(name)
         && !delay_table::is_one_way(name)
@@ -80,7 +81,7 @@ fn is_latency_header(name: &str) -> bool {
 ///
 /// The user's tag (`options.tag`) is a name that selects either columns or operations. It is returned too, so that the
 /// caller can select operations with it. If it selected columns here, `None` is returned in its place.
-fn time_columns<'a>(
+fn find_latency_columns<'a>(
     names: &[String],
     rows: &[SheetRow],
     options: &'a Options,
@@ -91,7 +92,7 @@ fn time_columns<'a>(
         return Ok((columns::chosen(names, width, column_option)?, tag));
     }
     let has_numbers = |column: &usize| rows.iter().any(|row| sheet::is_number(row.cell(*column)));
-    let numeric: Vec<usize> = (0..width).filter(has_numbers).collect();
+    let numeric_columns: Vec<usize> = (0..width).filter(has_numbers).collect();
     let mut candidates: Vec<usize> =
         (0..names.len()).filter(|column| is_latency_header(&names[*column])).collect();
     // Also consider every column with a unit if no name matched, or if only `elapsed` did. A column `elapsed` is weak
@@ -102,7 +103,7 @@ fn time_columns<'a>(
             (0..width).filter(|column| candidates.contains(column) || has_unit(column)).collect();
     }
     if candidates.is_empty() {
-        candidates.clone_from(&numeric);
+        candidates.clone_from(&numeric_columns);
     }
     let headers: Vec<String> =
         candidates.iter().map(|column| columns::name(names, *column)).collect();
@@ -112,7 +113,7 @@ fn time_columns<'a>(
     {
         candidates.retain(|column| selection.contains(&columns::name(names, *column)));
     } else if let [only] = candidates[..] {
-        check_rows(names, rows, only, &numeric)?;
+        check_rows_are_operations(names, rows, only, &numeric_columns)?;
     }
     let kinds = SortedSet::from_unsorted(
         candidates.iter().map(|column| SeriesKind::from_name(&columns::name(names, *column))),
@@ -126,11 +127,11 @@ fn time_columns<'a>(
 
 /// Fails if another numeric column suggests that the rows are not single operations, but the buckets of a histogram or
 /// the points of a time series.
-fn check_rows(
+fn check_rows_are_operations(
     names: &[String],
     rows: &[SheetRow],
     latency_column: usize,
-    numeric: &[usize],
+    numeric_columns: &[usize],
 ) -> Result<(), LatencyProblem> {
     let values = |column: usize| {
         rows.iter().filter_map(move |row| sheet::DecimalMark::Point.read(row.cell(column)))
@@ -138,18 +139,18 @@ fn check_rows(
     let is_increasing = |column: usize| {
         values(column).count() > 3 && values(column).is_sorted_by(|one, next| one < next)
     };
-    let is_index =
+    let is_row_number =
         |column: usize| values(column).is_sorted_by(|one, next| (next - one - 1.0).abs() < 1e-9);
     let is_count =
         |column: usize| COUNT_HEADERS.contains(&&*columns::name(names, column).to_lowercase());
     // Another column is suspect if it holds counts, and not just row numbers. It is also suspect if it goes up and down
     // while the latency column only rises, because the supposed latencies may then be bucket bounds or timestamps.
     let is_suspect = |column: usize| {
-        (is_count(column) && !is_index(column))
+        (is_count(column) && !is_row_number(column))
             || (is_increasing(latency_column) && !values(column).is_sorted())
     };
     let Some(&other) =
-        numeric.iter().find(|column| **column != latency_column && is_suspect(**column))
+        numeric_columns.iter().find(|column| **column != latency_column && is_suspect(**column))
     else {
         return Ok(());
     };
@@ -161,34 +162,35 @@ fn check_rows(
 
 /// Reads the times of each kind of operation.
 pub(super) fn read(
-    file: &str,
+    file_name: &str,
     sheet: &Sheet,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
     let header = sheet.best_header(is_header);
     let (names, header_rows) =
         header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
-    let body = || sheet.rows().skip(header_rows);
-    let sample: Vec<SheetRow> = body().take(SAMPLE_ROWS).collect();
-    let (latency_columns, tag) = time_columns(&names, &sample, options)?;
-    let is_free = |column: usize| !latency_columns.contains(&column);
+    let data_rows = || sheet.rows().skip(header_rows);
+    let sample: Vec<SheetRow> = data_rows().take(SAMPLE_ROWS).collect();
+    let (latency_columns, tag) = find_latency_columns(&names, &sample, options)?;
+    let is_not_latency = |column: usize| !latency_columns.contains(&column);
     // With several latency columns, their headers name the operations, so no column is accepted here.
     let operation_column = columns::find_operation_column(&names, &sample, |column| {
-        latency_columns.len() == 1 && is_free(column)
+        latency_columns.len() == 1 && is_not_latency(column)
     });
     // Columns such as `status` or `error`, which say whether an operation failed.
     let outcome_columns: Vec<usize> = (0..names.len())
-        .filter(|column| is_free(*column) && columns::has_outcomes(&names[*column]))
+        .filter(|column| is_not_latency(*column) && columns::has_outcomes(&names[*column]))
         .collect();
-    let decimal_mark = sheet::decimal_mark(body(), |column| latency_columns.contains(&column))?;
+    let decimal_mark =
+        sheet::detect_decimal_mark(data_rows(), |column| latency_columns.contains(&column))?;
     let headers: Vec<String> =
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
     let units: Vec<Option<Unit>> = headers.iter().map(|name| Unit::in_name(name)).collect();
     let mut parse_log = ParseLog::default();
     // For each operation's name, the number of times in each bucket; see `DROPPED_BITS`.
     let mut counts: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
-    let mut failed = 0_u64;
-    for row in body() {
+    let mut failed_count = 0_u64;
+    for row in data_rows() {
         if let Some((_, cell)) =
             row.non_empty_cells().find(|(column, _)| !names.is_empty() && *column >= names.len())
         {
@@ -198,23 +200,26 @@ pub(super) fn read(
             .iter()
             .any(|column| columns::is_failure(&names[*column], row.cell(*column)))
         {
-            failed += 1;
+            failed_count += 1;
             continue;
         }
         for (index, column) in
             latency_columns.iter().enumerate().filter(|(_, column)| !row.cell(**column).is_empty())
         {
             let name = operation_column.map_or(&*headers[index], |column| row.cell(column));
-            let time_ms = parse_log.time_ms(&row, *column, decimal_mark, units[index], options)?;
+            let time_ms =
+                parse_log.parse_time_ms(&row, *column, decimal_mark, units[index], options)?;
             let bucket = time_ms.abs().to_bits() >> DROPPED_BITS;
             *counts.entry(name.to_owned()).or_default().entry(bucket).or_default() += 1.0;
         }
     }
-    if failed > 0 {
-        parse_log.left_out.push(count!(failed, "# failed operation", "# failed operations"));
+    if failed_count > 0 {
+        parse_log.left_out.push(count!(failed_count, "# failed operation", "# failed operations"));
     }
     let is_used = |column: usize| {
-        !is_free(column) || operation_column == Some(column) || outcome_columns.contains(&column)
+        !is_not_latency(column)
+            || operation_column == Some(column)
+            || outcome_columns.contains(&column)
     };
     for (_, name) in
         names.iter().enumerate().filter(|(column, name)| !is_used(*column) && !name.is_empty())
@@ -224,13 +229,13 @@ pub(super) fn read(
     parse_log.columns = headers;
     let series = series_from_counts(&counts, tag)?;
     // Ask the user for a tag if the names do not make clear which series to use.
-    series::check_names(&series)?;
+    series::check_names_are_clear(&series)?;
     let measurement_count: f64 =
         series.iter().filter_map(|series| series.distribution.count()).sum();
     let count = count!(measurement_count as u64, "# measurement", "# measurements");
     parse_log.into_latencies(
         &format!("{}, {count}", Format::Operations.name()),
-        file,
+        file_name,
         series,
         options,
     )

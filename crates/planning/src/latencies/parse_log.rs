@@ -46,20 +46,20 @@ impl ParseLog {
     /// in place of `source`.
     pub(super) fn record_unit(
         &mut self,
-        record_unit: Unit,
+        unit: Unit,
         source: UnitSource,
         options: &Options,
     ) -> Unit {
-        let source = if options.unit == Some(record_unit) { UnitSource::User } else { source };
-        if !self.units.contains(&(record_unit, source)) {
-            self.units.push((record_unit, source));
+        let source = if options.unit == Some(unit) { UnitSource::User } else { source };
+        if !self.units.contains(&(unit, source)) {
+            self.units.push((unit, source));
         }
-        record_unit
+        unit
     }
 
     /// Parses a cell as a time, converts it to milliseconds, and records which unit was used. A unit in the cell itself
     /// takes precedence over `header_unit`, the unit in the column's header, and over the user's unit.
-    pub(super) fn time_ms(
+    pub(super) fn parse_time_ms(
         &mut self,
         row: &SheetRow,
         column: usize,
@@ -98,16 +98,16 @@ impl ParseLog {
     pub(super) fn into_latencies(
         mut self,
         format: &str,
-        file: &str,
+        file_name: &str,
         mut series: Vec<Series>,
         options: &Options,
     ) -> Result<Latencies, LatencyFileError> {
-        let mut is_named_by_file = false;
+        let mut is_kind_from_file_name = false;
         match &mut series[..] {
             [] => return Err(LatencyProblem::NoMeasurements.into()),
             [only] if only.kind == SeriesKind::Unknown => {
-                only.kind = SeriesKind::from_name(file);
-                is_named_by_file = only.kind != SeriesKind::Unknown;
+                only.kind = SeriesKind::from_name(file_name);
+                is_kind_from_file_name = only.kind != SeriesKind::Unknown;
             }
             _ => {}
         }
@@ -116,15 +116,15 @@ impl ParseLog {
             // median of the distribution.
             options.resolve_unit(
                 None,
-                series::used(&series).next().map(|series| &series.distribution),
+                series::used_for_predictions(&series).next().map(|series| &series.distribution),
             )?;
         }
         // If there are both `READ` and `Intended-READ`, use only `READ`.
         series::prefer_plain_names(&mut series);
         // List the unused series before everything else that was left out.
-        self.left_out.splice(0..0, series::unused(&series));
+        self.left_out.splice(0..0, series::unused_names(&series));
         let mut uses = describe_uses(&series);
-        if is_named_by_file {
+        if is_kind_from_file_name {
             uses = vec![text!("{uses}, based on the file name", uses = uses.concat())];
         }
         let summary = self.summary(format, uses);
@@ -195,7 +195,7 @@ pub(super) fn describe_uses(series: &[Series]) -> Vec<String> {
         SeriesKind::Unknown,
     ];
     let describe = |kind: SeriesKind| {
-        let of_kind = || series::used(series).filter(|series| series.kind == kind);
+        let of_kind = || series::used_for_predictions(series).filter(|series| series.kind == kind);
         let names = first_few(&distinct(of_kind().map(|series| &*series.name)), MAX_LISTED_NAMES);
         let names = match of_kind().count() {
             0 => return None,

@@ -61,14 +61,14 @@ struct CellGroup<'a> {
 
 /// Whether a table is certainly a table of percentiles: either its header says so, or several rows begin with a label
 /// such as `p99`.
-pub(super) fn fits(sheet: &Sheet) -> bool {
+pub(super) fn is_percentile_table(sheet: &Sheet) -> bool {
     let labelled = sheet.rows().take(20).filter(|row| percentiles::share(row.cell(0)).is_some());
     sheet.header(is_header).is_some() || labelled.count() > 1
 }
 
 /// Whether a table without a header may be a table of percentiles. Its first column must ascend, and must contain at
 /// least two common percentiles, such as 50 and 99, or 0.5 and 0.99.
-pub(super) fn may_fit(sheet: &Sheet) -> bool {
+pub(super) fn may_be_percentile_table(sheet: &Sheet) -> bool {
     let first_number = |row: SheetRow| {
         percentiles::number(row.cell(0)).filter(|_| row.non_empty_cells().count() > 1)
     };
@@ -134,7 +134,7 @@ fn percentile_in_name(name: &str) -> Option<(f64, String)> {
 
 /// Reads the percentiles of each series.
 pub(super) fn read(
-    file: &str,
+    file_name: &str,
     sheet: &Sheet,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
@@ -167,11 +167,14 @@ pub(super) fn read(
         let candidates: Vec<usize> = latency_columns.into_iter().collect();
         return Err(columns::ambiguity(&names, &candidates).into());
     }
-    let decimal_mark = sheet::decimal_mark(sheet.rows().skip(header_rows), |column| {
+    let decimal_mark = sheet::detect_decimal_mark(sheet.rows().skip(header_rows), |column| {
         latency_columns.contains(&column)
     })?;
-    let groups =
-        name_columns.group(&cells, percentile_column.is_none(), latency_columns.len() == 1);
+    let groups = name_columns.group_by_series(
+        &cells,
+        percentile_column.is_none(),
+        latency_columns.len() == 1,
+    );
     let selection =
         Selection::new(options.tag.as_deref(), groups.iter().map(|group| &*group.name))?;
     let mut parse_log = ParseLog::default();
@@ -185,7 +188,7 @@ pub(super) fn read(
                 Unit::in_name(&columns::name(&names, *column)).or_else(|| name_columns.unit(row));
             percentiles.0.push((
                 *share,
-                parse_log.time_ms(row, *column, decimal_mark, stated_unit, options)?,
+                parse_log.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?,
             ));
         }
         // The times are already in milliseconds (a unit of 1.0), and are taken as exact (a bucket ratio of 1.0).
@@ -201,15 +204,15 @@ pub(super) fn read(
     for (column, name) in names.iter().enumerate() {
         if !latency_columns.contains(&column)
             && percentile_column != Some(column)
-            && !name_columns.uses(column)
+            && !name_columns.includes_column(column)
             && !name.is_empty()
         {
             parse_log.leave_out_column(name);
         }
     }
     // Ask the user for a tag if the names do not make clear which series to use.
-    series::check_names(&series)?;
-    parse_log.into_latencies(Format::Percentiles.name(), file, series, options)
+    series::check_names_are_clear(&series)?;
+    parse_log.into_latencies(Format::Percentiles.name(), file_name, series, options)
 }
 
 /// The text columns that give each row's series its name and unit.
@@ -244,7 +247,7 @@ impl NameColumns {
             columns::find_operation_column(names, rows, is_text).or_else(|| text_columns.next());
         // If an operation has the same percentile twice in one column, its name does not identify a series. The other
         // text columns then become qualifiers.
-        let mut seen = SortedSet::new();
+        let mut seen_keys = SortedSet::new();
         let key = |cell: &LatencyCell<'_>| {
             (
                 operation_column.map(|column| cell.row.cell(column).to_owned()),
@@ -252,29 +255,29 @@ impl NameColumns {
                 cell.share.to_bits(),
             )
         };
-        let has_duplicates = !cells.iter().all(|cell| seen.insert(key(cell)));
+        let has_duplicates = !cells.iter().all(|cell| seen_keys.insert(key(cell)));
         let qualifiers = text_columns
             .filter(|column| has_duplicates && Some(*column) != operation_column)
             .collect();
         Self { operation: operation_column, qualifiers, unit: unit_column }
     }
 
-    fn uses(&self, column: usize) -> bool {
+    fn includes_column(&self, column: usize) -> bool {
         [self.operation, self.unit].contains(&Some(column)) || self.qualifiers.contains(&column)
     }
 
     /// Groups cells by their series, in the order in which the series first appear. `has_one_latency_column` says
     /// whether all the cells are in the same column.
-    fn group<'a>(
+    fn group_by_series<'a>(
         &self,
         cells: &'a [LatencyCell<'a>],
         is_wide: bool,
-        is_only_column: bool,
+        has_one_latency_column: bool,
     ) -> Vec<CellGroup<'a>> {
         let mut groups: Vec<CellGroup<'a>> = Vec::new();
         let mut group_indices: BTreeMap<String, usize> = BTreeMap::new();
         for cell in cells {
-            let (name, kind) = self.series(cell, is_wide, is_only_column);
+            let (name, kind) = self.series_name_and_kind(cell, is_wide, has_one_latency_column);
             let index = *group_indices.entry(name.clone()).or_insert(groups.len());
             if index == groups.len() {
                 groups.push(CellGroup { name, kind, cells: Vec::new() });
@@ -285,17 +288,17 @@ impl NameColumns {
     }
 
     /// Returns the name and the operation kind of the series that a cell belongs to.
-    fn series(
+    fn series_name_and_kind(
         &self,
         cell: &LatencyCell<'_>,
         is_wide: bool,
-        is_only_column: bool,
+        has_one_latency_column: bool,
     ) -> (String, SeriesKind) {
         let operation = self.operation.map_or("", |column| cell.row.cell(column));
         // Leave the heading out of the name if it adds nothing: the row names the operation, and the only latency
         // column has a neutral heading such as `latency`.
         let needs_heading = operation.is_empty()
-            || !is_only_column
+            || !has_one_latency_column
             || SeriesKind::from_name(&cell.heading) != SeriesKind::Unknown;
         let heading = if needs_heading { &*cell.heading } else { "" };
         let qualifiers = self.qualifiers.iter().map(|column| cell.row.cell(*column));

@@ -69,7 +69,7 @@ pub fn predict<E>(
     };
     let best_estimates: Vec<(usize, Option<usize>)> =
         models.iter().map(add_best_estimate).collect();
-    let all_times_ms = ranges.times_ms(times_ms);
+    let all_times_ms = ranges.times_to_predict_ms(times_ms);
     let outcomes: Vec<Prediction> =
         ranges.legs.into_iter().map(|legs| run(legs, &all_times_ms)).collect::<Result<_, _>>()?;
     let predicted =

@@ -26,7 +26,7 @@ pub(super) enum LatencyProblem {
     /// message that says which file to use instead.
     #[error("{}", .0.text())]
     ToolSummary(Label),
-    #[error("{}", text!("it matches several formats: {names}", names = format_names(.0)))]
+    #[error("{}", text!("it matches several formats: {names}", names = list_formats(.0)))]
     SeveralFormats(Vec<Format>),
     #[error("{}", text!("it contains no measurements"))]
     NoMeasurements,
@@ -36,7 +36,7 @@ pub(super) enum LatencyProblem {
         stated = stated.name(),
         given = given.name()
     ))]
-    OtherUnit { stated: Unit, given: Unit },
+    ConflictingUnits { stated: Unit, given: Unit },
     #[error("{}", text!(
         "the file does not name the unit of its times; their median is {median}",
         median = rounded(*median, 4)
@@ -53,7 +53,7 @@ pub(super) enum LatencyProblem {
     UnknownTag { tag: String, names: Vec<String> },
     #[error("{}", text!("it has {name} twice, and the two can't be combined: keep only one"))]
     DuplicateSeries { name: String },
-    #[error("{}", text!("it has {names}: choose one of them as the tag", names = series_names(.0)))]
+    #[error("{}", text!("it has {names}: choose one of them as the tag", names = list_series(.0)))]
     SeveralSeries(Vec<String>),
 
     // The cells and columns of any table.
@@ -94,10 +94,10 @@ pub(super) enum LatencyProblem {
     UnnamedColumn { cell: String },
     #[error("{}", text!(
         "there is no column {wanted}; the file has {names}",
-        names = column_names(names)
+        names = list_columns(names)
     ))]
     UnknownColumn { wanted: String, names: Vec<String> },
-    #[error("{}", text!("the latencies could be in {names}", names = column_names(.0)))]
+    #[error("{}", text!("the latencies could be in {names}", names = list_columns(.0)))]
     SeveralColumns(Vec<String>),
     #[error("{}", text!(
         "this may be a histogram or a time series, with counts or latencies in {other}, but a \
@@ -220,7 +220,7 @@ pub(super) enum LatencyProblem {
 
     // Converting a file's times into the four one-way delays (legs) that a prediction needs.
     #[error("{}", text!("one-way delays cannot be combined with another file"))]
-    CombinedDelays,
+    CannotCombineDelays,
     #[error("{}", text!(
         "client-side latencies include the trip to the coordinator, so the network round trip is needed too"
     ))]
@@ -298,16 +298,16 @@ impl From<LatencyProblem> for LatencyFileError {
     }
 }
 
-fn format_names(formats: &[Format]) -> String {
+fn list_formats(formats: &[Format]) -> String {
     let names: Vec<&str> = formats.iter().map(|format| format.name()).collect();
     list(&names)
 }
 
-fn series_names(names: &[String]) -> String {
+fn list_series(names: &[String]) -> String {
     if names.len() > MAX_LISTED_NAMES { first_few(names, MAX_LISTED_NAMES) } else { list(names) }
 }
 
-fn column_names(names: &[String]) -> String {
+fn list_columns(names: &[String]) -> String {
     let names: Vec<String> = names.iter().take(MAX_LISTED_NAMES).map(|name| quoted(name)).collect();
     list(&names)
 }

@@ -24,7 +24,7 @@ const REFERENCE_QUANTILES: [f64; 3] = [0.5, 0.95, 0.99];
 /// A time after which every read is fresh, in milliseconds: eleven days.
 const FOREVER_MS: f64 = 1e9;
 /// The sampling error that is tolerated in a predicted quantile, in standard deviations; see [`ModelRanges::time`].
-const DEVIATIONS: f64 = 3.0;
+const SLACK_DEVIATIONS: f64 = 3.0;
 
 /// The kinds of time that are predicted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub(crate) trait TrialResults {
     fn fresh(&self, t_ms: f64) -> Option<[f64; 2]>;
 
     /// Returns a quantile of one kind of time, such as p99 of the read latency.
-    fn time(&self, time: TimeKind, quantile: f64) -> Option<Quantile>;
+    fn time(&self, kind: TimeKind, quantile: f64) -> Option<Quantile>;
 }
 
 /// The range of a time in milliseconds.
@@ -136,8 +136,8 @@ impl Ranges {
     }
 
     /// Given the times after a write at which the caller wants a range of freshness, returns all times at which
-    /// freshness must be predicted. These are `times_ms` and their [`ModelRanges::equivalent_times`].
-    pub(crate) fn times_ms(&self, times_ms: &[f64]) -> Vec<f64> {
+    /// freshness must be predicted. These are `times_to_predict_ms` and their [`ModelRanges::equivalent_times`].
+    pub(crate) fn times_to_predict_ms(&self, times_ms: &[f64]) -> Vec<f64> {
         let scaled = self
             .models
             .iter()
@@ -167,8 +167,8 @@ fn legs_with_extreme_tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
     };
     // `table` has equally likely delays in ascending order, so the unmeasured writes are its last entries.
     let measured_count = table.len() - (share * table.len() as f64).round() as usize;
-    let last_ms = table[measured_count.saturating_sub(1)];
-    [last_ms, longest_ms.max(last_ms)].map(|ms| {
+    let slowest_measured_ms = table[measured_count.saturating_sub(1)];
+    [slowest_measured_ms, longest_ms.max(slowest_measured_ms)].map(|ms| {
         let mut table = table.clone();
         table[measured_count..].fill(ms);
         Legs { w: Delay::Table(table), ..legs.clone() }
@@ -210,7 +210,7 @@ impl ModelRanges {
 
     /// Returns the range of a share that grows with the delays, such as the share of stale reads. `share(index, ratio)`
     /// must return that share for the prediction `index`, with all delays multiplied by `ratio`.
-    pub(crate) fn increasing_share(
+    pub(crate) fn range_of_increasing_share(
         &self,
         share: impl Fn(usize, f64) -> Option<f64>,
     ) -> Option<ShareRange> {
@@ -230,11 +230,11 @@ impl ModelRanges {
     pub(crate) fn time(
         &self,
         results: &[impl TrialResults],
-        time: TimeKind,
+        kind: TimeKind,
         quantile: f64,
     ) -> Option<TimeRange> {
         let Some([lower_index, upper_index]) = self.round_trip_legs else {
-            let exact = results[self.tail_legs[0]].time(time, quantile)?;
+            let exact = results[self.tail_legs[0]].time(kind, quantile)?;
             return Some(TimeRange {
                 low: exact.low_ms,
                 high: Some(exact.high_ms.unwrap_or(exact.value_ms)),
@@ -244,11 +244,11 @@ impl ModelRanges {
         // which would widen the range by that whole bucket. To prevent this, `low` is read at a slightly higher
         // quantile, and `high` at a slightly lower quantile. The two may then cross, so they are ordered at the end.
         let trials = f64::from(results[lower_index].trials());
-        let slack = DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
+        let slack = SLACK_DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
         let value_at = |index: usize, offset: f64| {
-            Some(results[index].time(time, quantile + offset)?.value_ms)
+            Some(results[index].time(kind, quantile + offset)?.value_ms)
         };
-        let (indices, [min_ratio, max_ratio]) = match time {
+        let (indices, [min_ratio, max_ratio]) = match kind {
             // The high quantiles of visibility depend on the slow writes.
             TimeKind::Visibility if quantile > 0.5 => (self.tail_legs, self.slow_write_ratios),
             TimeKind::Visibility => (self.tail_legs, self.ratios),

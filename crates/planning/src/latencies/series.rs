@@ -182,14 +182,14 @@ pub(super) fn prefer_plain_names(series: &mut [Series]) {
 ///
 /// The names are unclear if exactly one kind is recognised, no recognised name is plain, and some unrecognised name has
 /// none of the [`OTHER_OPERATION_WORDS`].
-pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyProblem> {
-    let named = || series.iter().filter(|series| series.kind != SeriesKind::Unknown);
-    let kinds = SortedSet::from_unsorted(named().map(|series| series.kind));
+pub(super) fn check_names_are_clear(series: &[Series]) -> Result<(), LatencyProblem> {
+    let recognised = || series.iter().filter(|series| series.kind != SeriesKind::Unknown);
+    let kinds = SortedSet::from_unsorted(recognised().map(|series| series.kind));
     let is_ambiguous = |series: &Series| {
         series.kind == SeriesKind::Unknown && !has_word(&series.name, &OTHER_OPERATION_WORDS)
     };
     if kinds.len() == 1
-        && !named().any(|series| is_plain_name(&series.name))
+        && !recognised().any(|series| is_plain_name(&series.name))
         && series.iter().any(is_ambiguous)
     {
         return Err(selection::ambiguity(series.iter().map(|series| &*series.name)));
@@ -198,8 +198,8 @@ pub(super) fn check_names(series: &[Series]) -> Result<(), LatencyProblem> {
 }
 
 /// Lists the names of the series that are not used for predictions.
-pub(super) fn unused(series: &[Series]) -> Vec<String> {
-    let used = SortedSet::from_unsorted(used(series).map(|series| &*series.name));
+pub(super) fn unused_names(series: &[Series]) -> Vec<String> {
+    let used = SortedSet::from_unsorted(used_for_predictions(series).map(|series| &*series.name));
     selection::distinct(
         series.iter().map(|series| &*series.name).filter(|name| !used.contains(name)),
     )
@@ -216,10 +216,10 @@ pub(super) fn has_word(name: &str, keywords: &[&str]) -> bool {
 }
 
 /// Returns the series that are used for predictions: all series of a known kind, or every series if no kind is known.
-pub(super) fn used(series: &[Series]) -> impl Iterator<Item = &Series> {
-    let is_named = |series: &Series| series.kind != SeriesKind::Unknown;
-    let has_names = series.iter().any(is_named);
-    series.iter().filter(move |series| is_named(series) || !has_names)
+pub(super) fn used_for_predictions(series: &[Series]) -> impl Iterator<Item = &Series> {
+    let has_known_kind = |series: &Series| series.kind != SeriesKind::Unknown;
+    let is_any_kind_known = series.iter().any(has_known_kind);
+    series.iter().filter(move |series| has_known_kind(series) || !is_any_kind_known)
 }
 
 #[cfg(test)]

@@ -104,7 +104,7 @@ impl Options {
     ) -> Result<Unit, LatencyProblem> {
         match (stated, self.unit) {
             (Some(stated), Some(given)) if stated != given => {
-                Err(LatencyProblem::OtherUnit { stated, given })
+                Err(LatencyProblem::ConflictingUnits { stated, given })
             }
             (Some(unit), _) | (None, Some(unit)) => Ok(unit),
             (None, None) => Err(LatencyProblem::NoUnit {
@@ -132,12 +132,16 @@ pub(super) fn implausible_unit_warning(content: &LatencyData) -> Option<Note> {
         LatencyData::Legs(legs) => {
             Some(&legs.w).filter(|delay| delay.chance_above(TOO_LONG_MS) > 0.5)?.mean_ms()
         }
-        LatencyData::Measured(all_series) => series::used(all_series).find_map(|series| {
-            // A replica's own work may take microseconds.
-            let is_local = matches!(series.kind, SeriesKind::LocalRead | SeriesKind::LocalWrite);
-            let min_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };
-            Some(series.distribution.median_ms()).filter(|ms| !(min_ms..=TOO_LONG_MS).contains(ms))
-        })?,
+        LatencyData::Measured(all_series) => {
+            series::used_for_predictions(all_series).find_map(|series| {
+                // A replica's own work may take microseconds.
+                let is_local =
+                    matches!(series.kind, SeriesKind::LocalRead | SeriesKind::LocalWrite);
+                let min_ms = if is_local { TOO_SHORT_MS / 100.0 } else { TOO_SHORT_MS };
+                Some(series.distribution.median_ms())
+                    .filter(|ms| !(min_ms..=TOO_LONG_MS).contains(ms))
+            })?
+        }
     };
     let time = if typical_ms < 1.0 {
         format!("{} ms", rounded(typical_ms, 6))

@@ -42,12 +42,12 @@ const RUN_COLOURS: [Colour; 2] =
 
 impl Colour {
     /// Returns the SVG attributes that fill a shape with this colour.
-    fn fill(self) -> String {
+    fn fill_attributes(self) -> String {
         format!("class=\"fill-{}\" fill=\"{}\"", self.0, self.1)
     }
 
     /// Returns the SVG attributes that draw a line in this colour.
-    fn stroke(self) -> String {
+    fn stroke_attributes(self) -> String {
         format!("class=\"line-{}\" stroke=\"{}\" fill=\"none\"", self.0, self.1)
     }
 }
@@ -64,12 +64,12 @@ pub(super) fn dark_styles() -> String {
 
 /// Draws a chart as an element of an HTML document that includes the [`dark_styles`]. `id` must be unique in the
 /// document.
-pub(super) fn inline(chart: &Chart, id: usize) -> String {
+pub(super) fn inline_svg(chart: &Chart, id: usize) -> String {
     draw(chart, id, "", "")
 }
 
 /// Draws a chart as a standalone SVG image.
-pub(super) fn standalone(chart: &Chart) -> String {
+pub(super) fn standalone_svg(chart: &Chart) -> String {
     let (width, height) = SIZE;
     let attributes =
         format!("xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" ");
@@ -86,7 +86,7 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
          <rect width=\"{width}\" height=\"{height}\" {}/>",
         markup(&chart.title),
         markup(&chart.description),
-        BACKGROUND.fill()
+        BACKGROUND.fill_attributes()
     );
     let plot = &chart.plot;
     draw_axes(&mut svg, plot);
@@ -99,13 +99,13 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
 /// Converts a pair of axis values into SVG coordinates.
 fn position(plot: &Plot, x_value: f64, y_value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = PLOT_AREA;
-    let across = plot.x_axis.position(x_value);
-    let up = plot.y_axis.position(y_value);
-    (left + across * (right - left), bottom - up * (bottom - top))
+    let x_fraction = plot.x_axis.position(x_value);
+    let y_fraction = plot.y_axis.position(y_value);
+    (left + x_fraction * (right - left), bottom - y_fraction * (bottom - top))
 }
 
 fn draw_text(svg: &mut String, x: f64, y: f64, anchor: &str, text: &str) {
-    let colour = TEXT.fill();
+    let colour = TEXT.fill_attributes();
     let text = markup(text);
     _ = write!(
         svg,
@@ -126,7 +126,7 @@ fn draw_axes(svg: &mut String, plot: &Plot) {
         _ = write!(grid_path, "M{x:.1} {bottom}v5");
         draw_text(svg, x, bottom + 19.0, "middle", &tick.text);
     }
-    _ = write!(svg, "<path d=\"{grid_path}\" {}/>", GRID.stroke());
+    _ = write!(svg, "<path d=\"{grid_path}\" {}/>", GRID.stroke_attributes());
     draw_text(svg, left, 16.0, "start", &plot.y_axis.name);
     draw_text(svg, f64::midpoint(left, right), bottom + 38.0, "middle", &plot.x_axis.name);
 }
@@ -158,19 +158,19 @@ fn draw_line(svg: &mut String, plot: &Plot, line: &Line) {
     }
     let (colour, dashes) = run_style(line.stroke);
     let line_style = "stroke-width=\"2\" stroke-linecap=\"round\" stroke-linejoin=\"round\"";
-    _ = write!(svg, "<path d=\"{path}\" {}{dashes} {line_style}/>", colour.stroke());
+    _ = write!(svg, "<path d=\"{path}\" {}{dashes} {line_style}/>", colour.stroke_attributes());
 }
 
 /// Draws each point as a marker, with a vertical bar for its confidence interval.
 fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }: &PointSeries) {
     let (colour, _) = run_style(*stroke);
-    let mut intervals = String::new();
+    let mut interval_path = String::new();
     for point in points {
         let (x, low) = position(plot, point.at, point.low);
         let (_, high) = position(plot, point.at, point.high);
-        _ = write!(intervals, "M{x:.1} {low:.1}V{high:.1}");
+        _ = write!(interval_path, "M{x:.1} {low:.1}V{high:.1}");
     }
-    _ = write!(svg, "<path d=\"{intervals}\" {}/>", colour.stroke());
+    _ = write!(svg, "<path d=\"{interval_path}\" {}/>", colour.stroke_attributes());
     points
         .iter()
         .for_each(|point| draw_marker(svg, *stroke, position(plot, point.at, point.value)));
@@ -179,7 +179,7 @@ fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }
 /// Draws a point's marker: a disc for the first run, a square for the second.
 fn draw_marker(svg: &mut String, stroke: Stroke, centre: (f64, f64)) {
     let (x, y) = centre;
-    let fill = run_style(stroke).0.fill();
+    let fill = run_style(stroke).0.fill_attributes();
     _ = if stroke == STROKES[0] {
         write!(svg, "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\" {fill}/>")
     } else {
@@ -200,7 +200,7 @@ fn draw_legend(svg: &mut String, plot: &Plot) {
         for (name, is_line) in lines.chain(points.map(|series| (&series.name, false))) {
             if is_line {
                 let (colour, dashes) = run_style(stroke);
-                let colour = colour.stroke();
+                let colour = colour.stroke_attributes();
                 _ = write!(svg, "<path d=\"M{x:.1} {y}h22\" {colour}{dashes} stroke-width=\"2\"/>");
             } else {
                 draw_marker(svg, stroke, (x + 11.0, y));

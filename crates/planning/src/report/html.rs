@@ -4,7 +4,7 @@
 
 use std::fmt::Write as _;
 
-use super::chart::{Chart, dark_styles, inline};
+use super::chart::{Chart, dark_styles, inline_svg};
 use super::document::{Block, Document, ReportTable};
 use super::escape::markup;
 
@@ -66,7 +66,7 @@ fn write_block(html: &mut String, section: &str, number: usize, block: &Block) {
 
 fn figure(chart: &Chart, number: usize) -> String {
     let title = markup(&chart.title);
-    let svg = inline(chart, number);
+    let svg = inline_svg(chart, number);
     format!("<figure><figcaption>{title}</figcaption>{svg}</figure>")
 }
 

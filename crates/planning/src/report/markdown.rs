@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
-use super::chart::{Chart, standalone};
+use super::chart::{Chart, standalone_svg};
 use super::document::{Block, Document, ReportTable};
 use super::escape::markdown;
 
@@ -42,7 +42,7 @@ fn write_block(text: &mut String, block: &Block) {
 /// Writes a chart as an image in a data URI. A site that removes embedded images still shows its description.
 fn image(chart: &Chart) -> String {
     let Chart { title, description, .. } = chart;
-    let image = STANDARD.encode(standalone(chart));
+    let image = STANDARD.encode(standalone_svg(chart));
     format!(
         "**{}**\n\n![{}](data:image/svg+xml;base64,{image})",
         markdown(title),

@@ -113,9 +113,9 @@ fn interval_values(
         // A window belongs to the interval that contains its midpoint.
         let window_count = remaining
             .partition_point(|window| f64::midpoint(window.from_ms, window.to_ms) <= end_ms);
-        let (interval, later) = remaining.split_at(window_count);
-        intervals.push((end_ms.min(last.to_ms), value(interval)));
-        remaining = later;
+        let (interval_windows, later_windows) = remaining.split_at(window_count);
+        intervals.push((end_ms.min(last.to_ms), value(interval_windows)));
+        remaining = later_windows;
     }
     intervals
 }

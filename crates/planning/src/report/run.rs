@@ -7,7 +7,7 @@ use super::document::ReportTable;
 use super::forecast::{Forecast, ForecastError};
 use ringside_lab::Lab;
 use ringside_lab::format::{duration, measured_duration, percent, thousands};
-use ringside_lab::staleness::{CurvePoint, SummaryReport as Counts};
+use ringside_lab::staleness::{CurvePoint, SummaryReport};
 use ringside_lab::verdict::Verdict;
 
 /// The text of a cell without a value.
@@ -19,7 +19,7 @@ pub(super) struct ReportedRun<'a> {
     /// The name of the run in tables.
     pub(super) name: &'static str,
     pub(super) lab: &'a Lab,
-    pub(super) counts: Counts,
+    pub(super) counts: SummaryReport,
     pub(super) measured: Measured,
     /// The measured staleness curve.
     pub(super) curve: Vec<CurvePoint>,

@@ -62,7 +62,7 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
         ("Regions", describe_regions),
         ("Load", describe_workload),
     ];
-    let lab_row = |(name, value): SettingRow| {
+    let fixed_row = |(name, value): SettingRow| {
         (name, runs.iter().map(|run| value(run.lab)).collect::<Vec<String>>())
     };
     // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair. These
@@ -73,23 +73,23 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     for setting in settings.iter().flatten() {
         // `TwinSetting::Latency` can only name a preset, but a run may have custom delays. So it is skipped here, and
         // `LAST_ROWS` describes the delays.
-        if !matches!(setting, TwinSetting::Latency(_)) && !names.contains(&setting.title()) {
-            names.push(setting.title());
+        if !matches!(setting, TwinSetting::Latency(_)) && !names.contains(&setting.display_name()) {
+            names.push(setting.display_name());
         }
     }
     let setting_row = |name: &'static str| {
         let value = |settings: &Vec<TwinSetting>| {
-            let setting = settings.iter().find(|setting| setting.title() == name);
-            setting.map_or_else(empty_cell, TwinSetting::shown_value)
+            let setting = settings.iter().find(|setting| setting.display_name() == name);
+            setting.map_or_else(empty_cell, TwinSetting::display_value)
         };
         (name, settings.iter().map(value).collect::<Vec<String>>())
     };
     let is_in_use = |(_, values): &(&str, Vec<String>)| {
         values.iter().any(|value| !matches!(value.as_str(), "off" | EMPTY_CELL))
     };
-    let rows = FIRST_ROWS.into_iter().map(lab_row);
+    let rows = FIRST_ROWS.into_iter().map(fixed_row);
     let rows =
-        rows.chain(names.into_iter().map(setting_row)).chain(LAST_ROWS.into_iter().map(lab_row));
+        rows.chain(names.into_iter().map(setting_row)).chain(LAST_ROWS.into_iter().map(fixed_row));
     table_by_run(runs, rows.filter(is_in_use))
 }
 
@@ -155,15 +155,15 @@ fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
             )
         }
     };
-    let left_out = rows.len().saturating_sub(MAX_FIELDS) as u64;
+    let left_out_count = rows.len().saturating_sub(MAX_FIELDS) as u64;
     rows.truncate(MAX_FIELDS);
     let mut blocks = vec![Block::Text(text)];
     if !rows.is_empty() {
         let headers = ["field", "Run 1", "Run 2"].map(str::to_owned).into();
         blocks.push(Block::Table(ReportTable { headers, rows }));
     }
-    if left_out > 0 {
-        blocks.push(Block::Text(format!("{} more are left out.", thousands(left_out))));
+    if left_out_count > 0 {
+        blocks.push(Block::Text(format!("{} more are left out.", thousands(left_out_count))));
     }
     blocks
 }

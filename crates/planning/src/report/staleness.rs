@@ -16,7 +16,7 @@ use ringside_lab::staleness::{CurvePoint, OperationReport};
 
 /// The table groups reads by the time since the last write. These are the times at which its rows begin, in
 /// milliseconds. The last row has no end.
-const EDGES_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
+const ROW_STARTS_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
 /// The minimum number of reads for a point in the chart. With fewer, its confidence interval would fill the chart.
 const MIN_READS_PER_POINT: u64 = 30;
 
@@ -52,13 +52,14 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
     });
     let headers = std::iter::once(String::new()).chain(headers).collect();
     let mut rows = vec![row("fresh right after a write", runs, |run| {
-        let at_once = |forecast: &Forecast| forecast.fresh_at(0.0).map(format_share);
-        [predicted_cell(run, at_once), EMPTY_CELL.to_owned()]
+        let fresh_right_after_write =
+            |forecast: &Forecast| forecast.fresh_at(0.0).map(format_share);
+        [predicted_cell(run, fresh_right_after_write), EMPTY_CELL.to_owned()]
     })];
-    let ends = EDGES_MS[1..].iter().copied().chain([f64::INFINITY]);
-    for (from_ms, to_ms) in EDGES_MS.into_iter().zip(ends) {
-        let is_between = |point: &&CurvePoint| point.from_ms >= from_ms && point.from_ms < to_ms;
-        if runs.iter().any(|run| run.curve.iter().any(|point| is_between(&point))) {
+    let ends = ROW_STARTS_MS[1..].iter().copied().chain([f64::INFINITY]);
+    for (from_ms, to_ms) in ROW_STARTS_MS.into_iter().zip(ends) {
+        let is_in_row = |point: &&CurvePoint| point.from_ms >= from_ms && point.from_ms < to_ms;
+        if runs.iter().any(|run| run.curve.iter().any(|point| is_in_row(&point))) {
             let label = if to_ms.is_finite() {
                 format!(
                     "fresh from {} to {} after it",
@@ -71,7 +72,7 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
             rows.push(row(&label, runs, |run| {
                 freshness_cells(
                     run,
-                    &run.curve.iter().filter(is_between).copied().collect::<Vec<_>>(),
+                    &run.curve.iter().filter(is_in_row).copied().collect::<Vec<_>>(),
                 )
             }));
         }
@@ -226,15 +227,16 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
 /// Describes the curve of a run in a sentence.
 fn describe_curve(run: &ReportedRun<'_>) -> String {
     let forecast = run.forecast.as_ref().ok();
-    let at_once = forecast.and_then(|forecast| forecast.fresh_at(0.0));
+    let fresh_right_after_write = forecast.and_then(|forecast| forecast.fresh_at(0.0));
     let t_visibility = forecast.and_then(|forecast| forecast.figures.t_visibility_ms.first());
-    let predicted = at_once.zip(t_visibility).map(|(at_once, t_visibility)| {
-        format!(
-            "{} of the reads are predicted to be fresh right after a write, and 99% after {}",
-            percent(at_once.value),
-            measured_duration(duration(t_visibility.value_ms))
-        )
-    });
+    let predicted =
+        fresh_right_after_write.zip(t_visibility).map(|(fresh_right_after_write, t_visibility)| {
+            format!(
+                "{} of the reads are predicted to be fresh right after a write, and 99% after {}",
+                percent(fresh_right_after_write.value),
+                measured_duration(duration(t_visibility.value_ms))
+            )
+        });
     let measured = measured_share(&run.curve).map(|(fresh, reads)| {
         format!("{} of {} reads were", percent(fresh.value), thousands(reads))
     });
@@ -251,10 +253,10 @@ fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
     let t_visibility =
         run.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
     let total_reads: u64 = run.curve.iter().map(|point| point.reads).sum();
-    let mut reads = 0;
+    let mut cumulative_reads = 0;
     let p90_point = run.curve.iter().find(|point| {
-        reads += point.reads;
-        reads * 10 >= total_reads * 9
+        cumulative_reads += point.reads;
+        cumulative_reads * 10 >= total_reads * 9
     });
     let predicted_end_ms = t_visibility.map_or(0.0, |quantile| quantile.value_ms * 1.5);
     predicted_end_ms.max(p90_point.map_or(0.0, |point| point.to_ms)).min(10_000.0)
@@ -266,9 +268,9 @@ fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
 fn knee_ms(runs: &[ReportedRun<'_>]) -> f64 {
     let knee = |run: &ReportedRun<'_>| {
         let points = &run.forecast.as_ref().ok()?.figures.p_consistent;
-        let half = f64::midpoint(points.first()?.share.value, 1.0);
-        let at_half = points.iter().find(|point| point.share.value >= half)?;
-        Some(at_half.t_ms / 4.0).filter(|ms| *ms > 0.0)
+        let halfway_share = f64::midpoint(points.first()?.share.value, 1.0);
+        let halfway_point = points.iter().find(|point| point.share.value >= halfway_share)?;
+        Some(halfway_point.t_ms / 4.0).filter(|ms| *ms > 0.0)
     };
     let min_knee_ms = runs.iter().filter_map(knee).fold(f64::INFINITY, f64::min);
     if min_knee_ms.is_finite() { min_knee_ms.clamp(0.05, 1_000.0) } else { 1.0 }

@@ -69,14 +69,14 @@ fn key_rows(verdicts: &[Verdict]) -> Vec<Vec<String>> {
 }
 
 fn key_row(verdict: &Verdict) -> Vec<String> {
-    let operations = match verdict.left_out {
+    let operations = match verdict.unchecked_operations {
         0 => thousands(verdict.operations),
         left_out => {
             let all = thousands(verdict.operations + left_out);
             format!("the first {} of {all}", thousands(verdict.operations))
         }
     };
-    let linearizable = match (verdict.linearizable, verdict.broken_by, &verdict.unknown) {
+    let linearizable = match (verdict.linearizable, verdict.broken_by, &verdict.unknown_reason) {
         (Some(true), ..) => "yes".to_owned(),
         (Some(false), Some(breach), _) => format!("no, since {}", moment(breach.at)),
         (Some(false), None, _) => "no".to_owned(),

@@ -175,7 +175,7 @@ fn alert_policy_object(
     // `AtOnce` tests the whole SLO window. The window is divided into equal parts, such as an hour into minutes. The
     // other conditions look back over one part, and must hold for `ms`. `compressed_ms` shortens `ms` if the export
     // uses a compressed timescale.
-    let (lookback_ms, after_ms) = match condition.lasting {
+    let (lookback_ms, alert_after_ms) = match condition.lasting {
         Lasting::AtOnce => (plan.window_ms(), None),
         Lasting::Within { ms } | Lasting::Running { ms } => {
             (plan.part_ms(), Some(plan.compressed_ms(ms)))
@@ -187,7 +187,7 @@ fn alert_policy_object(
         ("threshold", Yaml::Plain(decimal(condition.allowed_share / target.allowed_share))),
         ("lookbackWindow", Yaml::Plain(format_duration(lookback_ms))),
     ];
-    burn_rate.extend(after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));
+    burn_rate.extend(alert_after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));
     let name = policy_name(plan, target, condition);
     let alert = vec![
         ("description", Yaml::text(plan.describe(condition))),

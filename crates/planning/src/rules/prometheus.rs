@@ -186,7 +186,7 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     // version 2 includes the start of a range. Shortening the range by half a part gives the same samples in both.
     let window = duration(plan.window_ms() - plan.part_ms() / 2);
     let over_window = |series: &str| format!("sum_over_time({series}[{window}])");
-    let part_exceeds =
+    let part_exceeds_query =
         |threshold: &str| format!("{}\n> {threshold}", series.bad_share_query(ToOwned::to_owned));
     let mut rules = Vec::new();
     let (expression, held_for) = match condition.lasting {
@@ -201,13 +201,13 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
             // Enough consecutive parts must exceed the limit. Prometheus starts the `for` timer at the end of the first
             // such part, so the timer covers only the remaining parts.
             let held_for = (condition.parts_needed - 1) * plan.part_ms();
-            (part_exceeds(&limit), (held_for > 0).then(|| duration(held_for)))
+            (part_exceeds_query(&limit), (held_for > 0).then(|| duration(held_for)))
         }
         Lasting::Within { .. } => {
             // Enough parts anywhere in the window must exceed the limit. Record 1 or 0 for each part, and sum these.
             rules.push(Yaml::Map(vec![
                 ("record", Yaml::text("ringside:is_above_limit:bool")),
-                ("expr", Yaml::Block(part_exceeds(&format!("bool {limit}")))),
+                ("expr", Yaml::Block(part_exceeds_query(&format!("bool {limit}")))),
                 ("labels", labels.clone()),
             ]));
             let above_limit_series = format!(

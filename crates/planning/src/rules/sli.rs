@@ -51,12 +51,12 @@ impl EventCount {
     /// `sum(name)`. The query has no result if any metric is missing.
     pub(super) fn promql(&self, wrap_counter: impl Fn(&str) -> String) -> String {
         let counters = self.counters.iter().map(|(sign, metric)| (*sign, wrap_counter(metric)));
-        sum(counters.chain(self.gauge_terms()))
+        promql_sum(counters.chain(self.gauge_terms()))
     }
 
     /// Returns the sum of the gauges as a query, or `None` if the count has no gauges.
     pub(super) fn promql_of_gauges(&self) -> Option<String> {
-        (!self.gauges.is_empty()).then(|| sum(self.gauge_terms()))
+        (!self.gauges.is_empty()).then(|| promql_sum(self.gauge_terms()))
     }
 
     fn gauge_terms(&self) -> impl Iterator<Item = (Sign, String)> {
@@ -66,7 +66,7 @@ impl EventCount {
 
 /// Joins terms into a `PromQL` sum, with one term on each line. The first term's sign is not written, so it must be
 /// `Plus`.
-fn sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
+fn promql_sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
     let mut text = String::new();
     for (sign, term) in terms {
         text.push_str(match sign {

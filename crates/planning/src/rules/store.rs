@@ -98,8 +98,8 @@ impl Store {
     /// Returns the store's closest approximation of an indicator, or `None` for lost writes, which no store can detect.
     pub(super) fn proxy_sli(self, indicator: Indicator) -> Option<Sli> {
         let proxy = match indicator {
-            Indicator::StalenessAge { .. } | Indicator::StaleReadRate => self.stale_reads(),
-            Indicator::Convergence { .. } => self.late_writes(),
+            Indicator::StalenessAge { .. } | Indicator::StaleReadRate => self.stale_reads_proxy(),
+            Indicator::Convergence { .. } => self.convergence_proxy(),
             Indicator::LostWrites => return None,
         };
         Some(Sli {
@@ -113,7 +113,7 @@ impl Store {
     }
 
     /// Returns the proxy for both the rate of stale reads and their age.
-    const fn stale_reads(self) -> ProxyMetrics {
+    const fn stale_reads_proxy(self) -> ProxyMetrics {
         match self {
             Self::Cassandra => ProxyMetrics {
                 name: "read-repairs",
@@ -152,7 +152,7 @@ impl Store {
     }
 
     /// Returns the proxy for convergence time, which is how long a write takes to reach all replicas.
-    const fn late_writes(self) -> ProxyMetrics {
+    const fn convergence_proxy(self) -> ProxyMetrics {
         match self {
             Self::Cassandra => ProxyMetrics {
                 name: "writes-not-on-all-replicas",

@@ -129,10 +129,10 @@ impl RulesTest {
 
     /// Returns the text of the test. `rules_file` is the path of the rules, relative to the test's folder.
     pub fn text(&self, rules_file: &str) -> String {
-        in_english(|| self.write(rules_file))
+        in_english(|| self.render(rules_file))
     }
 
-    fn write(&self, rules_file: &str) -> String {
+    fn render(&self, rules_file: &str) -> String {
         let interval = self.plan.part_text();
         let mut file = comment(
             0,
@@ -177,15 +177,19 @@ impl RulesTest {
 
     /// Returns test cases that check an alert just before and after each change of its state, and at the end of the
     /// run.
-    fn expected_changes(&self, condition: usize, alert: &Alert) -> impl Iterator<Item = Yaml> {
+    fn expected_changes(
+        &self,
+        condition_index: usize,
+        alert: &Alert,
+    ) -> impl Iterator<Item = Yaml> {
         let is_active = move |second: u64| {
             let active_alerts =
                 second.checked_sub(1).and_then(|index| self.active_alerts.get(index as usize));
-            active_alerts.is_some_and(|active| active[condition])
+            active_alerts.is_some_and(|active| active[condition_index])
         };
-        let changes = move |second: u64| is_active(second) != is_active(second - 1);
+        let changes_at = move |second: u64| is_active(second) != is_active(second - 1);
         let seconds = (1..=self.seconds).filter(move |&second| {
-            second == self.seconds || changes(second) || changes(second + 1)
+            second == self.seconds || changes_at(second) || changes_at(second + 1)
         });
         seconds.map(move |second| {
             let expected = Yaml::Map(vec![
@@ -203,8 +207,8 @@ impl RulesTest {
 
     /// Returns a test case that checks the total number of evaluations at which an alert was active. This catches
     /// errors at the times that `expected_changes` does not check.
-    fn expected_total(&self, condition: usize, alert: &Alert) -> Yaml {
-        let total = self.active_alerts.iter().filter(|active| active[condition]).count();
+    fn expected_total(&self, condition_index: usize, alert: &Alert) -> Yaml {
+        let total = self.active_alerts.iter().filter(|active| active[condition_index]).count();
         let sample = Yaml::Map(vec![
             ("labels", Yaml::text("{}")),
             ("value", Yaml::Plain(total.to_string())),
@@ -304,19 +308,20 @@ impl RulesTest {
 /// the compressed timescale, the monitor divides all durations by `COMPRESSION`, so they are multiplied by it here. An
 /// SLO with a one-hour window is unchanged.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
-    let scaled = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
-    let rule = |rule: AlertRule| AlertRule {
+    let scale_ms = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
+    let scale_rule = |rule: AlertRule| AlertRule {
         lasting: match rule.lasting {
             Lasting::AtOnce => Lasting::AtOnce,
-            Lasting::Within { ms } => Lasting::Within { ms: scaled(ms) },
-            Lasting::Running { ms } => Lasting::Running { ms: scaled(ms) },
+            Lasting::Within { ms } => Lasting::Within { ms: scale_ms(ms) },
+            Lasting::Running { ms } => Lasting::Running { ms: scale_ms(ms) },
         },
         ..rule
     };
     let mut slo = slo.clone();
     slo.window_ms = parts.count as f64 * 1_000.0 * COMPRESSION;
     for slo_target in &mut slo.objectives {
-        (slo_target.warning, slo_target.page) = (rule(slo_target.warning), rule(slo_target.page));
+        (slo_target.warning, slo_target.page) =
+            (scale_rule(slo_target.warning), scale_rule(slo_target.page));
     }
     slo
 }

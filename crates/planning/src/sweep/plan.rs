@@ -123,7 +123,7 @@ pub enum PlanError {
     /// There are no seeds, or the last seed would exceed `u64::MAX`.
     Seeds,
     /// There are more than 1,000,000 cells.
-    TooMany,
+    TooManyCells,
 }
 
 impl fmt::Display for PlanError {
@@ -147,7 +147,7 @@ impl fmt::Display for PlanError {
             Self::Seeds => f.write_str(
                 "there must be at least one seed, and the last seed must fit in 64 bits",
             ),
-            Self::TooMany => {
+            Self::TooManyCells => {
                 write!(f, "the combinations and seeds make more than {MAX_CELLS} runs")
             }
         }
@@ -246,12 +246,11 @@ impl Sweep {
     }
 
     /// Builds and checks the scenario of every combination. `header_line` is `header` in its serialised form.
-    fn from_parsed_header(header: SweepHeader, line: String) -> Result<Self, PlanError> {
+    fn from_parsed_header(header: SweepHeader, header_line: String) -> Result<Self, PlanError> {
         let grid = Grid::new(header.vary.clone()).map_err(PlanError::Grid)?;
         let combination_count = grid.combinations();
         header.check_seeds()?;
-        let mut sweep =
-            Self { header, header_line: line, grid, rows: Vec::new(), skipped: Vec::new() };
+        let mut sweep = Self { header, header_line, grid, rows: Vec::new(), skipped: Vec::new() };
         for combination in 0..combination_count {
             match sweep.scenario(combination) {
                 Ok(Scenario { title, cluster, .. }) => {
@@ -271,15 +270,15 @@ impl Sweep {
                 }
             }
         }
-        let is_refused = sweep.rows.is_empty() || !sweep.header.skip_impossible;
-        if let Some(first) = sweep.skipped.first().filter(|_| is_refused) {
+        let is_skipping_an_error = sweep.rows.is_empty() || !sweep.header.skip_impossible;
+        if let Some(first) = sweep.skipped.first().filter(|_| is_skipping_an_error) {
             let count = sweep.skipped.len() as u32;
             let first = first.clone();
             let all = sweep.rows.is_empty();
             return Err(PlanError::Impossible { first, count, all });
         }
-        if sweep.cells() > MAX_CELLS {
-            return Err(PlanError::TooMany);
+        if sweep.cell_count() > MAX_CELLS {
+            return Err(PlanError::TooManyCells);
         }
         Ok(sweep)
     }
@@ -305,7 +304,7 @@ impl Sweep {
     /// `None` if all runs are the same.
     ///
     /// The program's version, the scenario's title and description, and the formatting of its JSON are ignored.
-    pub fn difference(&self, other: &Self) -> Option<&'static str> {
+    pub fn differing_input(&self, other: &Self) -> Option<&'static str> {
         let ours = &self.header;
         let theirs = &other.header;
         let combinations =
@@ -327,21 +326,21 @@ impl Sweep {
             return None;
         }
         // The scenarios or the durations are written differently, but may still give the same runs.
-        self.rows.iter().find_map(|row| self.difference_in(other, row.combination))
+        self.rows.iter().find_map(|row| self.differing_input_for(other, row.combination))
     }
 
     /// Compares the runs of one combination in two sweeps. Returns the name of the input that makes them differ, or
     /// `None` if they are the same.
-    fn difference_in(&self, other: &Self, combination: u32) -> Option<&'static str> {
+    fn differing_input_for(&self, other: &Self, combination: u32) -> Option<&'static str> {
         let mut ours = self.scenario(combination).ok()?;
         let theirs = other.scenario(combination).ok()?;
         // The scenarios' own seeds do not matter, because the sweep replaces them.
         ours.seed = theirs.seed;
         let [until, other_until] = [self, other].map(|sweep| sweep.header.until);
-        let lasts_as_long =
+        let has_same_duration =
             until.unwrap_or(ours.duration) == other_until.unwrap_or(theirs.duration);
         match ours.has_same_run(&theirs) {
-            true if lasts_as_long => None,
+            true if has_same_duration => None,
             true if until != other_until => Some("--until"),
             _ => Some(SCENARIO_INPUTS),
         }
@@ -373,7 +372,7 @@ impl Sweep {
     }
 
     /// Returns the number of cells. They are numbered from zero, row by row and within a row seed by seed.
-    pub fn cells(&self) -> u64 {
+    pub fn cell_count(&self) -> u64 {
         self.rows.len() as u64 * u64::from(self.header.seeds)
     }
 

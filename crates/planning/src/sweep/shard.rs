@@ -20,9 +20,7 @@ use super::plan::{HeaderError, Sweep, SweepHeader};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Shard {
-    #[serde(rename = "part")]
     number: u32,
-    #[serde(rename = "of")]
     count: u32,
 }
 
@@ -181,7 +179,7 @@ impl FinishedCells {
     /// Names the invalid line: a missing header, a header of another sweep, a line that is neither a cell nor a shard,
     /// a cell that does not belong to the sweep, or a cell that is already known with different results. No cell is
     /// added in that case.
-    pub fn read(&mut self, sweep: &Sweep, text: &str) -> Result<(), ShardFileError> {
+    pub fn add_shard_file(&mut self, sweep: &Sweep, text: &str) -> Result<(), ShardFileError> {
         let mut new_cells = Self::default();
         let complete_lines = text.rfind('\n').map_or("", |end| &text[..end]);
         // The most recent header line. It is empty until the first header has been read.
@@ -235,7 +233,7 @@ impl FinishedCells {
         if sweep.has_prediction(number) != cell.predicted.is_some() {
             return Err(ShardLineError::InvalidPrediction { cell: sweep.describe_cell(number) });
         }
-        match self.find(number).or_else(|| new_cells.find(number)) {
+        match self.header_and_line(number).or_else(|| new_cells.header_and_line(number)) {
             // A repeated cell is accepted if its results are the same. The parsed cells are compared too, because
             // another version of the program may format the same results differently.
             Some((_, known_line))
@@ -256,7 +254,7 @@ impl FinishedCells {
     }
 
     /// Returns the header and the line of a cell, or `None` if the cell is not finished.
-    fn find(&self, number: u64) -> Option<(&str, &str)> {
+    fn header_and_line(&self, number: u64) -> Option<(&str, &str)> {
         self.lines.iter().find_map(|(header, lines)| Some((&**header, &**lines.get(&number)?)))
     }
 
@@ -288,13 +286,13 @@ impl FinishedCells {
 
     /// Whether a cell is finished.
     pub fn contains(&self, number: u64) -> bool {
-        self.find(number).is_some()
+        self.header_and_line(number).is_some()
     }
 
     /// Returns a cell by its number, or `None` if the cell is not finished.
     pub(super) fn get(&self, number: u64) -> Option<Cell> {
         // Parsing succeeds, because every stored line was read or written as a cell.
-        parse_cell(self.find(number)?.1)
+        parse_cell(self.header_and_line(number)?.1)
     }
 
     /// Returns the versions of the program that made the cells.
@@ -303,8 +301,8 @@ impl FinishedCells {
     }
 
     /// Lists the numbers of the cells that are not finished.
-    pub fn missing(&self, sweep: &Sweep) -> Vec<u64> {
-        (0..sweep.cells()).filter(|number| !self.contains(*number)).collect()
+    pub fn missing_cells(&self, sweep: &Sweep) -> Vec<u64> {
+        (0..sweep.cell_count()).filter(|number| !self.contains(*number)).collect()
     }
 
     /// Lists the shards that contain the given cells. Returns `None` if no shard is recorded, or if the recorded shards
@@ -357,7 +355,7 @@ fn program_of(header: &str) -> String {
 /// Checks that a line is the header of a sweep with the same runs.
 fn check_header(sweep: &Sweep, line: &str) -> Result<(), ShardLineError> {
     let other = Sweep::from_header(line).map_err(ShardLineError::Header)?;
-    match sweep.difference(&other) {
+    match sweep.differing_input(&other) {
         Some(input) => Err(ShardLineError::OtherSweep { input }),
         None => Ok(()),
     }

@@ -118,7 +118,7 @@ impl SweepTable {
 #[derive(Default)]
 struct CombinedRuns {
     /// The number of runs, each of which has its own seed.
-    seeds: u32,
+    run_count: u32,
     virtual_us: u64,
     /// The counters and histograms of all these runs, added up.
     tallies: Tallies,
@@ -126,7 +126,7 @@ struct CombinedRuns {
 
 impl CombinedRuns {
     fn add(&mut self, cell: &Cell) {
-        self.seeds += 1;
+        self.run_count += 1;
         self.virtual_us = self.virtual_us.saturating_add(cell.virtual_us);
         self.tallies.merge(&cell.tallies);
     }
@@ -162,7 +162,7 @@ impl Sweep {
             // Only one cell of each combination holds the PBS prediction.
             let predicted = finished.iter().find_map(|cell| cell.predicted.as_ref());
             // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
-            let runs: Vec<(Option<u64>, CombinedRuns)> = match mode {
+            let table_rows: Vec<(Option<u64>, CombinedRuns)> = match mode {
                 RowMode::EachSeed => {
                     finished.iter().map(|cell| (Some(cell.seed), combine([cell]))).collect()
                 }
@@ -170,7 +170,7 @@ impl Sweep {
                 RowMode::Begun if finished.is_empty() => Vec::new(),
                 RowMode::Finished | RowMode::Begun => vec![(None, combine(&finished))],
             };
-            for (seed, runs) in runs {
+            for (seed, runs) in table_rows {
                 let settings = self.grid().values(row.combination);
                 let mut fields: Vec<Field> =
                     settings.into_iter().map(|value| Field::Setting(value.into())).collect();
@@ -182,8 +182,8 @@ impl Sweep {
             }
         }
         // `result_fields` also defines the names of the columns. Call it with placeholder data to get just the names.
-        let empty_row = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
-        let names = result_fields(&empty_row, &CombinedRuns::default(), None)
+        let placeholder_row = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
+        let names = result_fields(&placeholder_row, &CombinedRuns::default(), None)
             .into_iter()
             .map(|(name, _)| name.into());
         columns.extend(names);
@@ -213,7 +213,7 @@ fn result_fields(
         ("r", u64::from(r).into()),
         ("w", u64::from(w).into()),
         ("overlap", Field::Integer(overlap)),
-        ("seeds", u64::from(runs.seeds).into()),
+        ("seeds", u64::from(runs.run_count).into()),
         ("virtual_s", Some(runs.virtual_us as f64 / 1e6).into()),
     ];
     fields.extend(operation_fields(&runs.tallies));
@@ -288,14 +288,16 @@ fn prediction_fields(predicted: Option<&SweepPrediction>) -> Vec<NamedField> {
     let figures = predicted.and_then(|predicted| predicted.figures);
     let fresh_share =
         |figures: SweepFigures| f64::from(figures.fresh_at_once) / f64::from(figures.trials);
-    let ms = |ns: fn(SweepFigures) -> u64| figures.map(|figures| ns(figures) as f64 / 1e6).into();
+    let field_in_ms = |get_ns: fn(SweepFigures) -> u64| {
+        figures.map(|figures| get_ns(figures) as f64 / 1e6).into()
+    };
     let caveats =
         predicted.map(|predicted| predicted.caveats.join(" ")).filter(|text| !text.is_empty());
     vec![
         ("predicted_fresh_at_0_ms", figures.map(fresh_share).into()),
-        ("predicted_t_visibility_p99.9_ms", ms(|figures| figures.t_visibility_ns)),
-        ("predicted_read_p99.9_ms", ms(|figures| figures.read_ns)),
-        ("predicted_write_p99.9_ms", ms(|figures| figures.write_ns)),
+        ("predicted_t_visibility_p99.9_ms", field_in_ms(|figures| figures.t_visibility_ns)),
+        ("predicted_read_p99.9_ms", field_in_ms(|figures| figures.read_ns)),
+        ("predicted_write_p99.9_ms", field_in_ms(|figures| figures.write_ns)),
         ("prediction_caveats", caveats.map_or(Field::None, Field::Text)),
     ]
 }

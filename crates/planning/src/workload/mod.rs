@@ -23,7 +23,7 @@ use ringside_language::{Label, label, text};
 pub use error::WorkloadError;
 use error::WorkloadProblem;
 use ringside_lab::scenario::Workload;
-pub use stress::profile_of;
+pub use stress::required_profile_path;
 
 /// A benchmark's workload, converted into the workload settings of a scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,7 +121,7 @@ pub fn preset(name: &str) -> Option<Result<ImportedWorkload, WorkloadError>> {
 ///
 /// The error names the line that cannot be parsed, or the line that needs a feature that this store lacks.
 pub fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
-    read_with(name, text, None)
+    read_with_profile(name, text, None)
 }
 
 /// Reads a workload as [`read`] does, for a cassandra-stress command whose profile may be in a separate file.
@@ -131,14 +131,14 @@ pub fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
 /// # Errors
 ///
 /// The errors of [`read`].
-pub fn read_with(
+pub fn read_with_profile(
     name: &str,
     text: &str,
     profile: Option<&str>,
 ) -> Result<ImportedWorkload, WorkloadError> {
     // Skip a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let workload = if stress::is_stress(text) && !ycsb::has_property(text) {
+    let workload = if stress::is_cassandra_stress(text) && !ycsb::has_supported_property(text) {
         stress::read(name, text, profile)
     } else {
         ycsb::read(name, text)
@@ -161,9 +161,9 @@ impl ImportedWorkload {
 }
 
 /// Limits the value of the property `name` to `max`, and adds a note for the user if it was larger.
-fn clamp_with_note(name: &str, value: f64, most: f64, notes: &mut Vec<String>) -> f64 {
-    if value > most {
-        notes.push(text!("{name} is {value}, but the maximum here is {most}."));
+fn clamp_with_note(name: &str, value: f64, max: f64, notes: &mut Vec<String>) -> f64 {
+    if value > max {
+        notes.push(text!("{name} is {value}, but the maximum here is {most}.", most = max));
     }
-    value.min(most)
+    value.min(max)
 }

@@ -13,7 +13,7 @@ use super::{ImportedWorkload, SpecifiedFields, WorkloadError, WorkloadProblem, c
 use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 
 /// The name of the program, by which a command line is recognised.
-const COMMAND: &str = "cassandra-stress";
+const PROGRAM_NAME: &str = "cassandra-stress";
 
 /// The kind of statement that a query runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,20 +39,21 @@ struct MixCommand {
 }
 
 /// Whether a text is a profile or a command of cassandra-stress.
-pub(super) fn is_stress(text: &str) -> bool {
+pub(super) fn is_cassandra_stress(text: &str) -> bool {
     let is_section = |line: &str| {
         ["keyspace:", "columnspec:", "queries:", "table:"]
             .iter()
             .any(|section| line.starts_with(section))
     };
-    text.lines().any(|line| is_section(line) || line.contains(COMMAND))
+    text.lines().any(|line| is_section(line) || line.contains(PROGRAM_NAME))
 }
 
 /// Returns the path in the `profile=` option of the cassandra-stress command in `text`. Returns `None` if there is no
 /// such option, or if `text` itself defines the queries.
-pub fn profile_of(text: &str) -> Option<String> {
-    let command =
-        last_mix(text).filter(|_| !text.lines().any(|line| line.starts_with("queries:")))?.command;
+pub fn required_profile_path(text: &str) -> Option<String> {
+    let command = find_mix_command(text)
+        .filter(|_| !text.lines().any(|line| line.starts_with("queries:")))?
+        .command;
     command.split_whitespace().find_map(|word| word.strip_prefix("profile=")).map(str::to_owned)
 }
 
@@ -69,7 +70,7 @@ pub(super) fn read(
         }
         None => parse_queries(text)?,
     };
-    let MixCommand { line, command } = last_mix(text).ok_or(WorkloadProblem::NoMix)?;
+    let MixCommand { line, command } = find_mix_command(text).ok_or(WorkloadProblem::NoMix)?;
     let (ops, other_options) =
         split_ratios(&command).ok_or(WorkloadProblem::UnclosedRatios.at_line(line))?;
     let [mut reads, mut writes, mut deletes] = [0.0; 3];
@@ -146,15 +147,15 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
     let mut current_name = "";
     // Whether the CQL begins on the next line.
     let mut cql_on_next_line = false;
-    for (line, text) in (1..).zip(text.lines()) {
-        let content = text.trim_start();
+    for (line, line_text) in (1..).zip(text.lines()) {
+        let content = line_text.trim_start();
         if content.is_empty() || content.starts_with('#') {
             continue;
         }
-        let indent = text.len() - content.len();
+        let indent = line_text.len() - content.len();
         if indent == 0 {
-            in_queries = text.starts_with("queries:");
-            let rest = text.split_once(':').map_or("", |(_, rest)| rest).trim();
+            in_queries = line_text.starts_with("queries:");
+            let rest = line_text.split_once(':').map_or("", |(_, rest)| rest).trim();
             if in_queries && !rest.is_empty() && !rest.starts_with('#') {
                 return Err(WorkloadProblem::InlineQuery.at_line(line));
             }
@@ -164,8 +165,9 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
             continue;
         }
         let name_indent = *name_indent.get_or_insert(indent);
-        let value = content.split_once(':').map(|(name, value)| (name.trim(), value.trim()));
-        match value {
+        let yaml_entry =
+            content.split_once(':').map(|(name, yaml_entry)| (name.trim(), yaml_entry.trim()));
+        match yaml_entry {
             Some((name, value))
                 if indent == name_indent && (value.is_empty() || value.starts_with('#')) =>
             {
@@ -176,7 +178,7 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
                 return Err(WorkloadProblem::InlineQuery.at_line(line));
             }
             _ => {
-                let cql = match value {
+                let cql = match yaml_entry {
                     _ if cql_on_next_line => content,
                     Some(("cql", value)) => value,
                     _ => continue,
@@ -195,21 +197,21 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
 /// Finds the command that gives the mix. This is the last command with explicit ratios, or else the last `read`,
 /// `write` or `mixed` command. Explicit ratios are preferred, because a plain `write` often only fills the table before
 /// the benchmark. A command in a comment is used only if there is none outside comments.
-fn last_mix(text: &str) -> Option<MixCommand> {
-    last_mix_among(text, |line| !line.trim_start().starts_with('#'))
-        .or_else(|| last_mix_among(text, |_| true))
+fn find_mix_command(text: &str) -> Option<MixCommand> {
+    find_mix_command_among(text, |line| !line.trim_start().starts_with('#'))
+        .or_else(|| find_mix_command_among(text, |_| true))
 }
 
 /// Does the search of [`find_mix_command`] among the commands whose first line `is_eligible` accepts.
-fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
+fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
     let mut lines = (1..).zip(text.lines());
     let mut with_ratios = None;
     let mut with_implied_ratios = None;
-    while let Some((line, text)) = lines.next() {
-        if !text.contains(COMMAND) || !is_eligible(text) {
+    while let Some((line, line_text)) = lines.next() {
+        if !line_text.contains(PROGRAM_NAME) || !is_eligible(line_text) {
             continue;
         }
-        let mut command = text.trim_end().to_owned();
+        let mut command = line_text.trim_end().to_owned();
         while command.ends_with('\\') {
             command.pop();
             let Some((_, next_line)) = lines.next() else { break };
@@ -222,9 +224,11 @@ fn last_mix_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixComman
             continue;
         }
         // The subcommand implies the ratios. Append them, so that both forms are parsed in the same way.
-        let verb =
-            command.split(COMMAND).last().and_then(|arguments| arguments.split_whitespace().next());
-        command += match verb {
+        let subcommand = command
+            .split(PROGRAM_NAME)
+            .last()
+            .and_then(|arguments| arguments.split_whitespace().next());
+        command += match subcommand {
             Some("read" | "counter_read") => " ratio(read=1)",
             Some("write" | "counter_write") => " ratio(write=1)",
             Some("mixed") => " ratio(read=1,write=1)",
@@ -252,7 +256,8 @@ fn apply_options(
 ) -> Result<SpecifiedFields, WorkloadProblem> {
     let mut specified = SpecifiedFields::default();
     let mut ignored = Vec::new();
-    let words = command.split_once(COMMAND).map_or("", |(_, options)| options).split_whitespace();
+    let words =
+        command.split_once(PROGRAM_NAME).map_or("", |(_, options)| options).split_whitespace();
     for word in words {
         let (name, value) = word.split_once('=').unwrap_or((word, ""));
         let number = |value: &str| {

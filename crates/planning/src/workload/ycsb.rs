@@ -83,7 +83,7 @@ impl<'text> Properties<'text> {
     ///
     /// Fails if the workload's class is not `CoreWorkload`, if it has scans or unknown operations, if a name looks like
     /// a misspelling of a supported property, or if every property would be ignored.
-    fn ignored_names(&self) -> Result<Vec<&'text str>, WorkloadError> {
+    fn check_and_list_ignored(&self) -> Result<Vec<&'text str>, WorkloadError> {
         if let Some(&(line, class)) = self
             .0
             .get("workload")
@@ -106,13 +106,16 @@ impl<'text> Properties<'text> {
                 known.len().abs_diff(lower.len()) < 3
                     && strsim::osa_distance(known, &lower) <= known.len() / 6
             };
-            let meant = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
+            let intended_name = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
             // Forks of YCSB add other operations, with properties whose names end in `proportion`. Ringside cannot run
             // these operations, so it accepts such a property only if its value is zero.
-            let is_share = lower.ends_with("proportion") && !lower.contains('.');
+            let is_operation_share = lower.ends_with("proportion") && !lower.contains('.');
             let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
-            if meant.is_some() || (is_share && !is_zero()) {
-                let problem = WorkloadProblem::UnknownProperty { name: name.to_owned(), meant };
+            if intended_name.is_some() || (is_operation_share && !is_zero()) {
+                let problem = WorkloadProblem::UnknownProperty {
+                    name: name.to_owned(),
+                    meant: intended_name,
+                };
                 return Err(problem.at_line(line));
             }
             names.push(name);
@@ -144,7 +147,7 @@ impl<'text> Properties<'text> {
 }
 
 /// Whether a text sets a supported YCSB property outside its comments.
-pub(super) fn has_property(text: &str) -> bool {
+pub(super) fn has_supported_property(text: &str) -> bool {
     let mut names =
         text.lines().filter_map(|line| line.trim_start().split(['=', ' ', '\t']).next());
     names.any(|name| SUPPORTED_PROPERTIES.contains(&name))
@@ -153,12 +156,12 @@ pub(super) fn has_property(text: &str) -> bool {
 /// Reads a YCSB workload. Missing properties get YCSB's defaults.
 pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
     let properties = Properties::read(text)?;
-    let ignored = properties.ignored_names()?;
+    let ignored = properties.check_and_list_ignored()?;
     let reads = properties.number("readproportion", 0.95)?;
     let updates = properties.number("updateproportion", 0.05)?;
     let inserts = properties.number("insertproportion", 0.0)?;
-    let modifies = properties.number("readmodifywriteproportion", 0.0)?;
-    let puts = updates + inserts + modifies;
+    let read_modify_writes = properties.number("readmodifywriteproportion", 0.0)?;
+    let puts = updates + inserts + read_modify_writes;
     if reads + puts == 0.0 {
         return Err(WorkloadProblem::NoOperations.into());
     }
@@ -175,9 +178,9 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     let mut workload = Workload {
         on: true,
         read_share: reads / (reads + puts),
-        modify_share: share_of_puts(modifies),
+        modify_share: share_of_puts(read_modify_writes),
         // Rounding could otherwise push the sum of the two shares above 1.
-        insert_share: share_of_puts(inserts).min(1.0 - share_of_puts(modifies)),
+        insert_share: share_of_puts(inserts).min(1.0 - share_of_puts(read_modify_writes)),
         distribution: properties.distribution()?,
         // In YCSB, all clients share all keys.
         shared_keys: true,

@@ -51,7 +51,7 @@ pub(super) struct Chaos {
     /// number has changed since.
     epoch: u64,
     /// The number of the next fault.
-    ordinal: u64,
+    next_ordinal: u64,
     /// How to end each active fault, by the fault's number.
     active_faults: SortedMap<u64, Undo>,
 }
@@ -93,8 +93,8 @@ impl Cluster {
         if epoch != self.chaos.epoch {
             return;
         }
-        let ordinal = self.chaos.ordinal;
-        self.chaos.ordinal += 1;
+        let ordinal = self.chaos.next_ordinal;
+        self.chaos.next_ordinal += 1;
         self.schedule_fault();
         let nodes = self.ring().nodes().to_vec();
         let Some(planned) = plan_fault(self.chaos_seed(), ordinal, &nodes) else { return };
@@ -118,7 +118,7 @@ impl Cluster {
 
     /// Queues the start of the next fault, after a random gap that depends on the intensity.
     fn schedule_fault(&mut self) {
-        let at = self.now + gap(self.chaos_seed(), self.chaos.ordinal, self.chaos.intensity);
+        let at = self.now + gap(self.chaos_seed(), self.chaos.next_ordinal, self.chaos.intensity);
         self.queue.push(at, QueuedEvent::FaultStart { epoch: self.chaos.epoch });
     }
 
@@ -130,7 +130,9 @@ impl Cluster {
         let loss = channels.loss;
         let duplication = channels.duplication;
         Ok(Some(match fault {
-            Fault::Crash(node) | Fault::Pause(node) if self.is_last_live(node) => return Ok(None),
+            Fault::Crash(node) | Fault::Pause(node) if self.is_last_live_node(node) => {
+                return Ok(None);
+            }
             Fault::Crash(node) => {
                 self.crash(node)?;
                 Undo::Restart(node)
@@ -139,14 +141,14 @@ impl Cluster {
                 self.pause(node)?;
                 Undo::Resume(node)
             }
-            Fault::Cut(from, to) => Undo::Heal(self.cut_known_links(&[(from, to)])),
+            Fault::Cut(from, to) => Undo::Heal(self.cut_validated_links(&[(from, to)])),
             Fault::Isolate(node) => {
                 let links = self.links_across(&[node])?;
-                Undo::Heal(self.cut_known_links(&links))
+                Undo::Heal(self.cut_validated_links(&links))
             }
             Fault::Partition(side) => {
                 let links = self.links_across(&side)?;
-                Undo::Heal(self.cut_known_links(&links))
+                Undo::Heal(self.cut_validated_links(&links))
             }
             // Two slowdowns of one node must not overlap: the second would save the first's delay as `previous`, and
             // later restore it for good. The same holds for loss and duplication below.
@@ -196,7 +198,7 @@ impl Cluster {
             Undo::Heal(mut links) => {
                 links.retain(|link| self.cuts().contains(link));
                 if !links.is_empty() {
-                    self.heal_known_links(&links);
+                    self.heal_validated_links(&links);
                 }
                 Ok(())
             }
@@ -225,7 +227,7 @@ impl Cluster {
     }
 
     /// Whether all nodes other than `node` are stopped or paused.
-    fn is_last_live(&self, node: NodeId) -> bool {
+    fn is_last_live_node(&self, node: NodeId) -> bool {
         self.ids().all(|other| other == node || !self.hosts[other].is_live())
     }
 }

@@ -30,7 +30,7 @@ struct ClientOperation {
     value: Option<Value>,
     ttl: Option<Duration>,
     /// The versions that a write replaces, or `None` to replace every version that its client has seen.
-    basis: Option<Siblings>,
+    replaced_versions: Option<Siblings>,
     /// For the get of a read-modify-write, the put that follows.
     modification: Option<Modification>,
     /// The only node to ask, or `None` to choose a coordinator.
@@ -91,7 +91,7 @@ impl Cluster {
         through: Option<NodeId>,
     ) -> Result<RequestId, ClusterError> {
         self.check_request(operation, key, value.as_ref(), through)?;
-        let id = self.clients.next_request(client);
+        let id = self.clients.allocate_request_id(client);
         let own_node = client.person().map(NodeId::of_person);
         let own_node = own_node.filter(|own_node| self.hosts.get(*own_node).is_some());
         let through = match (through, own_node) {
@@ -107,7 +107,7 @@ impl Cluster {
             key: key.clone(),
             value,
             ttl,
-            basis: None,
+            replaced_versions: None,
             modification: None,
             through,
         });
@@ -155,7 +155,7 @@ impl Cluster {
     ) -> Result<RequestId, ClusterError> {
         self.check_request(operation, key, value.as_ref(), through)?;
         if handling != Handling::default() {
-            self.handlings.insert(self.clients.peek_next_request(client), handling);
+            self.handlings.insert(self.clients.peek_request_id(client), handling);
         }
         self.request_as(client, operation, key, value, None, through)
     }
@@ -308,8 +308,9 @@ impl Cluster {
             return;
         };
         // A blind write carries an empty context, as if its client had seen no version.
-        let Arrival { client, kind, key, blind } = workload.arrival(ordinal, &self.inserted_keys);
-        let key = workload.key(key);
+        let Arrival { client, kind, key: key_number, blind } =
+            workload.arrival(ordinal, &self.inserted_keys);
+        let key = workload.key(key_number);
         let ttl = workload.workload().ttl;
         // The scenario may have declared a type or a ring position for a key of this name.
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
@@ -323,14 +324,14 @@ impl Cluster {
         let operation = kind.operation();
         // On a counter or a set, every write of the workload becomes an update.
         if let Some(data_type) = key.data_type().filter(|_| kind != ArrivalKind::Get) {
-            let (operation, value) = Workload::update(data_type, kind, ordinal);
+            let (operation, value) = Workload::counter_or_set_update(data_type, kind, ordinal);
             return self.start_operation(ClientOperation {
                 id,
                 operation,
                 key,
                 value: Some(value),
                 ttl: None,
-                basis: None,
+                replaced_versions: None,
                 modification: None,
                 through: None,
             });
@@ -343,7 +344,7 @@ impl Cluster {
             // Values are unique, so that a checker can tell which write a read returned.
             value: is_put.then(|| Workload::value(ordinal)),
             ttl: ttl.filter(|_| is_put),
-            basis: blind.then(Siblings::new),
+            replaced_versions: blind.then(Siblings::new),
             modification: (kind == ArrivalKind::Modify).then_some(Modification { ttl }),
             through: None,
         });
@@ -351,9 +352,17 @@ impl Cluster {
 
     /// Builds the request for an operation, writes the invocation to the journal, and sends the request.
     fn start_operation(&mut self, operation: ClientOperation) {
-        let ClientOperation { id, operation, key, value, ttl, basis, modification, through } =
-            operation;
-        let context = || match &basis {
+        let ClientOperation {
+            id,
+            operation,
+            key,
+            value,
+            ttl,
+            replaced_versions,
+            modification,
+            through,
+        } = operation;
+        let context = || match &replaced_versions {
             Some(versions) => versions.context(),
             None => self.clients.context(ClientId::of(id), &key),
         };
@@ -374,7 +383,7 @@ impl Cluster {
         };
         self.journal
             .write(self.now, EntryKind::Invoked { request: id, operation, key, value, ttl });
-        if let Some(siblings) = basis {
+        if let Some(siblings) = replaced_versions {
             self.observe_client(ObservationKind::Basis { request: id, siblings });
         }
         self.clients.add_pending(id, request, candidates, modification);
@@ -401,11 +410,11 @@ impl Cluster {
         if let Update::Remove(member, seen) = &mut update {
             *seen = self.clients.seen_adds(ClientId::of(id), key, member);
         }
-        let observed = Box::new(update.clone());
+        let observed_update = Box::new(update.clone());
         self.observe_client(ObservationKind::Updating {
             request: id,
             key: key.clone(),
-            update: observed,
+            update: observed_update,
         });
         Request::Update { key: key.clone(), update }
     }
@@ -419,7 +428,7 @@ impl Cluster {
     fn candidates(&self, id: RequestId, key: &Key) -> PreferenceList {
         let seed = self.seed.child(purpose::COORDINATOR);
         let all_nodes = || PreferenceList::from_slice(self.ring().nodes());
-        let (mut candidates, seed) = match self.coordinator {
+        let (mut candidates, seed) = match self.coordinator_choice {
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest => {
                 (self.preference_list(key), seed.child(id.0))
             }
@@ -442,8 +451,8 @@ impl Cluster {
             candidates.rotate_left(first);
         }
         // Move the replica that answered this client's last read first to the front.
-        if self.coordinator == CoordinatorChoice::Fastest
-            && let Some(fastest) = self.clients.fastest(ClientId::of(id), key)
+        if self.coordinator_choice == CoordinatorChoice::Fastest
+            && let Some(fastest) = self.clients.fastest_replica(ClientId::of(id), key)
             && let Some(index) = candidates.iter().position(|&node| node == fastest)
         {
             candidates[..=index].rotate_right(1);
@@ -453,7 +462,7 @@ impl Cluster {
 
     /// Sends a request to its next candidate; ends the operation if none is left.
     pub(super) fn ask_next_candidate(&mut self, id: RequestId) {
-        match self.clients.next_candidate(id) {
+        match self.clients.take_next_candidate(id) {
             // A person's own node gets the request directly, without a message.
             Some((node, request)) if node.person().is_some() => self.coordinate(node, id, request),
             Some((node, request)) => {
@@ -461,13 +470,13 @@ impl Cluster {
                 // The 0 is the message's step number, which only messages between nodes need.
                 self.send(id, 0, client, Endpoint::Node(node), Payload::Request(Box::new(request)));
             }
-            None => self.finish(id, Outcome::Refused),
+            None => self.finish_operation(id, Outcome::Refused),
         }
     }
 
     /// Ends a client's operation, unless the client has given up already. After the get of a read-modify-write, the
     /// client begins its put.
-    pub(super) fn finish(&mut self, id: RequestId, outcome: Outcome) {
+    pub(super) fn finish_operation(&mut self, id: RequestId, outcome: Outcome) {
         let Some(pending) = self.clients.remove(id) else { return };
         self.inserted_keys.end(id);
         let put = match (pending.modification, &outcome) {
@@ -500,7 +509,7 @@ impl Cluster {
     pub(super) fn end_overdue_operations(&mut self) {
         self.client_wake = None;
         while let Some(id) = self.clients.pop_due(self.now) {
-            self.finish(id, Outcome::Silence);
+            self.finish_operation(id, Outcome::Silence);
         }
         self.schedule_client_deadline();
     }
@@ -530,7 +539,7 @@ fn modifying_put(
         key: key.clone(),
         value: Some(Workload::modified_value(ClientId::ordinal(read), siblings)),
         ttl,
-        basis: Some(siblings.clone()),
+        replaced_versions: Some(siblings.clone()),
         modification: None,
         through: None,
     }

@@ -16,7 +16,7 @@ use crate::journal::Envelope;
 
 /// Measuring the buckets of an exchange visits every key of both nodes. To keep that cheap, a run may visit only one
 /// key per journal entry in total, plus this many keys.
-const KEYS_AHEAD: u64 = 20_000;
+const KEY_BUDGET_BASE: u64 = 20_000;
 
 /// An anti-entropy exchange that a node began.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,14 +62,15 @@ pub(super) struct WatchedDetector {
     /// The node that runs the failure detector, and the peer that it monitors.
     pair: (NodeId, NodeId),
     /// The heartbeat statistics last observed.
-    last: Option<HeartbeatStats>,
+    last_stats: Option<HeartbeatStats>,
 }
 
 impl Cluster {
     /// Starts to observe the heartbeat statistics that one node keeps about one peer. `pair` is `(node, peer)`, and
     /// replaces any earlier pair. `None` stops observing. Does nothing before [`Cluster::watch`] has been called.
     pub fn watch_detector(&mut self, pair: Option<(NodeId, NodeId)>) {
-        let detector = pair.map(|pair| WatchedDetector { pair, last: self.heartbeat_stats(pair) });
+        let detector =
+            pair.map(|pair| WatchedDetector { pair, last_stats: self.heartbeat_stats(pair) });
         if let Some(observations) = &mut self.observations {
             observations.detector = detector;
         }
@@ -89,10 +90,10 @@ impl Cluster {
             return;
         };
         let stats = self.heartbeat_stats(detector.pair);
-        if stats != detector.last {
+        if stats != detector.last_stats {
             self.observe(ObservationKind::Detector(stats));
             if let Some(observations) = &mut self.observations {
-                observations.detector = Some(WatchedDetector { last: stats, ..detector });
+                observations.detector = Some(WatchedDetector { last_stats: stats, ..detector });
             }
         }
     }
@@ -120,7 +121,7 @@ impl Cluster {
         }
         match event {
             Event::ExchangeBegan { exchange, peer, .. } => {
-                let begun = self.begun_exchange(*exchange, [node, *peer]);
+                let begun = self.measure_exchange(*exchange, [node, *peer]);
                 self.observe(ObservationKind::ExchangeBegun(Box::new(begun)));
             }
             Event::KeysCompared { exchange, peer, differing, .. } => {
@@ -128,7 +129,7 @@ impl Cluster {
                     let exchange = *exchange;
                     let ends = [node, *peer];
                     let key = key.clone();
-                    let held = ends.map(|end| self.held(end, &key));
+                    let held = ends.map(|end| self.versions_held(end, &key));
                     self.observe(ObservationKind::KeyDiffers(Box::new(DifferingKey {
                         exchange,
                         ends,
@@ -142,25 +143,26 @@ impl Cluster {
     }
 
     /// Returns the versions of `key` that a node holds.
-    fn held(&self, node: NodeId, key: &Key) -> Siblings {
+    fn versions_held(&self, node: NodeId, key: &Key) -> Siblings {
         let host = self.hosts.get(node);
         host.and_then(|host| host.disk().get(key)).cloned().unwrap_or_default()
     }
 
     /// Describes an exchange that has just begun. Measures its buckets too, if the budget of visited keys allows that
     /// (see [`KEY_BUDGET_BASE`]), and charges them to the budget.
-    fn begun_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
+    fn measure_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
         let depth = self.config.settings.anti_entropy.depth;
         let node = self.hosts[ends[0]].node();
         let ranges = node.map(|node| node.shared_ranges(ends[1]).to_vec()).unwrap_or_default();
         let disks = ends.map(|end| self.hosts[end].disk());
-        let keys = disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));
-        let allowed = self.journal.written() + KEYS_AHEAD;
+        let key_counts =
+            disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));
+        let key_budget = self.journal.written() + KEY_BUDGET_BASE;
         let keys_counted =
             self.observations.as_ref().map_or(0, |observations| observations.keys_counted)
-                + keys[0]
-                + keys[1];
-        let bucket_sizes = (keys_counted <= allowed).then(|| {
+                + key_counts[0]
+                + key_counts[1];
+        let bucket_sizes = (keys_counted <= key_budget).then(|| {
             disks.map(|disk| ranges.iter().map(|&r| disk.bucket_sizes(r, depth)).collect())
         });
         if let (true, Some(observations)) = (bucket_sizes.is_some(), &mut self.observations) {
@@ -172,10 +174,10 @@ impl Cluster {
     /// Records an observation, if [`Cluster::watch`] has been called.
     fn observe(&mut self, kind: ObservationKind) {
         // The observation comes before the journal entry with this number.
-        let before = self.journal.written();
+        let next_entry_number = self.journal.written();
         let at = self.now;
         if let Some(observations) = &mut self.observations {
-            observations.push(before, at, kind);
+            observations.push(next_entry_number, at, kind);
         }
     }
 }

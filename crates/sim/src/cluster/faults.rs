@@ -31,7 +31,7 @@ impl Cluster {
     pub fn restart(&mut self, id: NodeId) -> Result<(), ClusterError> {
         self.start(id)?;
         self.record_intervention(Intervention::Restart(id));
-        self.drain(id);
+        self.process_outputs(id);
         Ok(())
     }
 

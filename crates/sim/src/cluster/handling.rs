@@ -69,7 +69,7 @@ impl Cluster {
             self.start_client_timeout(request);
             for id in self.hosts.ids() {
                 if self.hosts[id].node().is_some_and(|node| node.is_coordinating(request)) {
-                    self.drive(id, |node, now| node.start_timeout(now, request));
+                    self.call_node(id, |node, now| node.start_timeout(now, request));
                 }
             }
         }

@@ -28,7 +28,7 @@ pub(super) struct Host {
     pub(super) slow_by: Duration,
     pub(super) clock: Clock,
     /// Whether the settings changed while the node was paused. If so, the node gets them when it resumes.
-    pub(super) missed_settings: bool,
+    pub(super) has_missed_settings: bool,
     /// What the observers last saw of the node. It is updated only after `Cluster::watch` has been called.
     pub(super) last_observed: LastObserved,
 }
@@ -120,7 +120,7 @@ impl Host {
             mailbox: Mailbox::default(),
             slow_by: Duration::ZERO,
             clock,
-            missed_settings: false,
+            has_missed_settings: false,
             last_observed: LastObserved::default(),
         }
     }
@@ -167,13 +167,13 @@ impl Host {
     pub(super) fn stop(&mut self) -> Vec<Packet> {
         if let State::Up(node) = &mut self.state {
             // An empty disk is a temporary placeholder, so that the node can be moved out of `self.state`.
-            let empty = State::Down(Box::new(Disk::new(node.id(), 0, [])));
-            if let State::Up(node) = std::mem::replace(&mut self.state, empty) {
+            let placeholder = State::Down(Box::new(Disk::new(node.id(), 0, [])));
+            if let State::Up(node) = std::mem::replace(&mut self.state, placeholder) {
                 self.state = State::Down(Box::new(node.into_disk()));
             }
         }
         self.next_wake = None;
-        self.missed_settings = false;
+        self.has_missed_settings = false;
         self.mailbox.clear()
     }
 }

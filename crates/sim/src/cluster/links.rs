@@ -24,7 +24,7 @@ impl Cluster {
     /// Refuses unknown nodes, and a `side` that is empty or contains all nodes; nothing has changed then.
     pub fn partition(&mut self, side: &[NodeId]) -> Result<(), ClusterError> {
         let links = self.links_across(side)?;
-        self.cut_known_links(&links);
+        self.cut_validated_links(&links);
         Ok(())
     }
 
@@ -45,7 +45,7 @@ impl Cluster {
     /// Refuses unknown nodes, and a link of a node to itself; nothing has changed then.
     pub fn cut(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
         links.iter().try_for_each(|&link| self.check_link(link))?;
-        self.cut_known_links(links);
+        self.cut_validated_links(links);
         Ok(())
     }
 
@@ -56,7 +56,7 @@ impl Cluster {
     /// Refuses unknown nodes, and a link of a node to itself; nothing has changed then.
     pub fn heal_links(&mut self, links: &[(NodeId, NodeId)]) -> Result<(), ClusterError> {
         links.iter().try_for_each(|&link| self.check_link(link))?;
-        self.heal_known_links(links);
+        self.heal_validated_links(links);
         Ok(())
     }
 
@@ -82,10 +82,10 @@ impl Cluster {
             self.impairments().iter().map(|(link, impairment)| (*link, *impairment)).collect();
         for (link, impairment) in impaired {
             if impairment.slower > Duration::ZERO {
-                self.slow_down(link, Duration::ZERO);
+                self.set_link_delay(link, Duration::ZERO);
             }
             if impairment.loss.is_some() {
-                self.make_lossy(link, None);
+                self.set_link_loss(link, None);
             }
         }
     }
@@ -102,7 +102,7 @@ impl Cluster {
         by: Duration,
     ) -> Result<(), ClusterError> {
         self.check_link((from, to))?;
-        self.slow_down((from, to), by);
+        self.set_link_delay((from, to), by);
         Ok(())
     }
 
@@ -119,7 +119,7 @@ impl Cluster {
         share: Option<f64>,
     ) -> Result<(), ClusterError> {
         self.check_link((from, to))?;
-        self.make_lossy((from, to), share);
+        self.set_link_loss((from, to), share);
         Ok(())
     }
 
@@ -139,8 +139,8 @@ impl Cluster {
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
         // Take the messages that are already on the link out of the event queue, and hold them. `true` records that the
         // clog is what holds them.
-        for due in self.queue.take_where(|due| due.link() == Some(ends)) {
-            if let QueuedEvent::Message(mut packet) = due {
+        for event in self.queue.take_where(|event| event.link() == Some(ends)) {
+            if let QueuedEvent::Message(mut packet) = event {
                 packet.hold(self.now, true);
                 self.held_messages.insert(packet.envelope.id, packet);
             }
@@ -230,7 +230,7 @@ impl Cluster {
     }
 
     /// Cuts links whose nodes the caller has already validated. Returns the links that were not already cut.
-    pub(super) fn cut_known_links(&mut self, links: &[Link]) -> Vec<Link> {
+    pub(super) fn cut_validated_links(&mut self, links: &[Link]) -> Vec<Link> {
         let mut newly_cut = links.to_vec();
         // `Network::cut` cuts the link, and returns whether it was intact before.
         newly_cut.retain(|&(from, to)| self.network.cut(from, to));
@@ -240,20 +240,20 @@ impl Cluster {
     }
 
     /// Heals links whose nodes the caller has already validated.
-    pub(super) fn heal_known_links(&mut self, links: &[Link]) {
+    pub(super) fn heal_validated_links(&mut self, links: &[Link]) {
         let mut healed = links.to_vec();
         // `Network::heal_link` heals the link, and returns whether it was cut before.
         healed.retain(|&(from, to)| self.network.heal_link(from, to));
         self.record_intervention(Intervention::Mend(healed));
     }
 
-    fn slow_down(&mut self, (from, to): Link, by: Duration) {
+    fn set_link_delay(&mut self, (from, to): Link, by: Duration) {
         let impairment = self.network.impairment(from, to);
         self.network.set_impairment(from, to, LinkImpairment { slower: by, ..impairment });
         self.record_intervention(Intervention::SlowLink { from, to, by });
     }
 
-    fn make_lossy(&mut self, (from, to): Link, share: Option<f64>) {
+    fn set_link_loss(&mut self, (from, to): Link, share: Option<f64>) {
         let impairment = self.network.impairment(from, to);
         self.network.set_impairment(from, to, LinkImpairment { loss: share, ..impairment });
         self.record_intervention(Intervention::LossyLink { from, to, share });
@@ -263,12 +263,12 @@ impl Cluster {
     fn release_clog(&mut self, from: NodeId, to: NodeId) {
         self.network.unclog(from, to);
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
-        let stuck = self.held_messages.iter().filter(|(_, packet)| {
+        let clogged_messages = self.held_messages.iter().filter(|(_, packet)| {
             packet.clogged && (packet.envelope.from, packet.envelope.to) == ends
         });
-        let stuck: Vec<MessageId> = stuck.map(|(&id, _)| id).collect();
+        let clogged_ids: Vec<MessageId> = clogged_messages.map(|(&id, _)| id).collect();
         let mut packets = Vec::new();
-        for id in stuck {
+        for id in clogged_ids {
             packets.extend(self.held_messages.remove(&id));
         }
         for packet in &mut packets {
@@ -292,9 +292,9 @@ impl Cluster {
     fn drop_messages_on_cut_links(&mut self) {
         let network = &self.network;
         let is_cut =
-            |due: &QueuedEvent| due.link().is_some_and(|(from, to)| network.is_cut(from, to));
-        for due in self.queue.take_where(is_cut) {
-            if let QueuedEvent::Message(packet) = due {
+            |event: &QueuedEvent| event.link().is_some_and(|(from, to)| network.is_cut(from, to));
+        for event in self.queue.take_where(is_cut) {
+            if let QueuedEvent::Message(packet) = event {
                 self.lose(packet.envelope, Loss::Cut);
             }
         }

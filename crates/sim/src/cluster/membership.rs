@@ -38,7 +38,7 @@ impl Cluster {
             return Err(ClusterError::IsPaused(id));
         }
         self.record_intervention(Intervention::Join(id));
-        self.drive(id, Node::join);
+        self.call_node(id, Node::join);
         Ok(())
     }
 
@@ -59,7 +59,7 @@ impl Cluster {
             return Err(ClusterError::LastNode(id));
         }
         self.record_intervention(Intervention::Leave(id));
-        self.drive(id, Node::leave);
+        self.call_node(id, Node::leave);
         Ok(())
     }
 
@@ -87,7 +87,7 @@ impl Cluster {
             return Err(ClusterError::NotMember(id));
         }
         self.record_intervention(Intervention::Remove { node: id, by });
-        self.drive(by, |node, now| node.remove(now, id));
+        self.call_node(by, |node, now| node.remove(now, id));
         Ok(())
     }
 

@@ -125,7 +125,7 @@ pub struct Cluster {
     chaos: Chaos,
     clients: Clients,
     /// The rule by which clients choose a coordinator.
-    coordinator: CoordinatorChoice,
+    coordinator_choice: CoordinatorChoice,
     client_timeout: Duration,
     /// The time of the queued `ClientDeadline` event, if there is one.
     client_wake: Option<Instant>,
@@ -166,7 +166,7 @@ impl Cluster {
             holds_hints: false,
             seed: seed.child(purpose::NODES).draws().bits(),
         };
-        let start = |id| {
+        let start_host = |id| {
             // The 0 is the disk's generation, which increases when a node loses its disk.
             let disk = Disk::new(id, 0, ids.clone());
             let mut node = Node::new(node_config.clone(), disk, Instant::ZERO);
@@ -176,8 +176,8 @@ impl Cluster {
             }
             Host::new(node, clock.unwrap_or_default())
         };
-        let members = ids.clone().map(start).collect();
-        let people = (0..config.people).map(NodeId::of_person).map(start).collect();
+        let members = ids.clone().map(start_host).collect();
+        let people = (0..config.people).map(NodeId::of_person).map(start_host).collect();
         let mut cluster = Self {
             now: Instant::ZERO,
             queue: Queue::default(),
@@ -193,7 +193,7 @@ impl Cluster {
             swizzles: Swizzles::default(),
             chaos: Chaos::default(),
             clients: Clients::default(),
-            coordinator: config.coordinator,
+            coordinator_choice: config.coordinator,
             client_timeout: config.client_timeout,
             client_wake: None,
             workload: None,
@@ -206,7 +206,7 @@ impl Cluster {
             observations: None,
         };
         for id in cluster.hosts.ids() {
-            cluster.drain(id);
+            cluster.process_outputs(id);
         }
         cluster.start_workload(config.load)?;
         Ok(cluster)
@@ -371,7 +371,7 @@ impl Cluster {
                 host.next_wake = None;
                 // A paused node handles its timeouts when it resumes.
                 if host.is_live() {
-                    self.drive(node, Node::handle_timeout);
+                    self.call_node(node, Node::handle_timeout);
                 }
             }
             QueuedEvent::Arrival { epoch } if epoch == self.workload_epoch => {
@@ -387,14 +387,14 @@ impl Cluster {
     }
 
     /// If the node is running, passes it and the current time to `call`, and then carries out the node's outputs.
-    fn drive(&mut self, id: NodeId, call: impl FnOnce(&mut Node, Instant)) {
+    fn call_node(&mut self, id: NodeId, call: impl FnOnce(&mut Node, Instant)) {
         let State::Up(node) = &mut self.hosts[id].state else { return };
         call(node, self.now);
-        self.drain(id);
+        self.process_outputs(id);
     }
 
     /// Carries out a node's outputs, and schedules its next wake-up.
-    fn drain(&mut self, id: NodeId) {
+    fn process_outputs(&mut self, id: NodeId) {
         debug_assert!(
             self.hosts[id].node().is_some(),
             "only a running node has outputs, but {id} is stopped"

@@ -166,7 +166,7 @@ impl Cluster {
     /// taken.
     pub(super) fn observe_node(&mut self, id: NodeId) {
         let Some(observations) = &mut self.observations else { return };
-        let before = self.journal.written();
+        let next_entry_number = self.journal.written();
         let at = self.now;
         let host = &mut self.hosts[id];
         let State::Up(node) = &mut host.state else { return };
@@ -177,17 +177,25 @@ impl Cluster {
             if let Output::Event(Event::Coordinating { request, key, dot: Some(dot), .. }) = output
             {
                 observations.push(
-                    before,
+                    next_entry_number,
                     at,
                     ObservationKind::Named { request: *request, key: key.clone(), dot: *dot },
                 );
             }
         }
         for (key, siblings) in node.drain_changes() {
-            observations.push(before, at, ObservationKind::Copy { node: id, key, siblings });
+            observations.push(
+                next_entry_number,
+                at,
+                ObservationKind::Copy { node: id, key, siblings },
+            );
         }
         for (key, siblings) in node.take_hint_changes() {
-            observations.push(before, at, ObservationKind::Hinted { node: id, key, siblings });
+            observations.push(
+                next_entry_number,
+                at,
+                ObservationKind::Hinted { node: id, key, siblings },
+            );
         }
         let hints = node.disk().hints();
         if hints.revision() != host.last_observed.hints_revision {
@@ -199,7 +207,7 @@ impl Cluster {
             let kept = hints.kept();
             let adopted = hints.adopted();
             let kind = ObservationKind::Hints { node, held, bytes, oldest, kept, adopted };
-            observations.push(before, at, kind);
+            observations.push(next_entry_number, at, kind);
         }
         let ring = node.ring();
         if host.last_observed.ring.as_ref().is_none_or(|seen| !Arc::ptr_eq(seen, ring)) {
@@ -221,14 +229,14 @@ impl Cluster {
     /// Records the consequences of an intervention, which is a change from outside such as a crash.
     pub(super) fn observe_intervention(&mut self, intervention: &Intervention) {
         self.observe_detector();
-        let before = self.journal.written();
+        let next_entry_number = self.journal.written();
         let at = self.now;
         let Some(observations) = &mut self.observations else { return };
         match intervention {
             Intervention::Wipe(node) => {
                 // The new, empty disk counts the revisions of its hints from zero again.
                 self.hosts[*node].last_observed.hints_revision = 0;
-                observations.push(before, at, ObservationKind::Wiped(*node));
+                observations.push(next_entry_number, at, ObservationKind::Wiped(*node));
             }
             // `Cluster::ring` returns the ring of one particular node, and the joining node may become that node.
             // Forget its last observed ring, so that `observe_node` checks the ring again even if it is unchanged.
@@ -247,19 +255,19 @@ impl Cluster {
     fn observe_ring(&mut self) {
         let ring = Arc::clone(self.ring());
         let n = self.config.quorum.n();
-        let before = self.journal.written();
+        let next_entry_number = self.journal.written();
         let at = self.now;
         let Some(observations) = &mut self.observations else { return };
         if observations.n != n || observations.ring.nodes() != ring.nodes() {
             (observations.ring, observations.n) = (Arc::clone(&ring), n);
-            observations.push(before, at, ObservationKind::Ring { ring, n });
+            observations.push(next_entry_number, at, ObservationKind::Ring { ring, n });
         }
     }
 }
 
 impl Observations {
     /// Adds an observation.
-    pub(super) fn push(&mut self, before: u64, at: Instant, kind: ObservationKind) {
-        self.pending.push(Observation { before, at, kind });
+    pub(super) fn push(&mut self, next_entry_number: u64, at: Instant, kind: ObservationKind) {
+        self.pending.push(Observation { before: next_entry_number, at, kind });
     }
 }

@@ -23,7 +23,7 @@ impl Cluster {
         self.record_intervention(Intervention::DeliverHints);
         for id in self.hosts.ids() {
             if self.hosts[id].is_live() {
-                self.drive(id, Node::deliver_hints);
+                self.call_node(id, Node::deliver_hints);
             }
         }
     }
@@ -41,7 +41,7 @@ impl Cluster {
             return Err(ClusterError::NoSharedRange(id, peer));
         }
         self.record_intervention(Intervention::Sync(id, peer));
-        self.drive(id, |node, now| node.exchange_with(now, peer));
+        self.call_node(id, |node, now| node.exchange_with(now, peer));
         Ok(())
     }
 }

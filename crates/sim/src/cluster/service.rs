@@ -65,7 +65,7 @@ impl Cluster {
             return Err(ClusterError::IsDown(id));
         }
         let resumed = host.mailbox.resume(now).ok_or(ClusterError::NotPaused(id))?;
-        let missed_settings = std::mem::take(&mut host.missed_settings);
+        let missed_settings = std::mem::take(&mut host.has_missed_settings);
         if let Some((turn, ends)) = resumed.service {
             self.queue.push(ends, QueuedEvent::Served { node: id, turn });
         }
@@ -74,7 +74,7 @@ impl Cluster {
             self.reconfigure(id);
         }
         self.serve_waiting(id);
-        self.drive(id, Node::handle_timeout);
+        self.call_node(id, Node::handle_timeout);
         Ok(())
     }
 

@@ -68,7 +68,7 @@ impl Cluster {
 
     /// Changes which node clients ask, for operations that begin from now on.
     pub fn set_coordinator(&mut self, choice: CoordinatorChoice) {
-        self.coordinator = choice;
+        self.coordinator_choice = choice;
         self.record_intervention(Intervention::Coordinator(choice));
     }
 
@@ -117,13 +117,13 @@ impl Cluster {
 
     /// The choice of the coordinator.
     pub const fn coordinator(&self) -> CoordinatorChoice {
-        self.coordinator
+        self.coordinator_choice
     }
 
     /// Passes the configuration in force to a running node.
     pub(super) fn reconfigure(&mut self, id: NodeId) {
         let config = self.config.clone();
-        self.drive(id, |node, now| node.reconfigure(now, config));
+        self.call_node(id, |node, now| node.reconfigure(now, config));
     }
 
     pub(super) fn reconfigure_all(&mut self) {
@@ -131,7 +131,7 @@ impl Cluster {
             let host = &mut self.hosts[id];
             if host.mailbox.is_paused() {
                 // It is reconfigured when it resumes.
-                host.missed_settings = true;
+                host.has_missed_settings = true;
             } else {
                 self.reconfigure(id);
             }

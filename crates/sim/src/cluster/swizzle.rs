@@ -83,7 +83,7 @@ impl Cluster {
             };
             if let Some(Step::Heal(node)) = step {
                 let links = swizzle.heal(node);
-                self.heal_known_links(&links);
+                self.heal_validated_links(&links);
             }
             return;
         }
@@ -91,14 +91,14 @@ impl Cluster {
             Some(Step::Isolate(node)) => {
                 swizzle.isolated.insert(node);
                 let links = self.links_across(&[node]).unwrap_or_default();
-                let cut = self.cut_known_links(&links);
+                let cut = self.cut_validated_links(&links);
                 if let Some(swizzle) = self.swizzles.running.get_mut(&id) {
                     swizzle.cut.extend(cut);
                 }
             }
             Some(Step::Heal(node)) => {
                 let links = swizzle.heal(node);
-                self.heal_known_links(&links);
+                self.heal_validated_links(&links);
             }
             None => {}
         }
@@ -109,7 +109,7 @@ impl Cluster {
     pub(super) fn end_swizzle(&mut self, id: u64) {
         let Some(swizzle) = self.swizzles.running.remove(&id) else { return };
         let links: Vec<Link> = swizzle.cut.into_iter().collect();
-        self.heal_known_links(&links);
+        self.heal_validated_links(&links);
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) struct Packet {
     /// Whether the message is held by a clogged link, rather than by [`Cluster::hold`].
     pub(super) clogged: bool,
     /// The reason why the message will be lost halfway, or `None` if it will arrive.
-    lost: Option<Loss>,
+    planned_loss: Option<Loss>,
     /// A number that tells this message apart from others with the same request, kind, sender and receiver.
     step: u32,
     is_duplicate: bool,
@@ -32,7 +32,7 @@ pub(super) struct Packet {
 impl Packet {
     /// Returns the time at which the message arrives, or is lost halfway.
     pub(super) fn due_at(&self) -> Instant {
-        if self.lost.is_some() {
+        if self.planned_loss.is_some() {
             let delay = self.arrives.since(self.sent);
             self.sent + Duration::from_us(delay.as_us() / 2)
         } else {
@@ -80,7 +80,7 @@ impl Packet {
         let arrives = now + self.arrives.since(self.sent);
         let held_since = None;
         let clogged = false;
-        let lost = None;
+        let planned_loss = None;
         let is_duplicate = true;
         Self {
             envelope,
@@ -88,7 +88,7 @@ impl Packet {
             arrives,
             held_since,
             clogged,
-            lost,
+            planned_loss,
             is_duplicate,
             ..self.clone()
         }
@@ -129,7 +129,7 @@ impl Cluster {
             // The coordinator is the hidden node of a person, such as Ann in a typed example. That node stands for the
             // client itself, so the client learns the outcome without a message.
             let is_lost = self.handlings.get(&request).is_some_and(|handling| handling.loses_reply);
-            return self.finish(
+            return self.finish_operation(
                 request,
                 if is_lost { Outcome::Silence } else { Outcome::Answered(response) },
             );
@@ -163,19 +163,19 @@ impl Cluster {
         // Draw the message's delay, and whether it is lost or duplicated.
         let fate = self.network.fate(&identity);
         let duplicate_payload = fate.duplicated.then(|| payload.clone());
-        let mut lost = fate.lost.then_some(Loss::Chance);
+        let mut planned_loss = fate.lost.then_some(Loss::Chance);
         let mut delay = fate.delay;
-        let mut is_late = false;
+        let mut is_held = false;
         // A typed example can script the fate of a request's messages, which overrides the random fate. The messages
         // that write an initial value (a preload) are not lost at random.
         if let Some(handling) = self.handlings.get(&request) {
             if handling.loses(&identity) {
-                lost = Some(Loss::Dropped);
+                planned_loss = Some(Loss::Dropped);
             } else if handling.is_preload {
-                lost = None;
+                planned_loss = None;
             }
             delay = self.handled_delay(handling, &identity, delay);
-            is_late = handling.holds(from, to);
+            is_held = handling.holds(from, to);
         }
         let sent = self.now;
         let arrives = sent + delay;
@@ -196,12 +196,12 @@ impl Cluster {
             arrives,
             held_since,
             clogged,
-            lost,
+            planned_loss,
             step,
             is_duplicate,
             payload,
         };
-        if is_late {
+        if is_held {
             packet.hold(self.now, false);
             self.held_messages.insert(id, packet);
             self.record_intervention(Intervention::Hold(id));
@@ -240,7 +240,7 @@ impl Cluster {
             "no message may cross a cut or clogged link, but {:?} does",
             packet.envelope
         );
-        if let Some(why) = packet.lost {
+        if let Some(why) = packet.planned_loss {
             return self.lose(packet.envelope, why);
         }
         match packet.envelope.to {
@@ -267,7 +267,7 @@ impl Cluster {
     /// Lets a node coordinate a request.
     pub(super) fn coordinate(&mut self, node: NodeId, id: RequestId, request: Request) {
         let options = self.options_of(id);
-        self.drive(node, |node, now| node.handle_request_with(now, id, request, options));
+        self.call_node(node, |node, now| node.handle_request_with(now, id, request, options));
     }
 
     /// Lets the receiver of a message handle it now.
@@ -284,10 +284,10 @@ impl Cluster {
                 self.coordinate(to, request, *client_request);
             }
             (Payload::Node(message), Endpoint::Node(from), Endpoint::Node(to)) => {
-                self.drive(to, |node: &mut Node, now| node.handle_message(now, from, message));
+                self.call_node(to, |node: &mut Node, now| node.handle_message(now, from, message));
             }
             (Payload::Reply(response), _, Endpoint::Client(_)) => {
-                self.finish(request, Outcome::Answered(response));
+                self.finish_operation(request, Outcome::Answered(response));
             }
             (payload, from, to) => unreachable!("{from:?} never sends {payload:?} to {to:?}"),
         }

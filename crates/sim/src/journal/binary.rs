@@ -16,7 +16,7 @@ use super::{EntryKind, Envelope};
 use crate::Endpoint;
 
 /// The minimum number of bytes by which a buffer grows.
-const GROWTH: usize = 4_096;
+const MIN_GROWTH_BYTES: usize = 4_096;
 
 /// Bytes to be hashed. `memory` stays initialised beyond `length`, so a write is a plain copy that takes a few
 /// instructions.
@@ -50,13 +50,13 @@ impl Buffer {
 
     #[cold]
     fn grow(&mut self, needed: usize) {
-        self.memory.resize(needed + GROWTH, 0);
+        self.memory.resize(needed + MIN_GROWTH_BYTES, 0);
     }
 
     /// Writes numbers one after the other.
     #[inline]
-    fn numbers<const COUNT: usize>(&mut self, numbers: [u64; COUNT]) {
-        self.write(numbers.map(u64::to_le_bytes).as_flattened());
+    fn write_numbers<const COUNT: usize>(&mut self, write_numbers: [u64; COUNT]) {
+        self.write(write_numbers.map(u64::to_le_bytes).as_flattened());
     }
 }
 
@@ -73,23 +73,24 @@ pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &m
             let [id, kind, request, from_kind, sender, to_kind, receiver] =
                 envelope_numbers(message);
             let arrives = arrives.as_us();
-            buffer.numbers([
+            buffer.write_numbers([
                 number, at, 2, id, kind, request, from_kind, sender, to_kind, receiver, arrives,
             ]);
         }
         EntryKind::Delivered { message } => {
             let [id, kind, request, from_kind, sender, to_kind, receiver] =
                 envelope_numbers(message);
-            buffer
-                .numbers([number, at, 3, id, kind, request, from_kind, sender, to_kind, receiver]);
+            buffer.write_numbers([
+                number, at, 3, id, kind, request, from_kind, sender, to_kind, receiver,
+            ]);
         }
         EntryKind::Node { node, event } => {
-            buffer.numbers([number, at, 5, node.0.into()]);
+            buffer.write_numbers([number, at, 5, node.0.into()]);
             write_event(event, buffer);
         }
         _ => {
-            buffer.numbers([number, at]);
-            write(kind, buffer);
+            buffer.write_numbers([number, at]);
+            write_with_serde(kind, buffer);
         }
     }
 }
@@ -99,25 +100,31 @@ pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &m
 fn write_event(event: &Event, buffer: &mut Buffer) {
     match event {
         Event::Stored { request, key, dot, changed, siblings } => {
-            buffer.numbers([1, request.0]);
-            write(key, buffer);
-            buffer.numbers(dot_numbers(*dot));
-            buffer.numbers([(*changed).into(), (*siblings).into()]);
+            buffer.write_numbers([1, request.0]);
+            write_with_serde(key, buffer);
+            buffer.write_numbers(dot_numbers(*dot));
+            buffer.write_numbers([(*changed).into(), (*siblings).into()]);
         }
         Event::Acknowledged { request, from, have, needed, counts } => {
-            buffer.numbers([2, request.0, from.0.into(), (*have).into(), (*needed).into()]);
+            buffer.write_numbers([2, request.0, from.0.into(), (*have).into(), (*needed).into()]);
             write_counts_flag(*counts, buffer);
         }
         Event::Answered { request, from, siblings, have, needed, counts } => {
-            buffer.numbers([3, request.0, from.0.into(), siblings.len() as u64]);
-            siblings.iter().for_each(|version| buffer.numbers(dot_numbers(version.dot)));
-            buffer.numbers([(*have).into(), (*needed).into()]);
+            buffer.write_numbers([3, request.0, from.0.into(), siblings.len() as u64]);
+            siblings.iter().for_each(|version| buffer.write_numbers(dot_numbers(version.dot)));
+            buffer.write_numbers([(*have).into(), (*needed).into()]);
             write_counts_flag(*counts, buffer);
         }
         Event::QuorumMet { request, have, needed, siblings } => {
-            buffer.numbers([5, request.0, (*have).into(), (*needed).into(), (*siblings).into()]);
+            buffer.write_numbers([
+                5,
+                request.0,
+                (*have).into(),
+                (*needed).into(),
+                (*siblings).into(),
+            ]);
         }
-        _ => write(event, buffer),
+        _ => write_with_serde(event, buffer),
     }
 }
 
@@ -126,7 +133,7 @@ fn write_event(event: &Event, buffer: &mut Buffer) {
 #[inline]
 fn write_counts_flag(counts: bool, buffer: &mut Buffer) {
     if !counts {
-        buffer.numbers([0]);
+        buffer.write_numbers([0]);
     }
 }
 
@@ -155,7 +162,7 @@ const fn endpoint_numbers(endpoint: Endpoint) -> [u64; 2] {
 }
 
 /// Appends a value's binary form to a buffer, by way of serde.
-fn write(value: &impl Serialize, buffer: &mut Buffer) {
+fn write_with_serde(value: &impl Serialize, buffer: &mut Buffer) {
     // Writing to memory cannot fail. Only a custom `Serialize` implementation could, and none of ours does.
     let result = value.serialize(&mut BinarySerializer(buffer));
     assert!(result.is_ok(), "a journal entry has no binary form");
@@ -168,8 +175,8 @@ impl BinarySerializer<'_> {
     /// Appends a number. It is never inlined, because only rare entries use it, and inlining it for every field would
     /// noticeably enlarge the app's download.
     #[inline(never)]
-    fn number(&mut self, number: u64) {
-        self.0.write(&number.to_le_bytes());
+    fn write_number(&mut self, write_number: u64) {
+        self.0.write(&write_number.to_le_bytes());
     }
 }
 
@@ -198,7 +205,7 @@ macro_rules! numbers {
     ($($method:ident: $type:ty,)*) => {
         $(#[inline]
         fn $method(self, number: $type) -> WriteResult {
-            self.number(number as u64);
+            self.write_number(number as u64);
             Ok(())
         })*
     };
@@ -230,7 +237,7 @@ impl Serializer for &mut BinarySerializer<'_> {
     }
 
     fn serialize_f64(self, number: f64) -> WriteResult {
-        self.number(number.to_bits());
+        self.write_number(number.to_bits());
         Ok(())
     }
 
@@ -239,18 +246,18 @@ impl Serializer for &mut BinarySerializer<'_> {
     }
 
     fn serialize_bytes(self, bytes: &[u8]) -> WriteResult {
-        self.number(bytes.len() as u64);
+        self.write_number(bytes.len() as u64);
         self.0.write(bytes);
         Ok(())
     }
 
     fn serialize_none(self) -> WriteResult {
-        self.number(0);
+        self.write_number(0);
         Ok(())
     }
 
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> WriteResult {
-        self.number(1);
+        self.write_number(1);
         value.serialize(self)
     }
 
@@ -264,7 +271,7 @@ impl Serializer for &mut BinarySerializer<'_> {
 
     #[inline]
     fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> WriteResult {
-        self.number(u64::from(index));
+        self.write_number(u64::from(index));
         Ok(())
     }
 
@@ -285,13 +292,13 @@ impl Serializer for &mut BinarySerializer<'_> {
         _: &'static str,
         value: &T,
     ) -> WriteResult {
-        self.number(u64::from(index));
+        self.write_number(u64::from(index));
         value.serialize(self)
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Self, NoBinaryForm> {
         // Without its length, the end of a sequence would be ambiguous, so an unknown length is an error.
-        self.number(length.ok_or(NoBinaryForm)? as u64);
+        self.write_number(length.ok_or(NoBinaryForm)? as u64);
         Ok(self)
     }
 
@@ -310,7 +317,7 @@ impl Serializer for &mut BinarySerializer<'_> {
         _: &'static str,
         _: usize,
     ) -> Result<Self, NoBinaryForm> {
-        self.number(u64::from(index));
+        self.write_number(u64::from(index));
         Ok(self)
     }
 
@@ -331,7 +338,7 @@ impl Serializer for &mut BinarySerializer<'_> {
         _: &'static str,
         _: usize,
     ) -> Result<Self, NoBinaryForm> {
-        self.number(u64::from(index));
+        self.write_number(u64::from(index));
         Ok(self)
     }
 }
@@ -396,7 +403,7 @@ mod tests {
 
     fn bytes(value: &impl Serialize) -> Vec<u8> {
         let mut buffer = Buffer::default();
-        write(value, &mut buffer);
+        write_with_serde(value, &mut buffer);
         buffer.bytes().to_vec()
     }
 

@@ -216,7 +216,7 @@ pub struct Journal {
     written: u64,
     messages: MessageCounts,
     /// The binary form of the entries that are not hashed into `chain_hash` yet.
-    pending: binary::Buffer,
+    unhashed_bytes: binary::Buffer,
     /// The hash of all complete blocks so far.
     chain_hash: u128,
 }
@@ -238,10 +238,10 @@ impl Journal {
             EntryKind::Lost { message, .. } => self.messages.lost[message.kind as usize] += 1,
             _ => {}
         }
-        binary::write_entry(number, at, &kind, &mut self.pending);
-        if self.pending.bytes().len() >= BLOCK_BYTES {
-            self.chain_hash = hash_block(self.chain_hash, self.pending.bytes());
-            self.pending.clear();
+        binary::write_entry(number, at, &kind, &mut self.unhashed_bytes);
+        if self.unhashed_bytes.bytes().len() >= BLOCK_BYTES {
+            self.chain_hash = hash_block(self.chain_hash, self.unhashed_bytes.bytes());
+            self.unhashed_bytes.clear();
         }
         if self.filter.is_none_or(|is_kept| is_kept(&kind)) {
             self.entries.push_back(Entry { number, at, kind });
@@ -265,7 +265,7 @@ impl Journal {
 
     /// Returns the digest of everything written.
     pub fn digest(&self) -> Digest {
-        Digest(hash_block(self.chain_hash, self.pending.bytes()))
+        Digest(hash_block(self.chain_hash, self.unhashed_bytes.bytes()))
     }
 
     /// Returns the stored entries whose number is at least `number`, oldest first.
@@ -275,19 +275,19 @@ impl Journal {
 
     /// Returns the stored entries whose numbers are in `numbers`, oldest first.
     pub fn range(&self, numbers: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry> {
-        let start = self.index(numbers.start);
-        let end = self.index(numbers.end);
+        let start = self.position_of(numbers.start);
+        let end = self.position_of(numbers.end);
         self.entries.range(start..end.max(start))
     }
 
     /// Returns the position in `entries` of the first entry whose number is at least `number`.
-    fn index(&self, number: u64) -> usize {
+    fn position_of(&self, number: u64) -> usize {
         self.entries.partition_point(|entry| entry.number < number)
     }
 
     /// Drops the stored entries whose number is below `number`.
     pub fn forget_before(&mut self, number: u64) {
-        self.entries.drain(..self.index(number));
+        self.entries.drain(..self.position_of(number));
     }
 
     /// Returns a copy of the journal without the entries whose number is below `number`.
@@ -295,7 +295,7 @@ impl Journal {
     pub fn copy_since(&self, number: u64) -> Self {
         Self {
             entries: self.since(number).cloned().collect(),
-            pending: self.pending.clone(),
+            unhashed_bytes: self.unhashed_bytes.clone(),
             ..*self
         }
     }

@@ -59,13 +59,13 @@ pub(super) struct Past {
     /// The ID of the oldest vertex that the search covered.
     first_id: u64,
     /// For each vertex from `first_id` on, whether it is in the causal past.
-    is_seen: Vec<bool>,
+    is_in_past: Vec<bool>,
 }
 
 impl Past {
     /// Whether the write with this vertex ID is in the causal past, or `None` if the search did not cover the write.
     pub(super) fn has(&self, id: u64) -> Option<bool> {
-        self.is_seen.get(id.checked_sub(self.first_id)? as usize).copied()
+        self.is_in_past.get(id.checked_sub(self.first_id)? as usize).copied()
     }
 }
 
@@ -94,7 +94,7 @@ impl<S: StoreModel> Causality<S> {
             parents = VertexIds::from_slice(received);
         }
         self.vertices.push_back(Vertex { request: Some(request), parents, is_open: true });
-        self.forget();
+        self.forget_old_vertices();
     }
 
     /// Records that a write is based only on `versions`, regardless of what else its client has received.
@@ -119,7 +119,11 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Records that a client has learned, without a read, of the writes that satisfy `is_learned`.
-    pub(super) fn inform(&mut self, client: S::Client, is_learned: &dyn Fn(S::Announced) -> bool) {
+    pub(super) fn receive_without_read(
+        &mut self,
+        client: S::Client,
+        is_learned: &dyn Fn(S::Announced) -> bool,
+    ) {
         let learned = self.ids_by_name.iter().filter(|(name, _)| is_learned(**name));
         let ids = learned.map(|(_, id)| *id).collect();
         self.add_received(client, &ids);
@@ -129,7 +133,7 @@ impl<S: StoreModel> Causality<S> {
     pub(super) fn fail(&mut self, request: u64) {
         if let Some(index) = self.index_of(request) {
             self.vertices[index].is_open = false;
-            self.forget();
+            self.forget_old_vertices();
         }
     }
 
@@ -137,7 +141,7 @@ impl<S: StoreModel> Causality<S> {
     pub(super) fn close(&mut self, write: S::Write) {
         if let Some(id) = self.vertex_id(write) {
             self.vertices[(id - self.first_id) as usize].is_open = false;
-            self.forget();
+            self.forget_old_vertices();
         }
     }
 
@@ -150,21 +154,21 @@ impl<S: StoreModel> Causality<S> {
     /// linear in the number of writes since that vertex.
     pub(super) fn past(&self, versions: &S::Copy, first_id: u64) -> Past {
         let skipped = (first_id - self.first_id) as usize;
-        let mut is_seen = vec![false; self.vertices.len() - skipped];
-        let index = |id: u64| id.checked_sub(first_id).map(|index| index as usize);
-        for index in self.vertex_ids(versions).filter_map(index) {
-            is_seen[index] = true;
+        let mut is_in_past = vec![false; self.vertices.len() - skipped];
+        let offset_of = |id: u64| id.checked_sub(first_id).map(|offset_of| offset_of as usize);
+        for index in self.vertex_ids(versions).filter_map(offset_of) {
+            is_in_past[index] = true;
         }
         // Parents are always older than their children, so one pass from newest to oldest marks all ancestors.
-        for child in (0..is_seen.len()).rev() {
-            if is_seen[child] {
+        for child in (0..is_in_past.len()).rev() {
+            if is_in_past[child] {
                 let parents = self.vertices[skipped + child].parents.iter().copied();
-                for parent in parents.filter_map(index) {
-                    is_seen[parent] = true;
+                for parent in parents.filter_map(offset_of) {
+                    is_in_past[parent] = true;
                 }
             }
         }
-        Past { first_id, is_seen }
+        Past { first_id, is_in_past }
     }
 
     /// Lists the vertex IDs of the writes in `versions`, except forgotten writes.
@@ -183,8 +187,8 @@ impl<S: StoreModel> Causality<S> {
             return;
         }
         let received = self.received.entry(client).or_default();
-        let forgotten = received.partition_point(|id| *id < self.first_id);
-        received.drain(..forgotten);
+        let forgotten_count = received.partition_point(|id| *id < self.first_id);
+        received.drain(..forgotten_count);
         for id in ids {
             if let Err(index) = received.binary_search(id) {
                 received.insert(index, *id);
@@ -193,7 +197,7 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Forgets the vertices before the oldest open write, and the oldest vertices beyond `VERTICES_MAX`.
-    fn forget(&mut self) {
+    fn forget_old_vertices(&mut self) {
         while let Some(oldest) = self.vertices.front()
             && (!oldest.is_open || self.vertices.len() > VERTICES_MAX)
         {

@@ -103,10 +103,10 @@ impl<S: StoreModel> KeyState<S> {
         versions: &S::Copy,
         ledger: &mut Ledger,
     ) {
-        let branches = S::branches(versions);
+        let sibling_count = S::branches(versions);
         let slot = match self.nodes.iter().position(|holder| holder.node == node) {
             Some(slot) => slot,
-            None if branches == 0 => return,
+            None if sibling_count == 0 => return,
             None => {
                 self.nodes.push(Holder {
                     node,
@@ -117,39 +117,40 @@ impl<S: StoreModel> KeyState<S> {
             }
         };
         let old_versions = std::mem::replace(&mut self.nodes[slot].versions, versions.clone());
-        let old_branches = S::branches(&old_versions);
+        let old_sibling_count = S::branches(&old_versions);
         // A merge has increased the number of siblings, which counts as a conflict.
-        if branches >= 2 && branches > old_branches {
-            ledger.findings.push(Finding::Merged { branches });
+        if sibling_count >= 2 && sibling_count > old_sibling_count {
+            ledger.findings.push(Finding::Merged { branches: sibling_count });
         }
-        let is_collected = branches == 0 && old_branches > 0 && !S::has_value(&old_versions);
-        if is_collected {
+        let has_collected_tombstones =
+            sibling_count == 0 && old_sibling_count > 0 && !S::has_value(&old_versions);
+        if has_collected_tombstones {
             // The node has garbage-collected its tombstones. This shows that the delete took effect, even if its client
             // never got an answer, so the deleted writes vanish now.
             self.chains.iter_mut().for_each(|chain| chain.vanish(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
         }
         let changed_slot = (slot < self.n).then_some(slot);
-        let is_overwritten = self.pop_overwritten(at, ledger);
+        let has_overwritten_writes = self.remove_overwritten(at, ledger);
         // Fast path: nothing was pending or divergent, and the replica still has the whole frontier.
         if changed_slot.is_some()
-            && branches > 0
+            && sibling_count > 0
             && self.is_settled()
             && !self.frontier.is_lacked_by(versions, at)
         {
             return;
         }
         if changed_slot.is_some() {
-            self.compare_chains(slot, at, old_branches > 0 && branches > 0);
-        } else if branches == 0 {
+            self.compare_chains(slot, at, old_sibling_count > 0 && sibling_count > 0);
+        } else if sibling_count == 0 {
             self.nodes.remove(slot);
         }
-        if is_collected {
-            self.settle_all(at, ledger);
+        if has_collected_tombstones {
+            self.reexamine_all(at, ledger);
         } else {
-            self.settle(at, changed_slot, ledger);
-            if is_overwritten {
-                self.settle_all(at, ledger);
+            self.reexamine_changed(at, changed_slot, ledger);
+            if has_overwritten_writes {
+                self.reexamine_all(at, ledger);
             }
         }
     }
@@ -166,25 +167,25 @@ impl<S: StoreModel> KeyState<S> {
         if !is_empty::<S>(versions) {
             self.hints.push((node, versions.clone()));
         }
-        if self.pop_overwritten(at, ledger) {
-            self.settle_all(at, ledger);
+        if self.remove_overwritten(at, ledger) {
+            self.reexamine_all(at, ledger);
         } else {
-            self.settle(at, None, ledger);
+            self.reexamine_changed(at, None, ledger);
         }
     }
 
     /// Records that a node has lost its versions and its hints, and returns whether it had any.
     pub(super) fn wipe(&mut self, at: u64, node: S::Node, ledger: &mut Ledger) -> bool {
-        let nothing = S::Copy::default();
+        let no_versions = S::Copy::default();
         let had_hints = self.hints.iter().any(|(hint_holder, _)| *hint_holder == node);
         let holder = self.nodes.iter_mut().find(|holder| holder.node == node);
         let had_versions =
             holder.is_some_and(|holder| !is_empty::<S>(&std::mem::take(&mut holder.versions)));
         if had_versions {
             self.hints.retain(|(hint_holder, _)| *hint_holder != node);
-            self.set_versions(at, node, &nothing, ledger);
+            self.set_versions(at, node, &no_versions, ledger);
         } else if had_hints {
-            self.set_hints(at, node, &nothing, ledger);
+            self.set_hints(at, node, &no_versions, ledger);
         }
         had_versions || had_hints
     }
@@ -195,11 +196,11 @@ impl<S: StoreModel> KeyState<S> {
         &mut self,
         request: S::Request,
         write: AcknowledgedWrite<S::Write>,
-        committed: u64,
+        committed_at: u64,
         versions: &S::Copy,
         ledger: &mut Ledger,
     ) {
-        let number = self.history.append(write, committed);
+        let number = self.history.append(write, committed_at);
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
         let vanishes_at = self.frontier.add(request.into(), write.write, versions, write.vanishes);
         self.is_lost = false;
@@ -213,7 +214,7 @@ impl<S: StoreModel> KeyState<S> {
             ledger.converged_at_once();
             return;
         }
-        let chain = self.chain_for(versions, ledger);
+        let chain = self.find_or_start_chain(versions, ledger);
         let list_slot = ledger.follow(PendingEntry { key: self.index, number, at, request });
         self.chains[chain].push(PendingWrite {
             number,
@@ -224,8 +225,8 @@ impl<S: StoreModel> KeyState<S> {
         if vanishes_at != NEVER {
             self.chains.iter_mut().for_each(|chain| chain.vanish(versions, vanishes_at));
         }
-        self.pop_overwritten(at, ledger);
-        self.settle_all(at, ledger);
+        self.remove_overwritten(at, ledger);
+        self.reexamine_all(at, ledger);
     }
 
     /// Whether no write is pending and no intended replica diverges. This is the common case, which has a fast path.
@@ -241,11 +242,11 @@ impl<S: StoreModel> KeyState<S> {
     /// Whether all intended replicas contain a write that was just acknowledged, and have every other write of the
     /// frontier. Call this only if `is_settled` is true.
     fn is_everywhere(&self, write: S::Write, at: u64) -> bool {
-        let has = |holder: &Holder<S>| {
+        let has_everything = |holder: &Holder<S>| {
             contains::<S>(&holder.versions, write)
                 && !self.frontier.is_lacked_by(&holder.versions, at)
         };
-        self.n > 0 && self.nodes[..self.n].iter().all(has)
+        self.n > 0 && self.nodes[..self.n].iter().all(has_everything)
     }
 
     /// Returns the index of the chain to which a new write is appended. `versions` contains only that write's version.
@@ -254,17 +255,18 @@ impl<S: StoreModel> KeyState<S> {
     ///
     /// If no chain qualifies, a new chain is started. At `CHAINS_MAX`, the oracle first stops tracking the oldest
     /// chain.
-    fn chain_for(&mut self, versions: &S::Copy, ledger: &mut Ledger) -> usize {
+    fn find_or_start_chain(&mut self, versions: &S::Copy, ledger: &mut Ledger) -> usize {
         let chains = self.chains.iter().enumerate();
-        let following = chains.filter(|(_, chain)| chain.precedes(versions));
-        if let Some((index, _)) = following.max_by_key(|(_, chain)| chain.tail()) {
+        let candidates = chains.filter(|(_, chain)| chain.can_append(versions));
+        if let Some((index, _)) = candidates.max_by_key(|(_, chain)| chain.newest_number()) {
             return index;
         }
         if self.chains.len() == CHAINS_MAX {
-            let oldest_chain =
-                (0..CHAINS_MAX).min_by_key(|index| self.chains[*index].tail()).unwrap_or(0);
+            let oldest_chain = (0..CHAINS_MAX)
+                .min_by_key(|index| self.chains[*index].newest_number())
+                .unwrap_or(0);
             let mut chain = self.chains.remove(oldest_chain);
-            while let Some(write) = chain.head().and_then(|number| chain.remove(number)) {
+            while let Some(write) = chain.oldest_number().and_then(|number| chain.remove(number)) {
                 self.overwrites.leave_pending(write.write);
                 ledger.give_up(&write);
             }
@@ -274,9 +276,9 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Records the new intended replicas.
-    pub(super) fn assign(&mut self, at: u64, replicas: &[S::Node], ledger: &mut Ledger) {
+    pub(super) fn set_replicas(&mut self, at: u64, replicas: &[S::Node], ledger: &mut Ledger) {
         if self.nodes[..self.n].iter().map(|holder| holder.node).eq(replicas.iter().copied()) {
-            self.settle(at, None, ledger);
+            self.reexamine_changed(at, None, ledger);
             return;
         }
         let mut old_nodes = std::mem::take(&mut self.nodes);
@@ -296,7 +298,7 @@ impl<S: StoreModel> KeyState<S> {
         }
         self.n = replicas.len();
         self.chains.iter_mut().for_each(|chain| chain.reassign(replicas.len()));
-        self.settle_all(at, ledger);
+        self.reexamine_all(at, ledger);
     }
 
     /// Re-examines the empty replicas at a time that `next_wake` returned. A value vanishes at that time, so they may
@@ -308,7 +310,7 @@ impl<S: StoreModel> KeyState<S> {
                 self.compare_frontier(slot, at, ledger, false);
             }
         }
-        self.pop_converged(at, ledger);
+        self.remove_converged(at, ledger);
     }
 
     /// Returns the next time at which a vanishing value can change the key's state, or `NEVER`.
@@ -332,9 +334,9 @@ impl<S: StoreModel> KeyState<S> {
     /// Updates how many writes of each chain the intended replica in `slot` has. `is_merge` is true if the replica's
     /// versions have just changed from one nonempty set to another. A write that it no longer has was then dropped by
     /// the merge, and not lost with a disk.
-    fn compare_chains(&mut self, slot: usize, at: u64, merged: bool) {
+    fn compare_chains(&mut self, slot: usize, at: u64, is_merge: bool) {
         let versions = &self.nodes[slot].versions;
-        self.chains.iter_mut().for_each(|chain| chain.compare(slot, versions, at, merged));
+        self.chains.iter_mut().for_each(|chain| chain.update_replica(slot, versions, at, is_merge));
     }
 
     /// Updates whether the intended replica in `slot` diverges, and updates the backlog. `is_new` is whether the
@@ -356,9 +358,9 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Compares all intended replicas with the pending writes and the frontier, and removes converged and lost writes.
-    fn settle_all(&mut self, at: u64, ledger: &mut Ledger) {
+    fn reexamine_all(&mut self, at: u64, ledger: &mut Ledger) {
         (0..self.n).for_each(|slot| self.compare_chains(slot, at, false));
-        self.pop_ended(at, ledger);
+        self.remove_converged_and_lost(at, ledger);
         if self.nodes[..self.n]
             .iter()
             .any(|holder| self.frontier.is_lacked_by(&holder.versions, at))
@@ -371,8 +373,8 @@ impl<S: StoreModel> KeyState<S> {
     /// A cheaper form of `reexamine_all` for a change at one node. Removes converged and lost writes, and updates the
     /// backlog. `changed_slot` is the slot of the intended replica whose versions have changed, or `None` if the change
     /// was elsewhere. The other replicas are compared with the frontier only if writes were removed from it.
-    fn settle(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
-        let has_lost_writes = self.pop_ended(at, ledger);
+    fn reexamine_changed(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
+        let has_lost_writes = self.remove_converged_and_lost(at, ledger);
         let mut replicas = self.nodes[..self.n].iter().enumerate();
         let diverges = replicas.any(|(slot, holder)| {
             let is_unchanged = !has_lost_writes && changed_slot != Some(slot);
@@ -392,15 +394,15 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Removes the pending writes that have converged or are lost. Returns whether `remove_lost` removed any, which
     /// changes the frontier.
-    fn pop_ended(&mut self, at: u64, ledger: &mut Ledger) -> bool {
+    fn remove_converged_and_lost(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
             // Replicas with equal versions have the same writes, even if a truncated clock hides some of them. So
             // credit every replica with the writes that any of them is known to have.
             self.chains.iter_mut().for_each(WriteChain::equalize);
         }
-        self.pop_converged(at, ledger);
+        self.remove_converged(at, ledger);
         // `has_unheld` is whether the chain has a write that no intended replica has. Only such a write can be lost.
-        self.chains.iter().any(WriteChain::has_unheld) && self.pop_lost(ledger)
+        self.chains.iter().any(WriteChain::has_unheld) && self.remove_lost(ledger)
     }
 
     /// Whether all intended replicas hold the same versions.
@@ -414,7 +416,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the pending writes that all intended replicas have. A write counts as lost instead of converged if the
     /// replicas hold a version that should not have replaced it. [`WriteOrder`](super::WriteOrder) defines which
     /// versions may replace a write.
-    fn pop_converged(&mut self, at: u64, ledger: &mut Ledger) {
+    fn remove_converged(&mut self, at: u64, ledger: &mut Ledger) {
         let Self { nodes, n, chains, overwrites, history, .. } = self;
         let version_sets = nodes[..*n]
             .iter()
@@ -443,7 +445,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Removes the writes that the store should have kept as siblings, but replaced by a write whose writer had not
     /// seen them. Reports them as lost, and returns whether there were any.
-    fn pop_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
+    fn remove_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);
         let version_sets = self.nodes.iter().map(|holder| &holder.versions).chain(hints);
         let mut found_any = false;
@@ -461,11 +463,12 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Removes the pending writes that are lost, and returns whether there were any. A write that no node has is lost
     /// in two cases: an intended replica dropped it in a merge, or no hint has it either.
-    fn pop_lost(&mut self, ledger: &mut Ledger) -> bool {
+    fn remove_lost(&mut self, ledger: &mut Ledger) -> bool {
         let others = &self.nodes[self.n..];
         let is_lost = |write: &PendingWrite<S::Write>| {
-            let nowhere = || !others.iter().any(|other| S::has(&other.versions, write.write));
-            (write.dropped || !is_hinted::<S>(&self.hints, write.write)) && nowhere()
+            let no_other_node_has_it =
+                || !others.iter().any(|other| S::has(&other.versions, write.write));
+            (write.dropped || !is_hinted::<S>(&self.hints, write.write)) && no_other_node_has_it()
         };
         let mut found_any = false;
         for chain in &mut self.chains {

@@ -148,49 +148,49 @@ impl<S: StoreModel> Oracle<S> {
     /// Advances time to `at`. Every other method with an `at` parameter also does this. Call this method at the time
     /// from [`wakes_at`](Self::wakes_at) to get the findings of that moment without waiting for the next event.
     pub fn advance_to(&mut self, at: u64) {
-        self.advance(at);
+        self.process_wakes(at);
         self.finish_call();
     }
 
     /// Records a new assignment of intended replicas, and examines every key again.
     pub fn assigned(&mut self, at: u64, ring: S::Ring) {
-        self.advance(at);
+        self.process_wakes(at);
         self.ring = ring;
         for ((key_index, state), key) in (0..).zip(&mut self.keys).zip(self.key_index.keys()) {
             let replicas = S::replicas(&self.ring, key);
-            state.assign(at, &replicas, &mut self.ledger);
-            schedule(state, key_index, at, &mut self.wakes);
+            state.set_replicas(at, &replicas, &mut self.ledger);
+            schedule_wake(state, key_index, at, &mut self.wakes);
         }
         self.finish_call();
     }
 
     /// Records the versions of a key that a node now holds. An empty set means that the node has dropped the key.
     pub fn holds(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
-        self.advance(at);
+        self.process_wakes(at);
         let key_index = self.intern_key(key);
         let state = &mut self.keys[key_index as usize];
         state.set_versions(at, node, versions, &mut self.ledger);
-        schedule(state, key_index, at, &mut self.wakes);
+        schedule_wake(state, key_index, at, &mut self.wakes);
         self.finish_call();
     }
 
     /// Records the versions of a key that a node now keeps as hints. `versions` combines the hints for all replicas.
     pub fn hinted(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
-        self.advance(at);
+        self.process_wakes(at);
         let key_index = self.intern_key(key);
         let state = &mut self.keys[key_index as usize];
         state.set_hints(at, node, versions, &mut self.ledger);
-        schedule(state, key_index, at, &mut self.wakes);
+        schedule_wake(state, key_index, at, &mut self.wakes);
         self.finish_call();
     }
 
     /// Records that a node has lost all its data and all its hints.
     pub fn wiped(&mut self, at: u64, node: S::Node) {
-        self.advance(at);
+        self.process_wakes(at);
         self.hints.set(node, 0, 0, None);
         for (key_index, state) in (0..).zip(&mut self.keys) {
             if state.wipe(at, node, &mut self.ledger) {
-                schedule(state, key_index, at, &mut self.wakes);
+                schedule_wake(state, key_index, at, &mut self.wakes);
             }
         }
         self.finish_call();
@@ -207,15 +207,15 @@ impl<S: StoreModel> Oracle<S> {
         kind: OperationKind,
         vanishes: bool,
     ) {
-        self.advance(at);
+        self.process_wakes(at);
         let key = self.intern_key(key);
         if vanishes {
             // Until this operation ends, an answer without a value may be correct.
-            self.keys[key as usize].history.nothing.begin();
+            self.keys[key as usize].history.vanishing_writes.begin();
         }
         let operation_count = &mut self.keys[key as usize].operation_count;
         *operation_count = operation_count.saturating_add(1);
-        let session = self.sessions.slot(key, client);
+        let session = self.sessions.find_or_create(key, client);
         let (newest, session_at_start) = match kind {
             OperationKind::Read => {
                 let newest = self.keys[key as usize].history.newest();
@@ -262,7 +262,7 @@ impl<S: StoreModel> Oracle<S> {
         is_learned: &dyn Fn(S::Announced) -> bool,
     ) {
         let key = self.intern_key(key);
-        self.keys[key as usize].overwrites.causality.inform(client, is_learned);
+        self.keys[key as usize].overwrites.causality.receive_without_read(client, is_learned);
     }
 
     /// Records the name that a coordinator has given to the write of a request. The request may already have ended for
@@ -275,7 +275,7 @@ impl<S: StoreModel> Oracle<S> {
     /// Records that a coordinator has accepted an operation. For a write, `write` is the name that the coordinator gave
     /// it. If this is called several times for an operation, the last call counts.
     pub fn coordinated(&mut self, at: u64, request: S::Request, write: Option<S::Announced>) {
-        self.advance(at);
+        self.process_wakes(at);
         if let Some(operation) = self.operations.get_mut(request) {
             operation.coordinated = Some(at);
             if let Some(write) = write {
@@ -288,7 +288,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Records that an operation has met its quorum at its coordinator, with `acknowledgements` from `n` replicas.
     pub fn committed(&mut self, at: u64, request: S::Request, acknowledgements: u16, n: u16) {
-        self.advance(at);
+        self.process_wakes(at);
         if let Some(operation) = self.operations.get_mut(request) {
             // Store the time and the replica lag: the number of replicas that have not acknowledged yet.
             operation.committed = Some((at, n.saturating_sub(acknowledgements)));
@@ -307,10 +307,10 @@ impl<S: StoreModel> Oracle<S> {
         versions: &S::Copy,
         vanishes: Option<u64>,
     ) {
-        self.advance(at);
+        self.process_wakes(at);
         if let Some(operation) = self.operations.remove(request) {
             let OpenOperation { key, client, session, start, sequence, .. } = operation;
-            let (committed, replica_lag) = operation.committed.unwrap_or((at, 0));
+            let (committed_at, replica_lag) = operation.committed.unwrap_or((at, 0));
             let latency_us = at.saturating_sub(start);
             self.ledger.findings.push(Finding::Write(Write { latency_us, replica_lag }));
             let state = &mut self.keys[key as usize];
@@ -322,29 +322,29 @@ impl<S: StoreModel> Oracle<S> {
             // Record from when an answer without a value may be correct: at any time for a value that expires, and from
             // now on for a delete. A write that turned out not to vanish has no such effect.
             match vanishes {
-                Some(_) if S::has_value(versions) => state.history.nothing.stay(),
-                Some(_) => state.history.nothing.delete(at),
-                None if operation.vanishes => state.history.nothing.undo(),
+                Some(_) if S::has_value(versions) => state.history.vanishing_writes.stay(),
+                Some(_) => state.history.vanishing_writes.delete(at),
+                None if operation.vanishes => state.history.vanishing_writes.undo(),
                 None => {}
             }
             let vanishes = vanishes.unwrap_or(NEVER);
             let acknowledged =
                 AcknowledgedWrite { write, at, began: start, known_at: at, vanishes };
             let ledger = &mut self.ledger;
-            state.acknowledge(request, acknowledged, committed, versions, ledger);
-            schedule(state, key, at, &mut self.wakes);
-            let session = self.sessions.find(session, key, client);
+            state.acknowledge(request, acknowledged, committed_at, versions, ledger);
+            schedule_wake(state, key, at, &mut self.wakes);
+            let session = self.sessions.find_again(session, key, client);
             let session = self.sessions.get_mut(session);
             session.state.last_write_began = session.state.last_write_began.max(Some(start));
             session.own_writes.add(write, sequence, self.operations.next_sequence());
-            self.remember(key);
+            self.remember_write(key);
         }
         self.finish_call();
     }
 
     /// Records that a client has received the answer to its read.
     pub fn read(&mut self, at: u64, request: S::Request, answer: &S::Copy) {
-        self.advance(at);
+        self.process_wakes(at);
         if let Some(operation) = self.operations.remove(request) {
             let read = self.check_read(at, &operation, answer);
             self.ledger.findings.push(Finding::Read(read));
@@ -354,19 +354,19 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Records that an operation has failed, was refused, or was abandoned. `has_no_effect` is true if the operation
     /// will certainly never take effect.
-    pub fn ended(&mut self, at: u64, request: S::Request, undone: bool) {
-        self.advance(at);
+    pub fn ended(&mut self, at: u64, request: S::Request, has_no_effect: bool) {
+        self.process_wakes(at);
         if let Some(operation) = self.operations.remove(request) {
             let state = &mut self.keys[operation.key as usize];
             if operation.kind == OperationKind::Write {
                 state.overwrites.causality.fail(request.into());
             }
-            let nothing = &mut state.history.nothing;
+            let vanishing_writes = &mut state.history.vanishing_writes;
             // A failed delete or expiring write may still take effect at any time, unless `has_no_effect` rules it out.
-            match (operation.vanishes, undone) {
+            match (operation.vanishes, has_no_effect) {
                 (false, _) => {}
-                (true, true) => nothing.undo(),
-                (true, false) => nothing.stay(),
+                (true, true) => vanishing_writes.undo(),
+                (true, false) => vanishing_writes.stay(),
             }
             self.ledger.findings.push(Finding::Failed(operation.kind));
         }
@@ -375,7 +375,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Records the number and size of a node's hints, and the time at which its oldest hint was stored.
     pub fn hints(&mut self, at: u64, node: S::Node, held: u32, bytes: u64, oldest: Option<u64>) {
-        self.advance(at);
+        self.process_wakes(at);
         self.hints.set(node, held, bytes, oldest);
         self.finish_call();
     }
@@ -446,16 +446,16 @@ impl<S: StoreModel> Oracle<S> {
                 *sequence,
                 self.operations.next_sequence(),
             ),
-            None => self.compare(at, operation, answer),
+            None => self.check_ordinary_read(at, operation, answer),
         };
-        self.sessions.count(*client, went_back, missed_own);
-        let began = operation.coordinated.unwrap_or(*start);
+        self.sessions.count_violations(*client, went_back, missed_own);
+        let coordinated_at = operation.coordinated.unwrap_or(*start);
         Read {
             latency_us: at.saturating_sub(*start),
             age_us: missed.map_or(0, |missed| start.saturating_sub(missed.since)),
             lag: missed.map_or(0, |missed| missed.writes),
             branches: S::branches(answer),
-            since_commit_us: newest.map(|write| began.saturating_sub(write.committed)),
+            since_commit_us: newest.map(|write| coordinated_at.saturating_sub(write.committed_at)),
             went_back,
             missed_own,
         }
@@ -463,7 +463,12 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Compares the answer for a key that is not a counter or a set with the acknowledged writes and with the client's
     /// session. Also records the answer in that session.
-    fn compare(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Lacking {
+    fn check_ordinary_read(
+        &mut self,
+        at: u64,
+        operation: &OpenOperation<S>,
+        answer: &S::Copy,
+    ) -> Lacking {
         let OpenOperation {
             key, client, session, start, sequence, newest, session_at_start, ..
         } = operation;
@@ -471,7 +476,7 @@ impl<S: StoreModel> Oracle<S> {
         overwrites.causality.receive(*client, answer);
         let Comparison { known_at, missed } = history.compare(answer, newest.as_ref(), *start, at);
         let read_answer = ReadAnswer::new(answer, history, newest.as_ref(), *start, known_at);
-        let session = self.sessions.find(*session, *key, *client);
+        let session = self.sessions.find_again(*session, *key, *client);
         let session = self.sessions.get_mut(session);
         let mut writes = S::writes(answer);
         // This is `Some` only if the answer contains exactly one version.
@@ -497,19 +502,19 @@ impl<S: StoreModel> Oracle<S> {
     }
 
     /// Processes the wake-ups that are due by `at`: an empty replica no longer lacks a write that has vanished.
-    fn advance(&mut self, at: u64) {
+    fn process_wakes(&mut self, at: u64) {
         while let Some(&(wake, key_index)) = self.wakes.first()
             && wake <= at
         {
             let state = &mut self.keys[key_index as usize];
             state.advance_to(wake, &mut self.ledger);
-            schedule(state, key_index, wake, &mut self.wakes);
+            schedule_wake(state, key_index, wake, &mut self.wakes);
         }
     }
 
     /// Records that a key remembers one more acknowledged write. If all keys together then remember more than
     /// `limits.writes`, the key with the oldest write forgets that write.
-    fn remember(&mut self, key: u32) {
+    fn remember_write(&mut self, key: u32) {
         self.remembered_keys.push_back(key);
         if self.remembered_keys.len() > self.limits.writes
             && let Some(oldest) = self.remembered_keys.pop_front()
@@ -531,7 +536,7 @@ impl<S: StoreModel> Oracle<S> {
 }
 
 /// Schedules the next wake-up of a key, and cancels its previous wake-up.
-fn schedule<S: StoreModel>(
+fn schedule_wake<S: StoreModel>(
     state: &mut KeyState<S>,
     key_index: u32,
     at: u64,

@@ -184,14 +184,14 @@ impl<S: StoreModel> Overwrites<S> {
             }
             WriteOrder::LastWriteWins => {
                 // The replacement is wrong if some replica holds only versions whose writers had not seen this write.
-                let Some(number) = self.causality.vertex_id(write) else { return false };
+                let Some(vertex_id) = self.causality.vertex_id(write) else { return false };
                 // Compute the pasts again if the cached pasts do not reach back to this write.
-                if pasts.first().is_none_or(|past| past.has(number).is_none()) {
+                if pasts.first().is_none_or(|past| past.has(vertex_id).is_none()) {
                     *pasts = version_sets
-                        .map(|versions| self.causality.past(versions, number))
+                        .map(|versions| self.causality.past(versions, vertex_id))
                         .collect();
                 }
-                pasts.iter().any(|past| past.has(number) == Some(false))
+                pasts.iter().any(|past| past.has(vertex_id) == Some(false))
             }
         }
     }
@@ -200,6 +200,7 @@ impl<S: StoreModel> Overwrites<S> {
 /// Whether `versions` contains the write, or a version whose writer had seen it. A write that the graph has forgotten
 /// counts as seen.
 fn has_seen<S: StoreModel>(causality: &Causality<S>, versions: &S::Copy, write: S::Write) -> bool {
-    let number = causality.vertex_id(write);
-    number.is_none_or(|number| causality.past(versions, number).has(number) == Some(true))
+    let vertex_id = causality.vertex_id(write);
+    vertex_id
+        .is_none_or(|vertex_id| causality.past(versions, vertex_id).has(vertex_id) == Some(true))
 }

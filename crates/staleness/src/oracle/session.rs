@@ -66,21 +66,24 @@ impl<W> SeenVersion<W> {
 pub(super) struct SessionState<S: StoreModel> {
     /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer includes
     /// it.
-    pub(super) seen: SmallVec<[SeenVersion<S::Write>; 1]>,
+    pub(super) seen_versions: SmallVec<[SeenVersion<S::Write>; 1]>,
     /// The latest invocation time among the client's acknowledged writes.
     pub(super) last_write_began: Option<u64>,
 }
 
 impl<S: StoreModel> Default for SessionState<S> {
     fn default() -> Self {
-        Self { seen: SmallVec::new(), last_write_began: None }
+        Self { seen_versions: SmallVec::new(), last_write_began: None }
     }
 }
 
 impl<S: StoreModel> Clone for SessionState<S> {
     fn clone(&self) -> Self {
         // `from_slice` is much faster than cloning each element.
-        Self { seen: SmallVec::from_slice(&self.seen), last_write_began: self.last_write_began }
+        Self {
+            seen_versions: SmallVec::from_slice(&self.seen_versions),
+            last_write_began: self.last_write_began,
+        }
     }
 }
 
@@ -171,9 +174,9 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     history: &'a WriteHistory<S>,
     /// For an empty answer, the highest number of a write that had vanished when the read began, or 0 if none had. The
     /// answer counts as including all writes up to that number. `None` if the answer is not empty.
-    vanished: Option<u64>,
+    vanished_up_to: Option<u64>,
     /// The highest number that a forgotten write may have, or `u64::MAX` if no write is forgotten.
-    forgotten: u64,
+    forgotten_up_to: u64,
     /// The time at which the read began.
     start: u64,
     /// The first time at which each version in the answer had reached some client. An operation that began before this
@@ -190,34 +193,36 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         start: u64,
         known_at: u64,
     ) -> Self {
-        let vanished = || newest.map_or(0, |newest| history.vanished(newest, start));
+        let vanished_up_to = || newest.map_or(0, |newest| history.highest_vanished(newest, start));
         // The number of a forgotten write is unknown. `includes` caps its estimate at this bound, so that forgetting a
         // write does not make a correct answer look like a violation.
-        let forgotten = match (history.forgotten_count(), newest) {
+        let forgotten_up_to = match (history.forgotten_count(), newest) {
             (0, _) => u64::MAX,
-            (base, newest) => newest.map_or(0, |newest| base.min(newest.number - 1)),
+            (forgotten_count, newest) => {
+                newest.map_or(0, |newest| forgotten_count.min(newest.number - 1))
+            }
         };
-        let vanished = is_empty::<S>(versions).then(vanished);
-        Self { versions, history, vanished, forgotten, start, known_at }
+        let vanished_up_to = is_empty::<S>(versions).then(vanished_up_to);
+        Self { versions, history, vanished_up_to, forgotten_up_to, start, known_at }
     }
 
     /// Whether the answer contains a version that the client read earlier, or replaces that version.
     fn includes(&self, seen: &SeenVersion<S::Write>) -> bool {
-        match self.vanished {
+        match self.vanished_up_to {
             // If no write has vanished, an empty answer includes no write.
             Some(0) => false,
-            Some(vanished) => {
+            Some(vanished_up_to) => {
                 let number = self.history.number(seen.write);
-                let number = number.unwrap_or(seen.acknowledged_count.min(self.forgotten));
+                let number = number.unwrap_or(seen.acknowledged_count.min(self.forgotten_up_to));
                 // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
-                number <= vanished && !self.history.announced_after(seen.write, self.known_at)
+                number <= vanished_up_to && !self.history.announced_after(seen.write, self.known_at)
             }
             None if S::writes(self.versions).any(|write| write == seen.write) => true,
             // `S::has` asks the store whether the answer replaces the version, and the store may rely on skewed
             // timestamps. So also require that the version's write began no later than `known_at`.
             None => {
                 S::has(self.versions, seen.write)
-                    && self.history.invoked(seen.write) <= Some(self.known_at)
+                    && self.history.invoked_at(seen.write) <= Some(self.known_at)
             }
         }
     }
@@ -227,17 +232,21 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// from another.
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.versions);
-        let mut seen = state.seen.iter().filter(|seen| has_value || seen.had_value());
+        let mut seen_versions = state
+            .seen_versions
+            .iter()
+            .filter(|seen_versions| has_value || seen_versions.had_value());
         // A version is newer than the answer if the answer was known before the version was read, or before its write
         // was invoked. The second test uses `>=`, because a read-modify-write invokes its write at the very instant at
         // which its read returns.
-        let is_later = |seen: &SeenVersion<S::Write>| {
+        let is_newer_than_answer = |seen: &SeenVersion<S::Write>| {
             self.known_at < seen.began
                 || has_value
                     && seen.had_value()
-                    && self.history.invoked(seen.write) >= Some(self.known_at)
+                    && self.history.invoked_at(seen.write) >= Some(self.known_at)
         };
-        seen.any(|seen| !self.includes(seen) && is_later(seen)) || self.returns_superseded(state)
+        seen_versions.any(|seen| !self.includes(seen) && is_newer_than_answer(seen))
+            || self.returns_superseded(state)
     }
 
     /// Whether the client has already seen every value in the answer go away. That is, the client read the value, and a
@@ -245,8 +254,9 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// expired value.)
     fn returns_superseded(&self, state: &SessionState<S>) -> bool {
         let is_superseded = |write| {
-            let mut seen = state.seen.iter().filter(|seen| seen.write == write);
-            seen.any(|seen| {
+            let mut same_write =
+                state.seen_versions.iter().filter(|same_write| same_write.write == write);
+            same_write.any(|seen| {
                 seen.is_superseded
                     || matches!(seen.value, SeenValue::Gone(at) if self.known_at < at)
             })
@@ -274,7 +284,7 @@ impl<S: StoreModel> SessionState<S> {
     ) {
         let acknowledged_count = answer.history.len();
         let began = answer.start;
-        let had_value = S::has_value(answer.versions);
+        let has_value = S::has_value(answer.versions);
         let new_version = |write, value| SeenVersion {
             write,
             acknowledged_count,
@@ -282,11 +292,14 @@ impl<S: StoreModel> SessionState<S> {
             value,
             is_superseded: false,
         };
-        let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if had_value {
+        let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
             S::values(answer.versions).map(|write| new_version(write, SeenValue::Present)).collect()
         } else {
             let previous_value = |write| {
-                self.seen.iter().find(|version| version.write == write).map(|version| version.value)
+                self.seen_versions
+                    .iter()
+                    .find(|version| version.write == write)
+                    .map(|version| version.value)
             };
             let value = |write| {
                 previous_value(write).unwrap_or(SeenValue::NeverRead).after_empty_read(began)
@@ -297,26 +310,28 @@ impl<S: StoreModel> SessionState<S> {
         // answer only shows that their values are gone, so they stay and are marked as `Gone`. But if the history has
         // forgotten writes, that order is uncertain, so the versions with values are removed instead.
         let has_full_history = answer.history.forgotten_count() == 0;
-        if answer.vanished.is_some() && !has_full_history {
-            self.seen.retain(|seen| !answer.includes(seen) || !seen.had_value());
-        } else if answer.vanished.is_some() {
-            for seen in self.seen.iter_mut().filter(|seen| answer.includes(seen)) {
+        if answer.vanished_up_to.is_some() && !has_full_history {
+            self.seen_versions.retain(|seen| !answer.includes(seen) || !seen.had_value());
+        } else if answer.vanished_up_to.is_some() {
+            for seen in self.seen_versions.iter_mut().filter(|seen| answer.includes(seen)) {
                 seen.value = seen.value.after_empty_read(began);
             }
         } else {
-            self.seen.retain(|seen| !answer.includes(seen));
+            self.seen_versions.retain(|seen| !answer.includes(seen));
         }
         // The answer supersedes the remaining versions that the client had read before this read began.
-        let is_newer = !went_back && has_full_history;
-        for seen in
-            self.seen.iter_mut().filter(|version| is_newer && (version.had_value() || had_value))
+        let can_supersede = !went_back && has_full_history;
+        for seen in self
+            .seen_versions
+            .iter_mut()
+            .filter(|version| can_supersede && (version.had_value() || has_value))
         {
             seen.is_superseded |=
-                state_at_start.seen.iter().any(|version| version.write == seen.write);
+                state_at_start.seen_versions.iter().any(|version| version.write == seen.write);
         }
-        self.seen.extend(returned);
-        let surplus = self.seen.len().saturating_sub(SEEN_MAX);
-        self.seen.drain(..surplus);
+        self.seen_versions.extend(returned);
+        let surplus = self.seen_versions.len().saturating_sub(SEEN_MAX);
+        self.seen_versions.drain(..surplus);
     }
 }
 
@@ -347,7 +362,7 @@ impl<S: StoreModel> SessionTable<S> {
     }
 
     /// Returns the slot of a client's session for a key, and creates the session if necessary.
-    pub(super) fn slot(&mut self, key: u32, client: S::Client) -> u32 {
+    pub(super) fn find_or_create(&mut self, key: u32, client: S::Client) -> u32 {
         if self.slots.len() <= key as usize {
             self.slots.resize_with(key as usize + 1, BTreeMap::new);
         }
@@ -362,7 +377,7 @@ impl<S: StoreModel> SessionTable<S> {
             self.sessions.push(session);
             self.sessions.len() - 1
         } else {
-            let slot = self.next_unused();
+            let slot = self.choose_slot_to_evict();
             let evicted = std::mem::replace(&mut self.sessions[slot], session);
             self.slots[evicted.key as usize].remove(&evicted.client);
             slot
@@ -373,12 +388,12 @@ impl<S: StoreModel> SessionTable<S> {
 
     /// Like `find_or_create`, but first tries `slot`, where the session was last found. The session may have been
     /// evicted from there in the meantime.
-    pub(super) fn find(&mut self, slot: u32, key: u32, client: S::Client) -> u32 {
+    pub(super) fn find_again(&mut self, slot: u32, key: u32, client: S::Client) -> u32 {
         let is_match = |session: &Session<S>| session.key == key && session.client == client;
         if self.sessions.get(slot as usize).is_some_and(is_match) {
             return slot;
         }
-        self.slot(key, client)
+        self.find_or_create(key, client)
     }
 
     pub(super) fn get_mut(&mut self, slot: u32) -> &mut Session<S> {
@@ -386,7 +401,12 @@ impl<S: StoreModel> SessionTable<S> {
     }
 
     /// Counts the violations of a read.
-    pub(super) fn count(&mut self, client: S::Client, went_back: bool, missed_own: bool) {
+    pub(super) fn count_violations(
+        &mut self,
+        client: S::Client,
+        went_back: bool,
+        missed_own: bool,
+    ) {
         if went_back || missed_own {
             let [went_back_count, missed_own_count] = self.violations.entry(client).or_default();
             *went_back_count += u64::from(went_back);
@@ -413,7 +433,7 @@ impl<S: StoreModel> SessionTable<S> {
 
     /// Chooses the session to evict with the CLOCK algorithm, and returns its slot. The search goes round the slots,
     /// clears each `used` bit, and stops at the first session whose bit was already clear.
-    fn next_unused(&mut self) -> usize {
+    fn choose_slot_to_evict(&mut self) -> usize {
         loop {
             let slot = self.next_candidate;
             self.next_candidate = (self.next_candidate + 1) % self.sessions.len();

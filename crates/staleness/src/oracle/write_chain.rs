@@ -50,10 +50,10 @@ pub(super) struct WriteChain<S: StoreModel> {
 }
 
 impl<S: StoreModel> WriteChain<S> {
-    pub(super) fn new(replicas: usize) -> Self {
+    pub(super) fn new(replica_count: usize) -> Self {
         Self {
             writes: VecDeque::new(),
-            prefix_lengths: SmallVec::from_elem(0, replicas),
+            prefix_lengths: SmallVec::from_elem(0, replica_count),
             vanishing: VecDeque::new(),
             vanished_up_to: 0,
         }
@@ -69,18 +69,18 @@ impl<S: StoreModel> WriteChain<S> {
     }
 
     /// Returns the number of the newest write, or 0 for an empty chain.
-    pub(super) fn tail(&self) -> u64 {
+    pub(super) fn newest_number(&self) -> u64 {
         self.writes.back().map_or(0, |pending| pending.number)
     }
 
     /// Returns the number of the oldest write.
-    pub(super) fn head(&self) -> Option<u64> {
+    pub(super) fn oldest_number(&self) -> Option<u64> {
         self.writes.front().map(|pending| pending.number)
     }
 
     /// Whether a new write can be appended: the chain is empty, or the write replaces the chain's newest write.
     /// `versions` contains only the new write's version.
-    pub(super) fn precedes(&self, versions: &S::Copy) -> bool {
+    pub(super) fn can_append(&self, versions: &S::Copy) -> bool {
         self.writes.back().is_none_or(|pending| S::has(versions, pending.write))
     }
 
@@ -128,7 +128,13 @@ impl<S: StoreModel> WriteChain<S> {
     /// Recounts the writes that the intended replica at index `slot` has, given its current `versions`. `is_merge` is
     /// whether these versions are the result of a merge. If so, the writes that the replica no longer has are marked as
     /// `dropped`.
-    pub(super) fn compare(&mut self, slot: usize, versions: &S::Copy, at: u64, merged: bool) {
+    pub(super) fn update_replica(
+        &mut self,
+        slot: usize,
+        versions: &S::Copy,
+        at: u64,
+        is_merge: bool,
+    ) {
         let old_len = self.prefix_lengths[slot] as usize;
         let new_len = if is_empty::<S>(versions) {
             self.advance_to(at);
@@ -136,7 +142,7 @@ impl<S: StoreModel> WriteChain<S> {
         } else {
             self.prefix_len(versions, old_len)
         };
-        if merged {
+        if is_merge {
             self.writes
                 .range_mut(new_len.min(old_len)..old_len)
                 .for_each(|pending| pending.dropped = true);
@@ -164,8 +170,8 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Resets the prefix lengths after the intended replicas have changed. Call `update_replica` for each replica
     /// afterwards.
-    pub(super) fn reassign(&mut self, replicas: usize) {
-        self.prefix_lengths = SmallVec::from_elem(0, replicas);
+    pub(super) fn reassign(&mut self, replica_count: usize) {
+        self.prefix_lengths = SmallVec::from_elem(0, replica_count);
     }
 
     /// Removes and returns the oldest write, if all intended replicas have it.
@@ -212,8 +218,8 @@ impl<S: StoreModel> WriteChain<S> {
     /// Removes and returns the write with this number, if the chain has it.
     pub(super) fn remove(&mut self, number: u64) -> Option<PendingWrite<S::Write>> {
         // The write is usually the oldest in the chain, so check that before searching.
-        let index = match self.head() {
-            Some(head) if head == number => 0,
+        let index = match self.oldest_number() {
+            Some(oldest) if oldest == number => 0,
             _ => self.writes.binary_search_by_key(&number, |pending| pending.number).ok()?,
         };
         // Shorten the prefixes that included the removed write.

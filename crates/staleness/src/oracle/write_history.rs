@@ -46,7 +46,7 @@ pub(super) struct NewestWrite<W> {
     pub(super) number: u64,
     pub(super) acknowledged: AcknowledgedWrite<W>,
     /// The time at which the write's coordinator had its quorum.
-    pub(super) committed: u64,
+    pub(super) committed_at: u64,
 }
 
 /// The acknowledged writes that an answer missed.
@@ -84,7 +84,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The writes that a coordinator has accepted but that are not acknowledged, each with the time of its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// Tracks deletes and expiring values, to tell since when an answer without a value has been correct.
-    pub(super) nothing: Nothing,
+    pub(super) vanishing_writes: Nothing,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
     /// The maximum number of writes that this key may currently remember. All keys share one limit: each write raises
     /// its key's capacity, and the owner of the histories calls `shrink` when the total is too high.
@@ -92,7 +92,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The number of remembered writes that will vanish.
     vanishing_count: usize,
     /// Whether any of the forgotten writes vanishes.
-    vanishing_forgotten: bool,
+    has_forgotten_vanishing_write: bool,
     comparison_cache: SmallVec<[Box<ComparedAnswer<S>>; 1]>,
     /// The entry of `comparison_cache` that is replaced next once the cache is full.
     next_cache_slot: usize,
@@ -118,11 +118,11 @@ impl<S: StoreModel> WriteHistory<S> {
             latest_began: 0,
             read_early: VersionTimes::new(),
             announced: VersionTimes::new(),
-            nothing: Nothing::default(),
+            vanishing_writes: Nothing::default(),
             writes: ChunkedQueue::new(),
             capacity: 0,
             vanishing_count: 0,
-            vanishing_forgotten: false,
+            has_forgotten_vanishing_write: false,
             comparison_cache: SmallVec::new(),
             next_cache_slot: 0,
         }
@@ -135,15 +135,19 @@ impl<S: StoreModel> WriteHistory<S> {
 
     pub(super) fn newest(&self) -> Option<NewestWrite<S::Write>> {
         let number = self.newest_number;
-        let committed = self.newest_committed_at;
-        self.writes.back().map(|entry| NewestWrite { number, acknowledged: *entry, committed })
+        let committed_at = self.newest_committed_at;
+        self.writes.back().map(|entry| NewestWrite { number, acknowledged: *entry, committed_at })
     }
 
     /// Appends a write, raises the key's capacity by one, and returns the write's number. `committed_at` is the time at
     /// which the write's coordinator had its quorum.
-    pub(super) fn append(&mut self, mut write: AcknowledgedWrite<S::Write>, committed: u64) -> u64 {
+    pub(super) fn append(
+        &mut self,
+        mut write: AcknowledgedWrite<S::Write>,
+        committed_at: u64,
+    ) -> u64 {
         self.newest_number += 1;
-        self.newest_committed_at = committed;
+        self.newest_committed_at = committed_at;
         self.latest_began = self.latest_began.max(write.began);
         write.known_at =
             self.read_early.take(write.write).map_or(write.known_at, |at| at.min(write.known_at));
@@ -154,23 +158,23 @@ impl<S: StoreModel> WriteHistory<S> {
         self.vanishing_count += usize::from(write.vanishes != NEVER);
         self.writes.push_back(write);
         self.capacity += 1;
-        self.forget();
+        self.forget_beyond_capacity();
         self.newest_number
     }
 
     /// Lowers the key's capacity by one. The newest write is always kept.
     pub(super) fn shrink(&mut self) {
         self.capacity -= 1;
-        self.forget();
+        self.forget_beyond_capacity();
     }
 
     /// Forgets the oldest writes beyond the capacity.
-    fn forget(&mut self) {
+    fn forget_beyond_capacity(&mut self) {
         while self.writes.len() > self.capacity.max(1) {
             let forgotten = self.writes.pop_front();
             if forgotten.is_some_and(|entry| entry.vanishes != NEVER) {
                 self.vanishing_count -= 1;
-                self.vanishing_forgotten = true;
+                self.has_forgotten_vanishing_write = true;
             }
         }
     }
@@ -192,7 +196,7 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Returns the instant at which a write was invoked, with or without an acknowledgement, or `None` if it is forgotten.
-    pub(super) fn invoked(&self, write: S::Write) -> Option<u64> {
+    pub(super) fn invoked_at(&self, write: S::Write) -> Option<u64> {
         let acknowledged =
             || Some(self.writes.newest_first().find(|entry| entry.write == write)?.began);
         self.announced.get(S::announced(write)).or_else(acknowledged)
@@ -205,7 +209,7 @@ impl<S: StoreModel> WriteHistory<S> {
 
     /// Returns the time at which a client first learned of a recent write, or `None` if no client knows of it.
     pub(super) fn known_at(&self, write: S::Write) -> Option<u64> {
-        self.read_early.get(write).or_else(|| self.acknowledged_near(write, self.newest_number))
+        self.read_early.get(write).or_else(|| self.find_known_at(write, self.newest_number))
     }
 
     /// Whether `write` is unacknowledged and was invoked after the time `known_at`.
@@ -223,16 +227,19 @@ impl<S: StoreModel> WriteHistory<S> {
         at: u64,
     ) -> Comparison {
         let Some(newest) = newest else {
-            return Comparison { known_at: self.known_since(answer, 0, at), missed: None };
+            return Comparison {
+                known_at: self.record_answer_known_at(answer, 0, at),
+                missed: None,
+            };
         };
         let highest_included = if is_empty::<S>(answer) {
-            self.vanished(newest, start)
+            self.highest_vanished(newest, start)
         } else if S::has(answer, newest.acknowledged.write) {
             newest.number
         } else {
             self.highest_included_write(answer, newest.number - 1)
         };
-        let known_at = self.known_since(answer, highest_included, at);
+        let known_at = self.record_answer_known_at(answer, highest_included, at);
         // A write is missed only if it began after `known_at`, because an earlier write may have taken effect before
         // the answer's versions. `begun` returns a write's start time, except that 0 becomes 1 for an answer without a
         // value, because a key's initial empty state precedes all writes.
@@ -241,7 +248,7 @@ impl<S: StoreModel> WriteHistory<S> {
         {
             None
         } else {
-            let is_later = |number: &u64| {
+            let began_after_answer = |number: &u64| {
                 let newest = (*number == newest.number).then_some(&newest.acknowledged);
                 // A forgotten write's start time is unknown. It counts as later only if `known_at` is 0, which means
                 // that the answer is the key's initial state.
@@ -249,7 +256,7 @@ impl<S: StoreModel> WriteHistory<S> {
                     .or_else(|| self.get(*number))
                     .map_or(known_at == 0, |entry| begun::<S>(answer, entry.began) > known_at)
             };
-            (highest_included + 1..=newest.number).find(is_later)
+            (highest_included + 1..=newest.number).find(began_after_answer)
         };
         Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
@@ -257,14 +264,12 @@ impl<S: StoreModel> WriteHistory<S> {
     /// Returns the first time at which each version in an answer had reached some client. The answer was received at
     /// `at`, and versions that no client knew before are recorded in `read_early` with that time. `highest_included` is
     /// the highest number of a write that the answer has, or 0.
-    fn known_since(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
+    fn record_answer_known_at(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
         let mut known_at = 0;
         for write in S::writes(answer) {
-            let since = self
-                .read_early
-                .get(write)
-                .or_else(|| self.acknowledged_near(write, highest_included));
-            known_at = known_at.max(since.unwrap_or_else(|| {
+            let write_known_at =
+                self.read_early.get(write).or_else(|| self.find_known_at(write, highest_included));
+            known_at = known_at.max(write_known_at.unwrap_or_else(|| {
                 // The write is not acknowledged yet, or is forgotten. Treat this read as the first to learn of it.
                 if S::has_value(answer) {
                     self.read_early.add(write, at);
@@ -274,36 +279,36 @@ impl<S: StoreModel> WriteHistory<S> {
         }
         // A client that gets no value cannot tell which delete it has found. So use the time of the latest acknowledged
         // delete, or `NEVER` while a delete or an expiry may still take effect.
-        if S::has_value(answer) { known_at } else { self.nothing.known() }
+        if S::has_value(answer) { known_at } else { self.vanishing_writes.known() }
     }
 
     /// Returns the time at which a client first learned of an acknowledged write, or `None` if the write is not found.
     /// `number` is the caller's guess of the write's number. The search covers only that write, the writes shortly
     /// before it, and the newest writes.
-    fn acknowledged_near(&self, write: S::Write, number: u64) -> Option<u64> {
+    fn find_known_at(&self, write: S::Write, number: u64) -> Option<u64> {
         // The write with this number is nearly always the match.
         if let Some(acknowledged) = self.get(number).filter(|entry| entry.write == write) {
             return Some(acknowledged.known_at);
         }
-        let newest = (number.max(self.newest_number.saturating_sub(SEARCH_DISTANCE)) + 1
+        let newest_numbers = (number.max(self.newest_number.saturating_sub(SEARCH_DISTANCE)) + 1
             ..=self.newest_number)
             .rev();
-        let before = (number.saturating_sub(SEARCH_DISTANCE)..number).rev();
-        let numbers = std::iter::once(number).chain(newest).chain(before);
-        let mut near = numbers.filter_map(|number| self.get(number));
-        near.find(|entry| entry.write == write).map(|entry| entry.known_at)
+        let earlier_numbers = (number.saturating_sub(SEARCH_DISTANCE)..number).rev();
+        let numbers = std::iter::once(number).chain(newest_numbers).chain(earlier_numbers);
+        let mut candidates = numbers.filter_map(|number| self.get(number));
+        candidates.find(|entry| entry.write == write).map(|entry| entry.known_at)
     }
 
     /// Returns the highest number, up to `newest`, of a write that had vanished when a read began at `start`, or 0 if
     /// none had. An empty answer counts as having all writes up to that number.
-    pub(super) fn vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
+    pub(super) fn highest_vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
         if newest.acknowledged.vanishes <= start {
             return newest.number;
         }
         let forgotten_count = self.forgotten_count();
         // Search the remembered writes before `newest`, from newer to older. The `skip` passes over `newest` and the
         // writes that were acknowledged after it.
-        let found = if self.vanishing_count == 0 {
+        let highest_remembered = if self.vanishing_count == 0 {
             None
         } else {
             let numbers = (forgotten_count + 1..newest.number).rev();
@@ -317,8 +322,9 @@ impl<S: StoreModel> WriteHistory<S> {
         };
         // If no remembered write has vanished but a forgotten write may have, assume that all forgotten writes have.
         // The empty answer then does not count as missing them.
-        let forgotten = if self.vanishing_forgotten { forgotten_count } else { 0 };
-        found.unwrap_or(forgotten.min(newest.number - 1))
+        let highest_forgotten =
+            if self.has_forgotten_vanishing_write { forgotten_count } else { 0 };
+        highest_remembered.unwrap_or(highest_forgotten.min(newest.number - 1))
     }
 
     /// Returns the highest number, up to `limit`, of a remembered write that the answer has. If the answer has no
@@ -342,12 +348,12 @@ impl<S: StoreModel> WriteHistory<S> {
             .filter(|entry| entry.highest_included <= limit);
         let (compared_up_to, highest_included) =
             cached.map_or((0, 0), |entry| (entry.compared_up_to, entry.highest_included));
-        let found = self.highest_included_between(
+        let newly_included = self.highest_included_between(
             answer,
             forgotten_count.max(compared_up_to.min(uncached_floor)),
             uncached_floor,
         );
-        let highest_included = found.unwrap_or(highest_included);
+        let highest_included = newly_included.unwrap_or(highest_included);
         self.remember_comparison(
             cache_index,
             ComparedAnswer { answer: answer.clone(), compared_up_to: limit, highest_included },

@@ -167,19 +167,21 @@ impl Delay {
     /// Converts the distribution to a latency model for the simulated network. Returns `None` if it contains a
     /// [`Delay::Table`], which [`Latency`] cannot express.
     pub fn to_latency(&self) -> Option<Latency> {
-        let us = |ms: &f64| (ms * 1e3).round() as u64;
+        let to_us = |ms: &f64| (ms * 1e3).round() as u64;
         Some(match self {
-            Self::Constant { ms } => Latency::Constant { us: us(ms) },
+            Self::Constant { ms } => Latency::Constant { us: to_us(ms) },
             Self::Uniform { min_ms, max_ms } => {
-                Latency::Uniform { min_us: us(min_ms), max_us: us(max_ms) }
+                Latency::Uniform { min_us: to_us(min_ms), max_us: to_us(max_ms) }
             }
             Self::Exponential { mean_ms } => Latency::Exponential { mean_us: mean_ms * 1e3 },
             Self::Pareto { scale_ms, shape } => {
                 Latency::Pareto { scale_us: scale_ms * 1e3, shape: *shape }
             }
             Self::Mixture(parts) => {
-                let part = |(weight, part): &(f64, Self)| Some((*weight, part.to_latency()?));
-                Latency::Mixture(parts.iter().map(part).collect::<Option<_>>()?)
+                let convert_part = |(weight, convert_part): &(f64, Self)| {
+                    Some((*weight, convert_part.to_latency()?))
+                };
+                Latency::Mixture(parts.iter().map(convert_part).collect::<Option<_>>()?)
             }
             Self::Table(_) => return None,
         })

@@ -53,12 +53,12 @@ pub enum MergeError {
 pub struct Prediction {
     wars: Wars,
     seed: u64,
-    trials: Trials,
+    trial_runner: Trials,
     completed_trials: TrialSet,
     /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
-    threshold: DelayHistogram,
-    read: DelayHistogram,
-    write: DelayHistogram,
+    thresholds: DelayHistogram,
+    read_latencies: DelayHistogram,
+    write_latencies: DelayHistogram,
     times: Times,
 }
 
@@ -84,15 +84,11 @@ impl Times {
         times_ms.sort_by(f64::total_cmp);
         times_ms.dedup();
         let ascending_ms = times_ms;
-        let mut marked = vec![false; bucket(f64::INFINITY) as usize + 1];
+        let mut bucket_has_time = vec![false; bucket(f64::INFINITY) as usize + 1];
         // A time of zero needs no extra count, because every positive threshold exceeds it.
         let positive = ascending_ms.iter().filter(|ms| **ms > 0.0);
-        positive.for_each(|&ms| marked[bucket(ms) as usize] = true);
-        Ok(Self {
-            counts_in_bucket: vec![0; ascending_ms.len()],
-            ascending_ms,
-            bucket_has_time: marked,
-        })
+        positive.for_each(|&ms| bucket_has_time[bucket(ms) as usize] = true);
+        Ok(Self { counts_in_bucket: vec![0; ascending_ms.len()], ascending_ms, bucket_has_time })
     }
 
     /// Adds the thresholds of some trials to `counts_in_bucket`.
@@ -128,17 +124,17 @@ impl Prediction {
     ///
     /// Returns an error if a time is negative, NaN or above 1,000 days, or if there are more than 4,096 times.
     pub fn new(wars: Wars, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
-        let [threshold, read, write] = [(); 3].map(|()| DelayHistogram::new());
+        let [thresholds, read_latencies, write_latencies] = [(); 3].map(|()| DelayHistogram::new());
         let times = Times::new(times_ms)?;
-        let trials = Trials::new(&wars, seed);
+        let trial_runner = Trials::new(&wars, seed);
         Ok(Self {
             wars,
             seed,
-            trials,
+            trial_runner,
             completed_trials: TrialSet::default(),
-            threshold,
-            read,
-            write,
+            thresholds,
+            read_latencies,
+            write_latencies,
             times,
         })
     }
@@ -146,11 +142,11 @@ impl Prediction {
     /// Runs the trials in a range of ordinals, skipping any that have already run.
     pub fn run(&mut self, ordinals: Range<u32>) {
         for range in self.completed_trials.missing(&ordinals) {
-            self.trials.run(range.clone(), |outcomes| {
-                self.threshold.record(outcomes.threshold_ms);
+            self.trial_runner.run(range.clone(), |outcomes| {
+                self.thresholds.record(outcomes.threshold_ms);
                 self.times.record(outcomes.threshold_ms);
-                self.read.record(outcomes.read_ms);
-                self.write.record(outcomes.write_ms);
+                self.read_latencies.record(outcomes.read_ms);
+                self.write_latencies.record(outcomes.write_ms);
             });
             self.completed_trials.insert(range);
         }
@@ -172,9 +168,9 @@ impl Prediction {
         if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
-        self.threshold.add(&other.threshold);
-        self.read.add(&other.read);
-        self.write.add(&other.write);
+        self.thresholds.add(&other.thresholds);
+        self.read_latencies.add(&other.read_latencies);
+        self.write_latencies.add(&other.write_latencies);
         let pairs = self.times.counts_in_bucket.iter_mut().zip(&other.times.counts_in_bucket);
         pairs.for_each(|(total, other_count)| *total += other_count);
         Ok(())
@@ -198,7 +194,8 @@ impl Prediction {
             return Vec::new();
         }
         let Times { ascending_ms, counts_in_bucket, .. } = &self.times;
-        let counts_before = self.threshold.counts_before(ascending_ms.iter().map(|&ms| bucket(ms)));
+        let counts_before =
+            self.thresholds.counts_before(ascending_ms.iter().map(|&ms| bucket(ms)));
         let counts =
             counts_before.iter().zip(counts_in_bucket).map(|(before, within)| before + within);
         let point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trials) };
@@ -209,23 +206,23 @@ impl Prediction {
     /// `None` before the first trial.
     pub fn p_at_once(&self) -> Option<Share> {
         let trials = self.trials();
-        (trials > 0).then(|| Share::of(self.threshold.zeros(), trials))
+        (trials > 0).then(|| Share::of(self.thresholds.zeros(), trials))
     }
 
     /// Returns t-visibility (Bailis et al., section 3.4): how long after the acknowledgement it takes until `share` of
     /// the reads, from 0 to 1, are fresh. Returns `None` before the first trial.
     pub fn t_visibility(&self, share: f64) -> Option<Quantile> {
-        self.quantile(&self.threshold, share)
+        self.quantile(&self.thresholds, share)
     }
 
     /// Returns a quantile, from 0 to 1, of the reads' latency, or `None` before the first trial.
     pub fn read_latency(&self, quantile: f64) -> Option<Quantile> {
-        self.quantile(&self.read, quantile)
+        self.quantile(&self.read_latencies, quantile)
     }
 
     /// Returns a quantile, from 0 to 1, of the writes' latency, or `None` before the first trial.
     pub fn write_latency(&self, quantile: f64) -> Option<Quantile> {
-        self.quantile(&self.write, quantile)
+        self.quantile(&self.write_latencies, quantile)
     }
 
     fn quantile(&self, histogram: &DelayHistogram, quantile: f64) -> Option<Quantile> {
@@ -243,15 +240,15 @@ impl Prediction {
         };
         // For each k, report the probability that a read returns one of the last k versions. The formula assumes plain
         // R and W, so nothing is reported if a consistency level counts answers by data centre.
-        let within = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
-        let versions = if self.wars.counts_by_data_centre() { &[][..] } else { &[1, 2, 3, 5, 10] };
+        let staleness_for = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
+        let k_values = if self.wars.counts_by_data_centre() { &[][..] } else { &[1, 2, 3, 5, 10] };
         PredictionReport {
             trials: self.trials(),
             p_consistent: self.p_consistent(),
-            t_visibility_ms: quantiles(&self.threshold, &[0.99, 0.999]),
-            read_ms: quantiles(&self.read, &[0.5, 0.99, 0.999]),
-            write_ms: quantiles(&self.write, &[0.5, 0.99, 0.999]),
-            k_staleness: versions.iter().map(|&k| within(k)).collect(),
+            t_visibility_ms: quantiles(&self.thresholds, &[0.99, 0.999]),
+            read_ms: quantiles(&self.read_latencies, &[0.5, 0.99, 0.999]),
+            write_ms: quantiles(&self.write_latencies, &[0.5, 0.99, 0.999]),
+            k_staleness: k_values.iter().map(|&k| staleness_for(k)).collect(),
         }
     }
 }

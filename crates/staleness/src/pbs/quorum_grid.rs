@@ -32,7 +32,7 @@ pub struct QuorumGrid {
     up: u16,
     seed: u64,
     times_ms: Vec<f64>,
-    trials: Trials,
+    trial_runner: Trials,
     completed_trials: TrialSet,
     /// The read latencies for each R from 1 to `up`.
     reads: Vec<CoarseHistogram>,
@@ -50,7 +50,7 @@ struct QuorumPair {
     /// Each trial's threshold: the time after the write's acknowledgement from which a read is fresh.
     thresholds: CoarseHistogram,
     /// The number of fresh reads at each time in `QuorumGrid::times_ms`.
-    fresh: Vec<u32>,
+    fresh_counts: Vec<u32>,
 }
 
 impl QuorumPair {
@@ -61,7 +61,7 @@ impl QuorumPair {
             std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
         let threshold_ms = &threshold_ms[..count];
         self.thresholds.record(threshold_ms);
-        for (fresh, time_ms) in self.fresh.iter_mut().zip(times_ms) {
+        for (fresh, time_ms) in self.fresh_counts.iter_mut().zip(times_ms) {
             *fresh += threshold_ms.iter().map(|ms| u32::from(ms <= time_ms)).sum::<u32>();
         }
     }
@@ -80,13 +80,13 @@ impl QuorumGrid {
         check_times(times_ms)?;
         let up = n.saturating_sub(down);
         let histograms = || (0..up).map(|_| CoarseHistogram::new()).collect();
-        let pair = |r, w| {
+        let new_pair = |r, w| {
             let thresholds = CoarseHistogram::new();
-            let fresh = vec![0; times_ms.len()];
-            QuorumPair { r, w, thresholds, fresh }
+            let fresh_counts = vec![0; times_ms.len()];
+            QuorumPair { r, w, thresholds, fresh_counts }
         };
         Ok(Self {
-            trials: Trials::new(&wars, seed),
+            trial_runner: Trials::new(&wars, seed),
             wars,
             up,
             seed,
@@ -94,7 +94,7 @@ impl QuorumGrid {
             completed_trials: TrialSet::default(),
             reads: histograms(),
             writes: histograms(),
-            pairs: (1..up).flat_map(|r| (1..=up - r).map(move |w| pair(r, w))).collect(),
+            pairs: (1..up).flat_map(|r| (1..=up - r).map(move |w| new_pair(r, w))).collect(),
         })
     }
 
@@ -107,7 +107,7 @@ impl QuorumGrid {
         for range in self.completed_trials.missing(&ordinals) {
             // `outcomes.reads[r - 1]` has the read latencies and the `gap_ms` values for R = r, and
             // `outcomes.writes[w - 1]` has the write latencies for W = w.
-            self.trials.run_ranked(range.clone(), usize::from(self.up), |outcomes| {
+            self.trial_runner.run_ranked(range.clone(), usize::from(self.up), |outcomes| {
                 let count = outcomes.count;
                 for (histogram, [read_ms, _]) in self.reads.iter_mut().zip(outcomes.reads) {
                     histogram.record(&read_ms[..count]);
@@ -146,9 +146,9 @@ impl QuorumGrid {
         latencies.zip(others).for_each(|(histogram, other)| histogram.add(other));
         for (pair, other) in self.pairs.iter_mut().zip(&other.pairs) {
             pair.thresholds.add(&other.thresholds);
-            pair.fresh
+            pair.fresh_counts
                 .iter_mut()
-                .zip(&other.fresh)
+                .zip(&other.fresh_counts)
                 .for_each(|(fresh, other_count)| *fresh += other_count);
         }
         Ok(())
@@ -162,9 +162,10 @@ impl QuorumGrid {
     /// Returns the probability of a fresh read at each time that was passed to [`QuorumGrid::new`], in the same order.
     /// Like the methods below, this returns `None` before the first trial, or if fewer than R or W replicas are up.
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
-        let trials = self.trials_with(r.max(w))?;
-        let shares =
-            |pair: &QuorumPair| pair.fresh.iter().map(|count| f64::from(*count) / trials).collect();
+        let trials = self.trial_count_if_reachable(r.max(w))?;
+        let shares = |pair: &QuorumPair| {
+            pair.fresh_counts.iter().map(|count| f64::from(*count) / trials).collect()
+        };
         Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], shares))
     }
 
@@ -176,7 +177,7 @@ impl QuorumGrid {
     /// `1 - exp(-threshold / write_every_ms)`. The result is the mean of this over all trials. The model assumes that a
     /// read can miss only the last write, which is a good approximation if writes to a key rarely overlap.
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
-        let trials = self.trials_with(r.max(w))?;
+        let trials = self.trial_count_if_reachable(r.max(w))?;
         let p_too_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
         Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(p_too_early) / trials))
     }
@@ -184,26 +185,26 @@ impl QuorumGrid {
     /// Returns t-visibility in milliseconds: how long after the acknowledgement it takes until `share` of the reads,
     /// from 0 to 1, are fresh.
     pub fn t_visibility_ms(&self, r: u16, w: u16, share: f64) -> Option<f64> {
-        let trials = self.trials_with(r.max(w))?;
+        let trials = self.trial_count_if_reachable(r.max(w))?;
         Some(self.pair(r, w).map_or(0.0, |pair| quantile_ms(&pair.thresholds, trials, share)))
     }
 
     /// Returns a quantile, from 0 to 1, of the latency of reads with R answers, in milliseconds.
     pub fn read_ms(&self, r: u16, quantile: f64) -> Option<f64> {
-        let trials = self.trials_with(r)?;
+        let trials = self.trial_count_if_reachable(r)?;
         Some(quantile_ms(self.reads.get(usize::from(r) - 1)?, trials, quantile))
     }
 
     /// Returns a quantile, from 0 to 1, of the latency of writes with W acknowledgements, in milliseconds.
     pub fn write_ms(&self, w: u16, quantile: f64) -> Option<f64> {
-        let trials = self.trials_with(w)?;
+        let trials = self.trial_count_if_reachable(w)?;
         Some(quantile_ms(self.writes.get(usize::from(w) - 1)?, trials, quantile))
     }
 
     /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up`.
-    fn trials_with(&self, needed: u16) -> Option<f64> {
+    fn trial_count_if_reachable(&self, quorum_size: u16) -> Option<f64> {
         let trials = self.trials();
-        (trials > 0 && (1..=self.up).contains(&needed)).then_some(f64::from(trials))
+        (trials > 0 && (1..=self.up).contains(&quorum_size)).then_some(f64::from(trials))
     }
 
     /// Returns the results for this R and W, or `None` if their quorums always overlap, so that no read is stale.

@@ -22,17 +22,17 @@ pub(super) struct CoordinatorSite {
     /// The coordinator's own bit if it is a replica, or 0.
     own_mask: u64,
     /// The replicas in the coordinator's region.
-    near: u64,
+    near_mask: u64,
 }
 
 impl CoordinatorSite {
-    fn new(own: Option<usize>, near: u64) -> Self {
-        Self { own_mask: own.map_or(0, |own| 1 << own), near }
+    fn new(own_replica: Option<usize>, near_mask: u64) -> Self {
+        Self { own_mask: own_replica.map_or(0, |own| 1 << own), near_mask }
     }
 
     /// Returns the replicas in the coordinator's region, as a bit mask.
-    pub(super) const fn near(self) -> u64 {
-        self.near
+    pub(super) const fn near_mask(self) -> u64 {
+        self.near_mask
     }
 
     /// Returns the coordinator's index among the replicas, or `None` if it is not a replica.
@@ -46,7 +46,7 @@ impl CoordinatorSite {
     pub(super) fn leg_ms(self, replica: usize, near_ms: f64, remote_ms: f64) -> f64 {
         // Multiply by 0 or 1, because branches here would be unpredictable.
         let is_not_in = |set: u64| f64::from(!(set >> replica) as i32 & 1);
-        (near_ms + remote_ms * is_not_in(self.near)) * is_not_in(self.own_mask)
+        (near_ms + remote_ms * is_not_in(self.near_mask)) * is_not_in(self.own_mask)
     }
 }
 
@@ -67,7 +67,7 @@ pub(super) struct Topology {
     /// Whether the write and the read come from the same region.
     clients: Clients,
     /// The mask of the replicas in each region. It is used only if there are no layouts.
-    regions: Vec<u64>,
+    region_masks: Vec<u64>,
     layouts: Vec<KeyLayout>,
     region_seed: Seed,
     coordinator_seed: Seed,
@@ -77,9 +77,9 @@ pub(super) struct Topology {
 #[derive(Clone, Debug)]
 struct KeyLayout {
     /// The share of keys that have this layout or an earlier layout in `Topology::layouts`.
-    up_to: f64,
+    cumulative_share: f64,
     /// The mask of the replicas in each region that has replicas.
-    regions: Vec<u64>,
+    region_masks: Vec<u64>,
     /// The position of each node that may coordinate.
     sites: Vec<CoordinatorSite>,
     /// The number of `sites` that have a replica in their region. If the write or the read has a local consistency
@@ -89,42 +89,45 @@ struct KeyLayout {
 
 impl KeyLayout {
     /// Prepares a layout. `node_regions` has the region number of each node, and must list at least N nodes.
-    fn new(regions: &[u16], up_to: f64, wars: &Wars) -> Self {
+    fn new(node_regions: &[u16], cumulative_share: f64, wars: &Wars) -> Self {
         let n = usize::from(wars.n());
-        let replicas = &regions[..n];
-        let near = |region: &u16| {
-            replicas
+        let replica_regions = &node_regions[..n];
+        let mask_of_region = |region: &u16| {
+            replica_regions
                 .iter()
                 .rev()
                 .fold(0, |near, replica_region| near << 1 | u64::from(replica_region == region))
         };
         let candidates = match wars.coordinator() {
             // `Apart` means that the coordinator is never a replica.
-            Coordinator::Apart => n..regions.len(),
+            Coordinator::Apart => n..node_regions.len(),
             Coordinator::Replica => 0..n,
-            Coordinator::Any { .. } => 0..regions.len(),
+            Coordinator::Any { .. } => 0..node_regions.len(),
         };
         let site = |node| {
-            CoordinatorSite::new(Some(node).filter(|&index| index < n), near(&regions[node]))
+            CoordinatorSite::new(
+                Some(node).filter(|&index| index < n),
+                mask_of_region(&node_regions[node]),
+            )
         };
         let mut sites: Vec<_> = candidates.map(site).collect();
-        let mut by_region: Vec<u64> = replicas.iter().map(near).collect();
-        let is_near = |site: &CoordinatorSite| site.near != 0;
+        let mut region_masks: Vec<u64> = replica_regions.iter().map(mask_of_region).collect();
+        let has_local_replica = |site: &CoordinatorSite| site.near_mask != 0;
         if wars.needed().into_iter().any(Needed::is_local) {
             // A local consistency level needs a coordinator in a region with a replica. If no candidate is in such a
             // region, assume an extra node without data in each replica's region.
-            if !sites.iter().any(is_near) {
-                sites = by_region.iter().map(|&near| CoordinatorSite::new(None, near)).collect();
+            if !sites.iter().any(has_local_replica) {
+                sites = region_masks.iter().map(|&near| CoordinatorSite::new(None, near)).collect();
             }
-            ringside_sorted::sort_by_key(&mut sites, |site| !is_near(site));
+            ringside_sorted::sort_by_key(&mut sites, |site| !has_local_replica(site));
         } else if sites.is_empty() {
             // If every node is a replica, assume a separate coordinator outside all regions.
             sites.push(CoordinatorSite::new(None, 0));
         }
-        ringside_sorted::sort_by(&mut by_region, Ord::cmp);
-        by_region.dedup();
-        let local_site_count = sites.iter().filter(|site| is_near(site)).count();
-        Self { up_to, regions: by_region, sites, local_site_count }
+        ringside_sorted::sort_by(&mut region_masks, Ord::cmp);
+        region_masks.dedup();
+        let local_site_count = sites.iter().filter(|site| has_local_replica(site)).count();
+        Self { cumulative_share, region_masks, sites, local_site_count }
     }
 
     /// Lists the positions of the nodes that may coordinate. With `need_local`, only nodes in a region that has a
@@ -141,17 +144,17 @@ impl Topology {
         let n = wars.n();
         let clients = wars.clients();
         let total: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
-        let mut up_to = 0.0;
+        let mut cumulative_share = 0.0;
         let layouts = legs.layouts.iter().map(|layout| {
-            up_to += layout.weight / total;
-            KeyLayout::new(&layout.regions, up_to, wars)
+            cumulative_share += layout.weight / total;
+            KeyLayout::new(&layout.regions, cumulative_share, wars)
         });
         let layouts = layouts.collect();
         let candidate_count = wars.coordinator().candidate_count(n);
-        let [read, write] = wars.needed().map(Needed::is_local);
+        let [is_read_local, is_write_local] = wars.needed().map(Needed::is_local);
         // If the write and the read come from the same region and either needs a local replica, then both coordinators
         // must be in a region that has one.
-        let both_need_local = clients == Clients::SameRegion && (write || read);
+        let both_need_local = clients == Clients::SameRegion && (is_write_local || is_read_local);
         Self {
             n,
             candidate_count,
@@ -159,10 +162,10 @@ impl Topology {
             affects_results: legs.remote_ms > 0.0
                 || candidate_count.is_some()
                 || wars.counts_by_data_centre(),
-            need_local: [write || both_need_local, read || both_need_local],
+            need_local: [is_write_local || both_need_local, is_read_local || both_need_local],
             clients,
             // With a delay between regions, each replica has its own region. Otherwise one region has all N replicas.
-            regions: if legs.remote_ms > 0.0 {
+            region_masks: if legs.remote_ms > 0.0 {
                 (0..n).map(|replica| 1 << replica).collect()
             } else {
                 vec![u64::MAX >> (u64::BITS - u32::from(n))]
@@ -190,7 +193,7 @@ impl Topology {
         if self.layouts.is_empty() {
             return self.draw_without_layout(&mut region_draws, &mut draws);
         }
-        let layout = self.layout(region_draws.unit());
+        let layout = self.choose_layout(region_draws.unit());
         let [writers, readers] = self.need_local.map(|need_local| layout.sites(need_local));
         let writer = writers[draws.below(writers.len() as u64) as usize];
         let reader = match self.clients {
@@ -198,7 +201,8 @@ impl Topology {
             Clients::SameRegion => {
                 // Equal masks mean the same region. All regions without replicas have the mask 0, and can be treated as
                 // one region, because they are equally far from every replica.
-                let mut same_region = readers.iter().filter(|site| site.near == writer.near);
+                let mut same_region =
+                    readers.iter().filter(|site| site.near_mask == writer.near_mask);
                 let count = same_region.clone().count() as u64;
                 *same_region.nth(draws.below(count) as usize).unwrap_or(&writer)
             }
@@ -207,31 +211,31 @@ impl Topology {
     }
 
     /// Returns the mask of the replicas in each region that has replicas, for the trial with this ordinal.
-    pub(super) fn regions(&self, ordinal: u64) -> &[u64] {
+    pub(super) fn region_masks(&self, ordinal: u64) -> &[u64] {
         if self.layouts.is_empty() {
-            return &self.regions;
+            return &self.region_masks;
         }
-        &self.layout(self.region_seed.child(ordinal).draws().unit()).regions
+        &self.choose_layout(self.region_seed.child(ordinal).draws().unit()).region_masks
     }
 
     /// Chooses a layout in proportion to its share of the keys. `draw` is a uniform random number in (0, 1].
-    fn layout(&self, draw: f64) -> &KeyLayout {
+    fn choose_layout(&self, draw: f64) -> &KeyLayout {
         // Rounding may leave the last cumulative share slightly below 1, so clamp the index.
-        let index = self.layouts.partition_point(|layout| layout.up_to < draw);
+        let index = self.layouts.partition_point(|layout| layout.cumulative_share < draw);
         &self.layouts[index.min(self.layouts.len() - 1)]
     }
 
     /// Draws the index of the node that coordinates an operation. For the read, `writer` is the index of the write's
     /// coordinator. For the write, it is `None`.
-    fn coordinator(&self, nodes: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
-        let nodes = u64::from(nodes);
+    fn draw_coordinator(&self, node_count: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
+        let node_count = u64::from(node_count);
         match (writer, self.through) {
             (Some(writer), Through::Same) => writer,
-            (Some(writer), Through::Another) if nodes > 1 => {
+            (Some(writer), Through::Another) if node_count > 1 => {
                 // Draw uniformly from all nodes except the writer.
-                (writer + 1 + draws.below(nodes - 1)) % nodes
+                (writer + 1 + draws.below(node_count - 1)) % node_count
             }
-            _ => draws.below(nodes),
+            _ => draws.below(node_count),
         }
     }
 
@@ -240,7 +244,7 @@ impl Topology {
     fn draw_without_layout(
         &self,
         region_draws: &mut Draws,
-        coordinators: &mut Draws,
+        coordinator_draws: &mut Draws,
     ) -> [CoordinatorSite; 2] {
         let n = u64::from(self.n);
         let mut shared_region = None;
@@ -248,20 +252,21 @@ impl Topology {
         // The closure runs first for the write, and then for the read.
         [(); 2].map(|()| {
             let random_region = region_draws.below(n) as usize;
-            let drawn =
-                self.candidate_count.map(|nodes| self.coordinator(nodes, writer, coordinators));
+            let drawn = self
+                .candidate_count
+                .map(|nodes| self.draw_coordinator(nodes, writer, coordinator_draws));
             writer = writer.or(drawn);
-            let own = drawn.filter(|&node| node < n).map(|node| node as usize);
-            if let [all] = self.regions[..] {
-                return CoordinatorSite::new(own, all);
+            let own_replica = drawn.filter(|&node| node < n).map(|node| node as usize);
+            if let [all_replicas] = self.region_masks[..] {
+                return CoordinatorSite::new(own_replica, all_replicas);
             }
-            let mut region = own.unwrap_or(random_region);
+            let mut region = own_replica.unwrap_or(random_region);
             if self.clients == Clients::SameRegion {
                 region = *shared_region.get_or_insert(region);
             }
             // Replica i is in region i. So a coordinator that is a replica is the replica of its region, even if
             // `SameRegion` has changed that region.
-            CoordinatorSite::new(own.map(|_| region), self.regions[region])
+            CoordinatorSite::new(own_replica.map(|_| region), self.region_masks[region])
         })
     }
 }
@@ -292,7 +297,7 @@ mod tests {
     }
 
     fn is_near(site: CoordinatorSite, replica: usize) -> bool {
-        site.near >> replica & 1 == 1
+        site.near_mask >> replica & 1 == 1
     }
 
     /// Returns the share of the writers' positions that meet a condition.
@@ -338,13 +343,13 @@ mod tests {
             let set =
                 |wars: Wars| wars.with_coordinator(coordinator).with_clients(Clients::SameRegion);
             let drawn = drawn_with(&regions, set);
-            assert!(drawn.iter().all(|[writer, reader]| writer.near == reader.near));
-            assert!(drawn.iter().any(|[writer, _]| writer.near == 0b010));
+            assert!(drawn.iter().all(|[writer, reader]| writer.near_mask == reader.near_mask));
+            assert!(drawn.iter().any(|[writer, _]| writer.near_mask == 0b010));
         }
         // Without layouts each replica has a region of its own, and a third of the other nodes.
         let any = |wars: Wars| wars.with_coordinator(Coordinator::Any { nodes: 6 });
         let drawn = drawn_with(&[], |wars| any(wars).with_clients(Clients::SameRegion));
-        assert!(drawn.iter().all(|[writer, reader]| writer.near == reader.near));
+        assert!(drawn.iter().all(|[writer, reader]| writer.near_mask == reader.near_mask));
         let both =
             drawn.iter().filter(|[writer, reader]| writer.own_mask & reader.own_mask != 0).count();
         assert!((both as f64 / drawn.len() as f64 - 0.25).abs() < 0.015);
@@ -357,7 +362,7 @@ mod tests {
         let regions: [(f64, &[u16]); 1] = [(1.0, &[0, 0, 0, 1, 1, 1])];
         let far = |drawn: &[[CoordinatorSite; 2]]| {
             [0, 1].map(|end| {
-                let far = drawn.iter().filter(|sites| sites[end].near == 0).count();
+                let far = drawn.iter().filter(|sites| sites[end].near_mask == 0).count();
                 (10.0 * far as f64 / drawn.len() as f64).round() as u32
             })
         };
@@ -374,8 +379,8 @@ mod tests {
             let apart = |wars: Wars| wars.with_levels(local, local);
             let drawn = drawn_with(&[(1.0, regions)], apart);
             assert!(drawn.iter().flatten().all(|site| site.own_replica().is_none()));
-            assert!((share(&drawn, |site| site.near == 0b110) - 2.0 / 3.0).abs() < 0.015);
-            assert!((share(&drawn, |site| site.near == 0b001) - 1.0 / 3.0).abs() < 0.015);
+            assert!((share(&drawn, |site| site.near_mask == 0b110) - 2.0 / 3.0).abs() < 0.015);
+            assert!((share(&drawn, |site| site.near_mask == 0b001) - 1.0 / 3.0).abs() < 0.015);
         }
     }
 }

@@ -123,17 +123,17 @@ impl Trials {
         for start in ordinals.clone().step_by(BLOCK_LEN) {
             // The last block may extend past `ordinals.end`. Its extra trials are computed, but `count` leaves them
             // out.
-            let sites = self.topology.affects_results().then(|| self.sites(start));
-            self.draw(start, sites.as_deref(), &mut acks, &mut answers);
+            let sites = self.topology.affects_results().then(|| self.draw_sites(start));
+            self.draw_legs(start, sites.as_deref(), &mut acks, &mut answers);
             if let Some(sites) = sites.filter(|_| self.asked_count < self.n) {
-                move_coordinator_first(&mut answers, &reading_replicas(&sites));
+                move_coordinator_first(&mut answers, &read_coordinator_indices(&sites));
             }
             let [write_ms] = sort_smallest(&mut acks, self.w);
-            let taken = &mut answers[..self.asked_count];
-            let [read_ms, _] = *sort_smallest(taken, self.r);
+            let asked_answers = &mut answers[..self.asked_count];
+            let [read_ms, _] = *sort_smallest(asked_answers, self.r);
             // The read is fresh if any of its R answers is fresh, so take the smallest gap among them.
-            let [_, mut gap_ms] = taken[0];
-            for [_, other_ms] in &taken[1..self.r] {
+            let [_, mut gap_ms] = asked_answers[0];
+            for [_, other_ms] in &asked_answers[1..self.r] {
                 gap_ms
                     .iter_mut()
                     .zip(other_ms)
@@ -161,9 +161,10 @@ impl Trials {
         let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
         let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
         for start in ordinals.clone().step_by(BLOCK_LEN) {
-            let sites = self.topology.affects_results().then(|| self.sites(start));
-            self.draw(start, sites.as_deref(), &mut acks, &mut answers);
-            let mut read_coordinators = sites.as_deref().map(reading_replicas).unwrap_or_default();
+            let sites = self.topology.affects_results().then(|| self.draw_sites(start));
+            self.draw_legs(start, sites.as_deref(), &mut acks, &mut answers);
+            let mut read_coordinators =
+                sites.as_deref().map(read_coordinator_indices).unwrap_or_default();
             if up < self.n && self.topology.distinguishes_replicas() {
                 self.take_replicas_down(
                     start,
@@ -206,32 +207,33 @@ impl Trials {
         start: u32,
         up: usize,
         sites: Option<&[[CoordinatorSite; 2]]>,
-        readers: &mut [Option<usize>],
+        read_coordinators: &mut [Option<usize>],
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
         for index in 0..BLOCK_LEN {
             let mut draws = self.down_seed.child(u64::from(start) + index as u64).draws();
-            let own =
+            let coordinator_indices =
                 sites.map_or([None; 2], |sites| sites[index].map(CoordinatorSite::own_replica));
             // Bit i is set if replica i coordinates the write or the read.
-            let mut coordinating: u64 =
-                own.into_iter().flatten().fold(0, |all, own| all | 1 << own);
+            let mut coordinator_mask: u64 =
+                coordinator_indices.into_iter().flatten().fold(0, |all, own| all | 1 << own);
             for last in (up..self.n).rev() {
-                let others = (0..=last).filter(|replica| coordinating >> replica & 1 == 0);
+                let others = (0..=last).filter(|replica| coordinator_mask >> replica & 1 == 0);
                 let count = others.clone().count() as u64;
                 let chosen = match count {
                     0 => last,
                     count => others.clone().nth(draws.below(count) as usize).unwrap_or(last),
                 };
                 // The chosen replica swaps places with replica `last`, so move the bit of `last` to `chosen`.
-                let moved = coordinating >> last & 1;
-                coordinating = coordinating & !(1 << last) & !(1 << chosen) | moved << chosen;
+                let last_bit = coordinator_mask >> last & 1;
+                coordinator_mask =
+                    coordinator_mask & !(1 << last) & !(1 << chosen) | last_bit << chosen;
                 if chosen < last {
                     swap_replicas(acks, [chosen, last], index);
                     swap_replicas(answers, [chosen, last], index);
                     if let Some(reader) =
-                        readers.get_mut(index).filter(|reader| **reader == Some(last))
+                        read_coordinators.get_mut(index).filter(|reader| **reader == Some(last))
                     {
                         *reader = Some(chosen);
                     }
@@ -241,14 +243,14 @@ impl Trials {
     }
 
     /// Draws the sites of the write's and the read's coordinators for the block that begins with the ordinal `start`.
-    fn sites(&self, start: u32) -> Vec<[CoordinatorSite; 2]> {
+    fn draw_sites(&self, start: u32) -> Vec<[CoordinatorSite; 2]> {
         let start = u64::from(start);
         (start..start + BLOCK_LEN as u64).map(|ordinal| self.topology.draw(ordinal)).collect()
     }
 
     /// Draws the legs of all replicas for the block that begins with the ordinal `start`, and fills `acks` and
     /// `answers`. `sites` is `None` if the coordinators' sites do not affect the delays.
-    fn draw(
+    fn draw_legs(
         &self,
         start: u32,
         sites: Option<&[[CoordinatorSite; 2]]>,
@@ -259,16 +261,16 @@ impl Trials {
             Stream::new(self.leg_seed, u64::from(start) + index as u64)
         });
         let mut legs_ms = [[0.0; BLOCK_LEN]; 4];
-        let mut latest_ms = [0.0_f64; BLOCK_LEN];
+        let mut previous_arrival_ms = [0.0_f64; BLOCK_LEN];
         for (replica, ([ack_ms], [read_ms, gap_ms])) in
             acks.iter_mut().zip(&mut *answers).enumerate()
         {
-            for (column, &leg) in legs_ms.iter_mut().zip(&self.sampler_indices) {
+            for (column, &sampler_index) in legs_ms.iter_mut().zip(&self.sampler_indices) {
                 column
                     .iter_mut()
                     .zip(&mut streams)
                     .for_each(|(value, stream)| *value = stream.draw());
-                self.samplers[leg].sample(column);
+                self.samplers[sampler_index].sample(column);
             }
             if let Some(sites) = sites {
                 for (leg, column) in legs_ms.iter_mut().enumerate() {
@@ -283,13 +285,13 @@ impl Trials {
             // Delay each read request (leg R) until the previous replica's request has arrived. The coordinator's
             // request to itself is exempt, because it needs no message.
             if self.in_order {
-                for (index, (request_ms, latest_ms)) in
-                    legs_ms[2].iter_mut().zip(&mut latest_ms).enumerate()
+                for (index, (request_ms, previous_arrival_ms)) in
+                    legs_ms[2].iter_mut().zip(&mut previous_arrival_ms).enumerate()
                 {
-                    let own = sites.and_then(|sites| sites[index][1].own_replica());
-                    if own != Some(replica) {
-                        *request_ms = request_ms.max(*latest_ms);
-                        *latest_ms = *request_ms;
+                    let read_coordinator = sites.and_then(|sites| sites[index][1].own_replica());
+                    if read_coordinator != Some(replica) {
+                        *request_ms = request_ms.max(*previous_arrival_ms);
+                        *previous_arrival_ms = *request_ms;
                     }
                 }
             }
@@ -304,15 +306,18 @@ impl Trials {
 }
 
 /// Returns, for each trial, the replica that coordinates the read, or `None` if the coordinator is not a replica.
-fn reading_replicas(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
+fn read_coordinator_indices(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
     sites.iter().map(|[_, reader]| reader.own_replica()).collect()
 }
 
 /// Moves the answer of the replica that coordinates a read to the front, because a coordinator always asks itself.
-fn move_coordinator_first(answers: &mut [[Column; 2]], readers: &[Option<usize>]) {
-    for (index, own) in readers.iter().enumerate() {
-        let own = own.filter(|own| *own < answers.len()).unwrap_or(0);
-        (0..own).rev().for_each(|before| swap_replicas(answers, [before, before + 1], index));
+fn move_coordinator_first(answers: &mut [[Column; 2]], read_coordinators: &[Option<usize>]) {
+    for (index, coordinator) in read_coordinators.iter().enumerate() {
+        let coordinator =
+            coordinator.filter(|coordinator| *coordinator < answers.len()).unwrap_or(0);
+        (0..coordinator)
+            .rev()
+            .for_each(|before| swap_replicas(answers, [before, before + 1], index));
     }
 }
 
@@ -340,11 +345,11 @@ fn sort_smallest<const COLUMNS: usize>(
 /// Swaps two replicas in the trial at `index`. `lower` must be less than `higher`.
 fn swap_replicas<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
-    [one, later]: [usize; 2],
+    [lower, higher]: [usize; 2],
     index: usize,
 ) {
-    let (before, from_later) = replicas.split_at_mut(later);
-    for (first, second) in before[one].iter_mut().zip(&mut from_later[0]) {
+    let (before, from_higher) = replicas.split_at_mut(higher);
+    for (first, second) in before[lower].iter_mut().zip(&mut from_higher[0]) {
         std::mem::swap(&mut first[index], &mut second[index]);
     }
 }

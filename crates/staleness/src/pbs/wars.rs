@@ -138,15 +138,15 @@ impl Wars {
     /// Returns an error if a size is zero, R or W is above N, N is above 64, a delay is invalid, or a layout has fewer
     /// than N nodes.
     pub fn new(n: u16, r: u16, w: u16, reads_to: ReadsTo, legs: Legs) -> Result<Self, WarsError> {
-        let sizes = [('n', n, REPLICAS_MAX), ('r', r, n), ('w', w, n)];
-        for (field, value, max) in sizes {
+        let size_limits = [('n', n, REPLICAS_MAX), ('r', r, n), ('w', w, n)];
+        for (field, value, max) in size_limits {
             if value == 0 || value > max {
                 return Err(WarsError::Size { field, value, most: max });
             }
         }
         legs.check().map_err(|(field, error)| WarsError::Leg { field, error })?;
-        let sizes = legs.layouts.iter().map(|layout| layout.regions.len());
-        if let Some(nodes) = sizes.min().filter(|&nodes| nodes < usize::from(n)) {
+        let node_counts = legs.layouts.iter().map(|layout| layout.regions.len());
+        if let Some(nodes) = node_counts.min().filter(|&nodes| nodes < usize::from(n)) {
             return Err(WarsError::Layout { nodes: nodes as u16, n });
         }
         let coordinator = Coordinator::Apart;
@@ -198,9 +198,9 @@ impl Wars {
     ) -> Self {
         self.levels = Levels { read: read.into(), write: write.into() };
         // `Level::count` returns the quorum size, or `None` for a level that counts answers by data centre.
-        let count = |level: Option<Level>| level.and_then(|level| level.count(self.n));
-        self.r = count(self.levels.read).unwrap_or(self.r);
-        self.w = count(self.levels.write).unwrap_or(self.w);
+        let quorum_size = |level: Option<Level>| level.and_then(|level| level.count(self.n));
+        self.r = quorum_size(self.levels.read).unwrap_or(self.r);
+        self.w = quorum_size(self.levels.write).unwrap_or(self.w);
         self
     }
 

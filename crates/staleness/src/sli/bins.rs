@@ -16,8 +16,8 @@ const LAST_BIN: usize = 32 * BINS_PER_OCTAVE - 1;
 /// as much memory at a precision of two significant digits, and ten times as much at three.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Bins {
-    zeros: u64,
-    above_zero: u64,
+    zero_count: u64,
+    positive_count: u64,
     max_us: u64,
     /// The bin that the first element of `counts` belongs to. It is always the first bin of an octave.
     first_bin: usize,
@@ -27,7 +27,7 @@ pub(crate) struct Bins {
 /// A read-only form of [`Bins`] that saves memory by storing only the nonempty bins.
 #[derive(Clone, Debug)]
 pub(super) struct PackedBins {
-    zeros: u64,
+    zero_count: u64,
     max_us: u64,
     /// The indices of the nonempty bins, in ascending order. `counts` has the count of each.
     bins: Box<[u16]>,
@@ -37,13 +37,13 @@ pub(super) struct PackedBins {
 impl PackedBins {
     /// Restores the bins.
     pub(super) fn unpack(&self) -> Bins {
-        let mut bins = Bins { zeros: self.zeros, max_us: self.max_us, ..Bins::default() };
+        let mut bins = Bins { zero_count: self.zero_count, max_us: self.max_us, ..Bins::default() };
         if let (Some(first), Some(last)) = (self.bins.first(), self.bins.last()) {
-            bins.cover(usize::from(*first), usize::from(*last));
+            bins.grow_to_cover(usize::from(*first), usize::from(*last));
         }
         for (bin, count) in self.bins.iter().zip(&self.counts) {
             bins.counts[usize::from(*bin) - bins.first_bin] = *count;
-            bins.above_zero += u64::from(*count);
+            bins.positive_count += u64::from(*count);
         }
         bins
     }
@@ -69,27 +69,27 @@ const fn bin(us: u64) -> usize {
 const fn middle_us(bin: usize) -> u64 {
     // Invert `bin`: restore the shift and the leading bits. Then add half the bin's width, which is `1 << shift`.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
-    let leading = (bin - shift * BINS_PER_OCTAVE) as u64;
-    (leading << shift) + ((1 << shift) >> 1)
+    let leading_bits = (bin - shift * BINS_PER_OCTAVE) as u64;
+    (leading_bits << shift) + ((1 << shift) >> 1)
 }
 
 impl Bins {
     /// Counts a delay.
     pub(crate) fn record(&mut self, us: u64) {
         if us == 0 {
-            self.zeros += 1;
+            self.zero_count += 1;
             return;
         }
-        self.above_zero += 1;
+        self.positive_count += 1;
         self.max_us = self.max_us.max(us);
         let bin = bin(us);
-        self.cover(bin, bin);
+        self.grow_to_cover(bin, bin);
         self.counts[bin - self.first_bin] += 1;
     }
 
     /// Returns the number of recorded delays, including zeros.
     pub(crate) const fn count(&self) -> u64 {
-        self.zeros + self.above_zero
+        self.zero_count + self.positive_count
     }
 
     /// Returns the longest delay, or 0 if there is no positive delay.
@@ -104,13 +104,13 @@ impl Bins {
 
     /// Adds the counts of another histogram.
     pub(crate) fn add(&mut self, other: &Self) {
-        self.zeros += other.zeros;
-        if other.above_zero == 0 {
+        self.zero_count += other.zero_count;
+        if other.positive_count == 0 {
             return;
         }
-        self.above_zero += other.above_zero;
+        self.positive_count += other.positive_count;
         self.max_us = self.max_us.max(other.max_us);
-        self.cover(other.first_bin, other.first_bin + other.counts.len() - 1);
+        self.grow_to_cover(other.first_bin, other.first_bin + other.counts.len() - 1);
         let offset = other.first_bin - self.first_bin;
         let pairs = self.counts[offset..].iter_mut().zip(&other.counts);
         pairs.for_each(|(count, other_count)| *count = count.saturating_add(*other_count));
@@ -118,15 +118,15 @@ impl Bins {
 
     /// Subtracts the counts of `other`, which must have been added before. The longest delay is not updated.
     pub(crate) fn subtract(&mut self, other: &Self) {
-        self.zeros -= other.zeros;
-        if other.above_zero == 0 {
+        self.zero_count -= other.zero_count;
+        if other.positive_count == 0 {
             return;
         }
-        self.above_zero -= other.above_zero;
+        self.positive_count -= other.positive_count;
         let offset = other.first_bin - self.first_bin;
         let pairs = self.counts[offset..].iter_mut().zip(&other.counts);
         pairs.for_each(|(count, other_count)| *count = count.saturating_sub(*other_count));
-        if self.above_zero == 0 {
+        if self.positive_count == 0 {
             self.counts.clear();
         }
     }
@@ -142,7 +142,7 @@ impl Bins {
     pub(super) fn pack(&self) -> PackedBins {
         let nonempty = || self.counts.iter().zip(self.first_bin..).filter(|(count, _)| **count > 0);
         PackedBins {
-            zeros: self.zeros,
+            zero_count: self.zero_count,
             max_us: self.max_us,
             bins: nonempty().map(|(_, bin)| bin as u16).collect(),
             counts: nonempty().map(|(count, _)| *count).collect(),
@@ -157,14 +157,15 @@ impl Bins {
     /// Returns a quantile in microseconds, or `None` if nothing was counted.
     pub(crate) fn quantile_us(&self, quantile: f64) -> Option<u64> {
         let count = self.count();
-        (count > 0).then(|| self.largest_us(count - rank(quantile, count) + 1, std::iter::empty()))
+        (count > 0)
+            .then(|| self.nth_longest_us(count - rank(quantile, count) + 1, std::iter::empty()))
     }
 
     /// Returns the `n`th longest delay among the recorded delays and `others`, where `n = 1` is the longest. `others`
     /// yields pairs of a positive delay and its count, longest first. Returns 0 if there are fewer than `n` positive
     /// delays.
-    pub(crate) fn largest_us(&self, rank: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
-        let mut remaining = rank;
+    pub(crate) fn nth_longest_us(&self, n: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
+        let mut remaining = n;
         let mut others = others.peekable();
         let bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
         for (index, count) in bins {
@@ -195,7 +196,7 @@ impl Bins {
     }
 
     /// Extends `counts` by whole octaves to cover the bins `from` to `to`, inclusive.
-    fn cover(&mut self, from: usize, to: usize) {
+    fn grow_to_cover(&mut self, from: usize, to: usize) {
         let from = from - from % BINS_PER_OCTAVE;
         if self.counts.is_empty() {
             self.first_bin = from;

@@ -76,9 +76,9 @@ pub struct Meters {
     totals: Totals,
     series: Series,
     /// Evaluates the SLO with the durations that it specifies.
-    full: SloWatch,
+    full_watch: SloWatch,
     /// Evaluates the SLO with shortened durations, so that a run of a minute can show the alerts of an hour.
-    compressed: SloWatch,
+    compressed_watch: SloWatch,
     curve: Curve,
 }
 
@@ -95,8 +95,8 @@ impl Meters {
             target_counts: vec![TargetCounts::default(); slo.objectives.len()],
             totals: Totals::default(),
             series: Series::new(Tally::default()),
-            full: SloWatch::new(&slo, 1.0),
-            compressed: SloWatch::new(&slo, compression),
+            full_watch: SloWatch::new(&slo, 1.0),
+            compressed_watch: SloWatch::new(&slo, compression),
             curve: Curve::new(),
             slo,
         }
@@ -108,7 +108,7 @@ impl Meters {
         self.totals.record(finding);
         self.tally.record(finding);
         // Both monitors have the same targets, so the finding is counted once, and `target_counts` serves both.
-        self.full.count(finding, &mut self.target_counts);
+        self.full_watch.count(finding, &mut self.target_counts);
         if let Finding::Read(read) = finding
             && let Some(since_commit_us) = read.since_commit_us
         {
@@ -119,7 +119,7 @@ impl Meters {
     /// Records the size of the repair backlog (the pairs of key and replica that need a repair) and the number of
     /// hints. Call this after each event, so that the reported maxima include peaks within a second.
     pub fn note_levels(&mut self, backlog: u64, hints: u64) {
-        self.totals.note_levels(backlog, hints);
+        self.totals.update_peaks(backlog, hints);
     }
 
     /// Whether the current second has ended by `at_us`, so that [`advance_to`](Self::advance_to) must be called.
@@ -138,10 +138,10 @@ impl Meters {
         }
         let now_s = at_us / SECOND_US;
         let idle_s = now_s - self.second - 1;
-        self.totals.close(&self.tally, idle_s, gauges);
+        self.totals.close_second(&self.tally, idle_s, gauges);
         self.series.close(&self.tally, now_s, gauges);
         let pending = PendingWrites::new(pending, gauges.pending);
-        for watch in [&mut self.full, &mut self.compressed] {
+        for watch in [&mut self.full_watch, &mut self.compressed_watch] {
             watch.add(&self.target_counts, &self.tally.ages, &self.tally.convergence);
             watch.advance_to(now_s, pending);
         }
@@ -183,8 +183,8 @@ impl Meters {
     /// advances, which it does in steps of about a sixtieth of its length.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
-            Timescale::Full => self.full.slo_status(&self.target_counts),
-            Timescale::Compressed => self.compressed.slo_status(&self.target_counts),
+            Timescale::Full => self.full_watch.slo_status(&self.target_counts),
+            Timescale::Compressed => self.compressed_watch.slo_status(&self.target_counts),
         }
     }
 
@@ -198,8 +198,8 @@ impl Meters {
     /// changes.
     pub const fn alert_changes(&self, timescale: Timescale) -> u64 {
         match timescale {
-            Timescale::Full => self.full.alert_changes(),
-            Timescale::Compressed => self.compressed.alert_changes(),
+            Timescale::Full => self.full_watch.alert_changes(),
+            Timescale::Compressed => self.compressed_watch.alert_changes(),
         }
     }
 

@@ -37,11 +37,11 @@ pub(super) struct Totals {
     replica_lags: [u64; REPLICA_LAG_BUCKETS],
     replica_lag_sum: u64,
     /// The number of pairs that have entered the backlog.
-    accrued: u64,
+    backlog_entered: u64,
     /// The number of pairs that have left the backlog because they were repaired.
-    paid: u64,
+    backlog_repaired: u64,
     /// The number of pairs that have left the backlog without a repair.
-    written_off: u64,
+    backlog_written_off: u64,
     peak_backlog: u64,
     peak_hints: u64,
     repairs: Repairs,
@@ -139,9 +139,9 @@ impl Totals {
                 tallies.conflict_merges += 1;
                 tallies.conflict_versions += u64::from(*branches);
             }
-            Finding::Accrued { pairs } => self.accrued += u64::from(*pairs),
-            Finding::Paid { pairs } => self.paid += u64::from(*pairs),
-            Finding::WrittenOff { pairs } => self.written_off += u64::from(*pairs),
+            Finding::Accrued { pairs } => self.backlog_entered += u64::from(*pairs),
+            Finding::Paid { pairs } => self.backlog_repaired += u64::from(*pairs),
+            Finding::WrittenOff { pairs } => self.backlog_written_off += u64::from(*pairs),
             Finding::ReadRepaired => self.repairs.read_repairs += 1,
             Finding::Differing { keys } => self.repairs.merkle_found += u64::from(*keys),
             Finding::Fixed => self.repairs.merkle_fixed += 1,
@@ -149,15 +149,15 @@ impl Totals {
     }
 
     /// Updates the peak backlog and the peak number of hints after an event.
-    pub(super) fn note_levels(&mut self, backlog: u64, hints: u64) {
+    pub(super) fn update_peaks(&mut self, backlog: u64, hints: u64) {
         self.peak_backlog = self.peak_backlog.max(backlog);
         self.peak_hints = self.peak_hints.max(hints);
     }
 
     /// Records the backlog changes of a second that has ended. `idle_s` is the number of seconds without findings that
     /// followed it.
-    pub(super) fn close(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
-        self.note_levels(gauges.debt, gauges.hints);
+    pub(super) fn close_second(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
+        self.update_peaks(gauges.debt, gauges.hints);
         self.recent_backlog_changes.push_back((second.accrued, second.paid));
         self.recent_backlog_changes.extend((0..idle_s.min(RATE_WINDOW_S)).map(|_| (0, 0)));
         let excess = self.recent_backlog_changes.len().saturating_sub(RATE_WINDOW_S as usize);
@@ -189,7 +189,7 @@ impl Totals {
         sessions: Sessions,
         given_up: u64,
     ) -> Measured {
-        let since = |at_us| ms(now_us.saturating_sub(at_us));
+        let age_ms = |at_us| ms(now_us.saturating_sub(at_us));
         let Tallies { reads, writes, .. } = &self.tallies;
         Measured {
             staleness: self.staleness(),
@@ -209,7 +209,7 @@ impl Totals {
             hint_queue: HintQueue {
                 held: gauges.hints,
                 bytes: gauges.hint_bytes,
-                oldest_ms: gauges.oldest_hint.map(since),
+                oldest_ms: gauges.oldest_hint.map(age_ms),
                 most: self.peak_hints.max(gauges.hints),
             },
             repairs: self.repairs.clone(),
@@ -218,15 +218,15 @@ impl Totals {
     }
 
     fn convergence(&self, now_us: u64, gauges: Gauges, given_up: u64) -> Convergence {
-        let times = &self.tallies.convergence_us;
-        let time = |share| self.convergence.quantile(times, share).map(ms);
+        let histogram = &self.tallies.convergence_us;
+        let quantile_ms = |share| self.convergence.quantile(histogram, share).map(ms);
         let oldest = gauges.oldest_pending.map(|at_us| ms(now_us.saturating_sub(at_us)));
         Convergence {
-            writes: self.convergence.count(times),
-            p50: time(0.5),
-            p99: time(0.99),
-            p99_9: time(0.999),
-            max: self.convergence.max(times).map(ms),
+            writes: self.convergence.count(histogram),
+            p50: quantile_ms(0.5),
+            p99: quantile_ms(0.99),
+            p99_9: quantile_ms(0.999),
+            max: self.convergence.max(histogram).map(ms),
             pending: gauges.pending,
             oldest_pending: oldest,
             lost: self.tallies.lost,
@@ -279,9 +279,9 @@ impl Totals {
         Backlog {
             pairs: gauges.debt,
             most: self.peak_backlog.max(gauges.debt),
-            accrued: self.accrued,
-            paid: self.paid,
-            written_off: self.written_off,
+            accrued: self.backlog_entered,
+            paid: self.backlog_repaired,
+            written_off: self.backlog_written_off,
             accrual_per_s: accrued as f64 / seconds,
             payoff_per_s: paid as f64 / seconds,
         }

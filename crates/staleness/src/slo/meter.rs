@@ -63,7 +63,7 @@ impl<'a> PendingWrites<'a> {
     }
 
     /// Returns the same writes, with their ages measured at `end_s`.
-    pub(super) const fn at(self, end_s: u64) -> Self {
+    pub(super) const fn measured_at(self, end_s: u64) -> Self {
         Self { end_s, ..self }
     }
 
@@ -73,10 +73,10 @@ impl<'a> PendingWrites<'a> {
 
     /// Counts the writes that are older than `limit_us`. Few writes are younger than that, so this counts the younger
     /// writes and subtracts them from the total.
-    fn older_than(&self, limit_us: u64) -> u64 {
-        let first_young = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
+    fn count_older_than(&self, limit_us: u64) -> u64 {
+        let first_young_second = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
         let young: u64 =
-            self.by_second.range(first_young..).map(|(_, count)| u64::from(*count)).sum();
+            self.by_second.range(first_young_second..).map(|(_, count)| u64::from(*count)).sum();
         self.total.saturating_sub(young)
     }
 
@@ -171,7 +171,7 @@ impl<'a> Span<'a> {
         let (bins, pending) =
             if meter.counts_pending() { (convergence, Some(pending)) } else { (ages, None) };
         if let Some(pending) = pending {
-            let over_limit = meter.limits_us.map(|limit_us| pending.older_than(limit_us));
+            let over_limit = meter.limits_us.map(|limit_us| pending.count_older_than(limit_us));
             counts.add(&TargetCounts { events: pending.total, over_limit });
         }
         // A write that is lost in this span may have been acknowledged before it, so there can be more losses than
@@ -186,8 +186,8 @@ impl<'a> Span<'a> {
 
     /// Whether the indicator exceeds the limit of a rule: 0 for the warning rule, or 1 for the paging rule. Returns
     /// `false` if the span has no events.
-    pub(super) fn is_above(&self, rule: usize) -> bool {
-        self.exceeds(1 + rule)
+    pub(super) fn is_above(&self, rule_index: usize) -> bool {
+        self.exceeds(1 + rule_index)
     }
 
     fn exceeds(&self, limit_index: usize) -> bool {
@@ -214,7 +214,7 @@ impl<'a> Span<'a> {
     pub(super) fn value(&self) -> Option<f64> {
         let TargetCounts { events, over_limit } = self.counts;
         let recent_pending =
-            self.pending.map_or(0, |pending| pending.total - pending.older_than(SECOND_US));
+            self.pending.map_or(0, |pending| pending.total - pending.count_older_than(SECOND_US));
         if events == recent_pending {
             return None;
         }
@@ -224,7 +224,7 @@ impl<'a> Span<'a> {
             return Some(over_limit[0] as f64 / events as f64);
         };
         let pending = self.pending.into_iter().flat_map(PendingWrites::oldest_first);
-        let value = ms(self.bins.largest_us(events - rank(quantile, events) + 1, pending));
+        let value = ms(self.bins.nth_longest_us(events - rank(quantile, events) + 1, pending));
         let limits = self.meter.limits.iter().enumerate();
         Some(limits.fold(value, |value, (limit_index, limit)| {
             if self.exceeds(limit_index) { value.max(*limit) } else { value.min(*limit) }

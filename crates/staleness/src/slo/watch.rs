@@ -27,7 +27,7 @@ use crate::sli::Bins;
 pub(crate) struct SloWatch {
     timing: WindowParts,
     /// The time at which the open part ends, in seconds.
-    end_s: u64,
+    open_part_end_s: u64,
     open_part: WindowPart,
     /// The closed parts. They never change, so clones of the watch share them.
     parts: VecDeque<Arc<WindowPart>>,
@@ -107,7 +107,7 @@ impl SloWatch {
         let target_count = slo.objectives.len();
         Self {
             timing,
-            end_s: timing.part_s,
+            open_part_end_s: timing.part_s,
             open_part: WindowPart::new(target_count),
             parts: VecDeque::new(),
             window: WindowPart::new(target_count),
@@ -130,18 +130,18 @@ impl SloWatch {
 
     /// Closes every part that has ended by `now_s`. There have been no findings since the last [`add`](Self::add), so
     /// all but the first of these parts are empty.
-    pub(crate) fn advance_to(&mut self, end_s: u64, pending: PendingWrites<'_>) {
-        while self.end_s <= end_s {
-            self.close(pending);
-            if self.end_s <= end_s && self.is_steady(pending.total()) {
-                self.skip((end_s - self.end_s) / self.timing.part_s);
+    pub(crate) fn advance_to(&mut self, now_s: u64, pending: PendingWrites<'_>) {
+        while self.open_part_end_s <= now_s {
+            self.close_part(pending);
+            if self.open_part_end_s <= now_s && self.is_steady(pending.total()) {
+                self.skip((now_s - self.open_part_end_s) / self.timing.part_s);
             }
         }
     }
 
     /// Closes the open part, slides the window, and evaluates each target's rules.
-    fn close(&mut self, pending: PendingWrites<'_>) {
-        let pending = pending.at(self.end_s);
+    fn close_part(&mut self, pending: PendingWrites<'_>) {
+        let pending = pending.measured_at(self.open_part_end_s);
         let mut part = std::mem::replace(&mut self.open_part, WindowPart::new(self.tracks.len()));
         part.ages.shrink();
         part.convergence.shrink();
@@ -152,26 +152,33 @@ impl SloWatch {
         {
             self.window.subtract(&expired);
             // A histogram cannot update its maximum in a subtraction, so recompute it from the remaining parts.
-            let longest = |bins: fn(&WindowPart) -> &Bins| {
+            let max_delay_us = |bins: fn(&WindowPart) -> &Bins| {
                 self.parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
-            self.window.ages.set_max(longest(|part| &part.ages));
-            self.window.convergence.set_max(longest(|part| &part.convergence));
+            self.window.ages.set_max(max_delay_us(|part| &part.ages));
+            self.window.convergence.set_max(max_delay_us(|part| &part.convergence));
         }
-        let Some(latest) = self.parts.back() else { return };
-        let at_ms = self.end_s as f64 * 1_000.0;
+        let Some(latest_part) = self.parts.back() else { return };
+        let at_ms = self.open_part_end_s as f64 * 1_000.0;
         for (target_index, track) in self.tracks.iter_mut().enumerate() {
             let meter = track.meter;
-            let latest = latest.span(target_index, &meter, pending);
-            let window = self.window.span(target_index, &meter, pending);
-            track.evaluate(target_index, at_ms, self.timing, latest, window, &mut self.alerts);
+            let latest_span = latest_part.span(target_index, &meter, pending);
+            let window_span = self.window.span(target_index, &meter, pending);
+            track.evaluate(
+                target_index,
+                at_ms,
+                self.timing,
+                latest_span,
+                window_span,
+                &mut self.alerts,
+            );
         }
-        self.end_s += self.timing.part_s;
+        self.open_part_end_s += self.timing.part_s;
     }
 
     /// Whether closing further empty parts would leave every alert as it is, so that these parts can be skipped. This
     /// requires a full window of empty parts, and every target to be either quiet or stuck, as defined below.
-    fn is_steady(&self, pending: u64) -> bool {
+    fn is_steady(&self, pending_count: u64) -> bool {
         let part_count = self.timing.count;
         let is_full = self.parts.len() as u64 == part_count;
         is_full
@@ -179,7 +186,7 @@ impl SloWatch {
                 let is_quiet =
                     track.total_parts_above == [0; RULE_COUNT] && track.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
-                let is_stuck = track.counts.over_limit == [pending; 1 + RULE_COUNT]
+                let is_stuck = track.counts.over_limit == [pending_count; 1 + RULE_COUNT]
                     && track.consecutive_parts_above.iter().all(|parts| *parts > part_count);
                 *counts == TargetCounts::default()
                     && (is_quiet || (track.meter.counts_pending() && is_stuck))
@@ -187,11 +194,11 @@ impl SloWatch {
     }
 
     /// Skips `part_count` empty parts without evaluating them. Call this only if `is_steady` is true.
-    fn skip(&mut self, parts: u64) {
-        self.end_s += parts * self.timing.part_s;
+    fn skip(&mut self, part_count: u64) {
+        self.open_part_end_s += part_count * self.timing.part_s;
         for track in &mut self.tracks {
-            let running = track.consecutive_parts_above.iter_mut().filter(|running| **running > 0);
-            running.for_each(|running| *running += parts);
+            let streaks = track.consecutive_parts_above.iter_mut().filter(|streak| **streak > 0);
+            streaks.for_each(|streak| *streak += part_count);
         }
     }
 
@@ -202,12 +209,12 @@ impl SloWatch {
 
     /// Returns the status of the run as of the latest closed part. `current_second` has the counts that the caller has
     /// not passed to `add` yet.
-    pub(crate) fn slo_status(&self, second: &[TargetCounts]) -> SloStatus {
+    pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatus {
         let open_events = self
             .open_part
             .counts
             .iter()
-            .zip(second)
+            .zip(current_second)
             .map(|(part, second)| part.events + second.events);
         SloStatus {
             window_ms: self.timing.ms(self.timing.count),
@@ -245,23 +252,23 @@ impl TargetTrack {
         target_index: usize,
         at_ms: f64,
         timing: WindowParts,
-        latest: Span<'_>,
-        window: Span<'_>,
+        latest_span: Span<'_>,
+        window_span: Span<'_>,
         alerts: &mut Alerts,
     ) {
-        self.slide([latest.is_above(0), latest.is_above(1)], timing.count);
-        self.value = window.value();
-        self.counts = window.counts();
+        self.record_part([latest_span.is_above(0), latest_span.is_above(1)], timing.count);
+        self.value = window_span.value();
+        self.counts = window_span.counts();
         // With very few events, a single bad one would raise an alert, so an `AtOnce` rule on the stale read rate waits
         // for a minimum number of reads.
-        let has_enough = self.counts.events >= self.meter.indicator.events_min();
+        let has_enough_events = self.counts.events >= self.meter.indicator.events_min();
         let mut state = Severity::Fine;
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
             // `are_enough` is whether this many parts cover the duration that the rule requires.
             let is_broken = match rule.lasting {
-                Lasting::AtOnce => has_enough && window.is_above(index),
+                Lasting::AtOnce => has_enough_events && window_span.is_above(index),
                 Lasting::Within { .. } => {
                     timing.are_enough(self.total_parts_above[index], rule.lasting)
                 }
@@ -274,7 +281,7 @@ impl TargetTrack {
             } else if !alerts.is_open(target_index, severity) {
                 continue;
             }
-            let span = if rule.lasting == Lasting::AtOnce { window } else { latest };
+            let span = if rule.lasting == Lasting::AtOnce { window_span } else { latest_span };
             let reading = RuleReading {
                 target_index,
                 severity,
@@ -304,7 +311,7 @@ impl TargetTrack {
     }
 
     /// Records whether the latest part was above each rule's limit, and forgets the part that has left the window.
-    fn slide(&mut self, above: [bool; RULE_COUNT], parts_max: u64) {
+    fn record_part(&mut self, above: [bool; RULE_COUNT], parts_max: u64) {
         self.above.push_back(above);
         let expired =
             if self.above.len() as u64 > parts_max { self.above.pop_front() } else { None };

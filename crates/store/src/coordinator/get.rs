@@ -55,8 +55,8 @@ impl Node {
             let own_replica = asked.contains(&self.replica.id).then_some(self.replica.id);
             let full_reader = own_replica.or_else(|| asked.first().copied());
             for &to in &asked {
-                let digest = self.config.settings.quorum.digests && Some(to) != full_reader;
-                self.read_replica(now, &mut operation, to, digest);
+                let digest_only = self.config.settings.quorum.digests && Some(to) != full_reader;
+                self.read_replica(now, &mut operation, to, digest_only);
             }
         }
         self.keep_if_unfinished(Box::new(operation));
@@ -85,7 +85,7 @@ impl Node {
         });
         let mut still_needed = needed.clone();
         // `take` uses up one needed answer, and returns `false` once the node's data centre needs no more.
-        candidates.into_iter().partition(|node| still_needed.take(*node))
+        candidates.into_iter().partition(|node| still_needed.require_one_fewer(*node))
     }
 
     /// Asks one replica for its versions or for their digest. If the replica is this node, it answers at once.
@@ -94,7 +94,7 @@ impl Node {
         now: Instant,
         operation: &mut Coordination,
         to: NodeId,
-        digest: bool,
+        digest_only: bool,
     ) {
         if to == self.replica.id {
             let siblings = self.replica.read(now, &operation.key);
@@ -102,7 +102,7 @@ impl Node {
         } else {
             let request = operation.request;
             let key = operation.key.clone();
-            self.replica.send(to, Message::Read { request, key, digest });
+            self.replica.send(to, Message::Read { request, key, digest: digest_only });
         }
     }
 
@@ -113,21 +113,21 @@ impl Node {
             return;
         }
         // Skip data centres that have already given enough answers.
-        let counts = |node: &NodeId| tally.would_count(*node);
-        let is_usable = |node: &NodeId| counts(node) && self.cluster_view.believes_up(*node);
-        let index = spare.iter().position(is_usable).or_else(|| spare.iter().position(counts));
+        let would_count = |node: &NodeId| tally.would_count(*node);
+        let is_usable = |node: &NodeId| would_count(node) && self.cluster_view.believes_up(*node);
+        let index = spare.iter().position(is_usable).or_else(|| spare.iter().position(would_count));
         let Some(index) = index else { return };
         let replica = spare.remove(index);
         tally.ask(&[replica]);
         *speculative = Some(replica);
         let request = *request;
-        let after: Duration = now.since(*began);
-        self.replica.emit(Event::Speculating { request, replica, after });
+        let waited: Duration = now.since(*began);
+        self.replica.emit(Event::Speculating { request, replica, after: waited });
         self.read_replica(now, operation, replica, false);
     }
 
     /// Counts a replica's answer to a read.
-    pub(crate) fn count_read(
+    pub(crate) fn handle_read_answer(
         &mut self,
         now: Instant,
         request: RequestId,
@@ -193,14 +193,14 @@ impl Node {
     }
 
     /// Counts a replica's acknowledgement of a get's write-back.
-    pub(crate) fn count_write_back(&mut self, now: Instant, request: RequestId, from: NodeId) {
+    pub(crate) fn handle_repair_ack(&mut self, now: Instant, request: RequestId, from: NodeId) {
         self.with_operation(request, from, |node, operation| {
-            node.count_holder(now, operation, from);
+            node.count_write_back_ack(now, operation, from);
         });
     }
 
     /// Records that `from` holds the result of a get's write-back, and advances the operation.
-    fn count_holder(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
+    fn count_write_back_ack(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
         let request = operation.request;
         let get = match &mut operation.core {
             Core::Get(get) if !operation.is_over => get,
@@ -215,7 +215,7 @@ impl Node {
 
     /// Advances a get that enough replicas have answered. If digests differ, it asks those replicas for their
     /// versions. Otherwise it replies, after a write-back if the settings require one.
-    pub(super) fn settle_get(&mut self, now: Instant, operation: &mut Coordination) {
+    pub(super) fn finish_get(&mut self, now: Instant, operation: &mut Coordination) {
         let request = operation.request;
         let order = self.replica.order;
         let Core::Get(get) = &mut operation.core else {
@@ -238,14 +238,14 @@ impl Node {
         }
         let is_written_back = get.holders().map(|holders| holders.state() == QuorumState::Met);
         // `None` means that no write-back has started, so start it now if the settings require one.
-        if is_written_back.unwrap_or_else(|| self.write_back(now, operation)) {
+        if is_written_back.unwrap_or_else(|| self.start_write_back(now, operation)) {
             self.reply_to_get(operation);
         }
     }
 
     /// Starts to write a get's result back, if the settings require enough replicas to hold it before the reply.
     /// Returns whether the get may reply now.
-    fn write_back(&mut self, now: Instant, operation: &mut Coordination) -> bool {
+    fn start_write_back(&mut self, now: Instant, operation: &mut Coordination) -> bool {
         let order = self.replica.order;
         let own_id = self.replica.id;
         let config = &self.config;
@@ -267,9 +267,9 @@ impl Node {
                 // needs a write quorum, which may include them, so they are sent the result too.
                 let ring = self.cluster_view.ring();
                 let replicas = ring.preference_list(key.position(), config.quorum.n());
-                let is_new =
+                let is_missing =
                     |node: &NodeId| !tally.has_answered(*node) && !extra_targets.contains(node);
-                let others: PreferenceList = replicas.into_iter().filter(is_new).collect();
+                let others: PreferenceList = replicas.into_iter().filter(is_missing).collect();
                 extra_targets.extend(others);
             }
             (config.needed(Operation::Put, own_id), extra_targets)
@@ -292,7 +292,7 @@ impl Node {
             let repair = Repair { request, key: key.clone(), to, siblings };
             send_repair(&mut self.replica, now, repair, true);
             if to == own_id {
-                self.count_holder(now, operation, to);
+                self.count_write_back_ack(now, operation, to);
             }
         }
         false
@@ -336,13 +336,13 @@ pub(super) fn send_repairs(replica: &mut Replica, now: Instant, operation: &mut 
 
 /// Sends one replica the versions that it lacks. `needs_ack` asks the replica to acknowledge them. The coordinator
 /// repairs itself without a message.
-fn send_repair(replica: &mut Replica, now: Instant, repair: Repair, ack: bool) {
+fn send_repair(replica: &mut Replica, now: Instant, repair: Repair, needs_ack: bool) {
     let Repair { request, key, to, siblings } = repair;
     let reported = siblings.clone();
     replica.emit(Event::Repairing { request, key: key.clone(), replica: to, siblings: reported });
     if to == replica.id {
         replica.repair(now, request, key, &siblings);
     } else {
-        replica.send(to, Message::Repair { request, key, siblings, ack });
+        replica.send(to, Message::Repair { request, key, siblings, ack: needs_ack });
     }
 }

@@ -64,7 +64,7 @@ impl Node {
         asked: &PreferenceList,
     ) {
         operation.tally.ask(asked);
-        self.announce(operation, asked, self.config.levels.read);
+        self.emit_coordinating(operation, asked, self.config.levels.read);
         self.open_operation(now, operation);
         if operation.tally.state() == QuorumState::Unreachable {
             self.advance_operation(now, operation);
@@ -72,7 +72,7 @@ impl Node {
     }
 
     /// Emits the event that lists the replicas asked, the number of answers needed and the consistency level.
-    pub(super) fn announce(
+    pub(super) fn emit_coordinating(
         &mut self,
         operation: &Coordination,
         asked: &PreferenceList,
@@ -130,10 +130,10 @@ impl Node {
             (QuorumState::Unreachable, _) => {
                 return self.fail(operation, UnavailableReason::TooFewNodes);
             }
-            (QuorumState::Met, Core::Get(_)) => self.settle_get(now, operation),
+            (QuorumState::Met, Core::Get(_)) => self.finish_get(now, operation),
             // To make a key linearizable, a put can read a quorum first. That read is complete, so the put now writes.
             (QuorumState::Met, Core::Put(put)) if put.is_reading() => {
-                return self.write(now, operation);
+                return self.send_write(now, operation);
             }
             (QuorumState::Met, Core::Put(_)) => {
                 // `reply` returns the response only the first time, so later acknowledgements do not reply again.
@@ -199,7 +199,7 @@ impl Replica {
         );
         let have = tally.have();
         let needed = tally.needed();
-        let siblings = match &response {
+        let sibling_count = match &response {
             Response::Found { siblings, .. } => siblings.len() as u16,
             Response::Stored { .. } | Response::Unavailable { .. } => 0,
         };
@@ -207,7 +207,7 @@ impl Replica {
             Response::Unavailable { cause, asked, .. } => {
                 Event::QuorumFailed { request, cause, have, needed, asked }
             }
-            _ => Event::QuorumMet { request, have, needed, siblings },
+            _ => Event::QuorumMet { request, have, needed, siblings: sibling_count },
         });
         self.respond(request, operation.options.forwarder, response);
     }

@@ -24,7 +24,7 @@ struct Targets {
     /// The nodes that are sent the write.
     asked: PreferenceList,
     /// The fallbacks for the replicas that are believed to be down.
-    hints: SmallVec<[Fallback; 2]>,
+    fallbacks: SmallVec<[Fallback; 2]>,
     /// The acknowledgements that the write needs.
     needed: Needed,
 }
@@ -95,27 +95,29 @@ impl Node {
     /// Begins a write that needs no read first.
     pub(super) fn begin_write(&mut self, now: Instant, mut operation: Coordination) {
         self.open_operation(now, &operation);
-        self.write(now, &mut operation);
+        self.send_write(now, &mut operation);
         self.keep_if_unfinished(Box::new(operation));
     }
 
     /// Creates the version of a put and sends it to the replicas. In register mode, the put's read must be complete.
-    pub(super) fn write(&mut self, now: Instant, operation: &mut Coordination) {
-        let Targets { asked, hints, needed } = self.write_targets(now, operation);
+    pub(super) fn send_write(&mut self, now: Instant, operation: &mut Coordination) {
+        let Targets { asked, fallbacks, needed } = self.write_targets(now, operation);
         let write = self.make_version(now, operation);
-        let hints_count = self.config.settings.quorum.sloppy && self.config.settings.hints.count;
+        let hints_count_towards_quorum =
+            self.config.settings.quorum.sloppy && self.config.settings.hints.count;
         operation.tally = Tally::new(needed);
         operation.tally.ask(&asked);
         // A fallback in another data centre does not count, because reads do not ask it.
-        let counts =
-            |hint: &Fallback| hints_count && self.config.share_centre(hint.target, hint.holder);
-        for hint in hints.iter().filter(|hint| counts(hint)) {
+        let counts_towards_quorum = |hint: &Fallback| {
+            hints_count_towards_quorum && self.config.share_centre(hint.target, hint.holder)
+        };
+        for hint in fallbacks.iter().filter(|hint| counts_towards_quorum(hint)) {
             operation.tally.ask(&[hint.holder]);
         }
         if let Core::Put(put) = &mut operation.core {
-            put.hinted.extend(hints.iter().map(|hint| hint.target));
+            put.hinted.extend(fallbacks.iter().map(|hint| hint.target));
         }
-        self.announce(operation, &asked, self.config.levels.write);
+        self.emit_coordinating(operation, &asked, self.config.levels.write);
         if operation.tally.state() == QuorumState::Unreachable {
             return self.advance_operation(now, operation);
         }
@@ -136,13 +138,15 @@ impl Node {
                     .send(to, Message::Write { request, key, dot, siblings: siblings.clone() });
             }
         }
-        for hint in hints {
-            let counts = hints_count && self.config.share_centre(hint.target, hint.holder);
-            let is_kept = self.send_hint(now, &write, hint, HintCause::Suspected, counts);
+        for hint in fallbacks {
+            let counts_towards_quorum =
+                hints_count_towards_quorum && self.config.share_centre(hint.target, hint.holder);
+            let is_kept_here =
+                self.send_hint(now, &write, hint, HintCause::Suspected, counts_towards_quorum);
             // If this node keeps the hint itself, count its acknowledgement now. The tally must still be waiting for
             // this node, which counts only once even if it is also a primary or keeps two hints.
-            if is_kept
-                && counts
+            if is_kept_here
+                && counts_towards_quorum
                 && !operation.is_over
                 && operation.tally.waiting().contains(&hint.holder)
             {
@@ -152,7 +156,7 @@ impl Node {
     }
 
     /// Counts the acknowledgement of a node that has stored a write or keeps it as a hint.
-    pub(crate) fn count_write(&mut self, now: Instant, request: RequestId, from: NodeId) {
+    pub(crate) fn handle_write_ack(&mut self, now: Instant, request: RequestId, from: NodeId) {
         self.with_operation(request, from, |node, operation| {
             node.count_write_ack(now, operation, from);
         });
@@ -179,7 +183,7 @@ impl Node {
     /// Creates the version of a put. Returns the write that is sent to replicas.
     fn make_version(&mut self, now: Instant, operation: &mut Coordination) -> Write {
         let order = self.replica.order;
-        let wall = self.replica.wall(now);
+        let wall_time = self.replica.wall(now);
         let Coordination { request, key, core: Core::Put(put), .. } = operation else {
             unreachable!("only puts write")
         };
@@ -190,18 +194,19 @@ impl Node {
         }
         if let Some(rule) = self.config.settings.versions.truncation {
             let storage = &self.replica.disk.storage;
-            let dropped = put.truncate(rule, wall, |actor| storage.last_write_time(key, actor));
+            let dropped =
+                put.truncate(rule, wall_time, |actor| storage.last_write_time(key, actor));
             if !dropped.is_empty() {
                 self.replica.emit(Event::Truncated { request, key: key.clone(), dropped });
             }
         }
         // With version vectors without dots, the write is sent together with the coordinator's own siblings.
-        let held = match order {
+        let own_siblings = match order {
             Order::Plain => self.replica.disk.get(key).cloned().unwrap_or_default(),
             Order::Dotted | Order::LastWriteWins => Siblings::new(),
         };
         // In register mode, the rank orders the write after all versions that its read found. Otherwise it is 0.
-        let rank = put.write(order, wall, &held);
+        let rank = put.write(order, wall_time, &own_siblings);
         if rank > 0 {
             self.replica.emit(Event::Ranked { request, rank });
         }
@@ -213,15 +218,16 @@ impl Node {
         let Coordination { request, key, .. } = operation;
         let n = self.config.quorum.n();
         let sloppy = self.config.settings.quorum.sloppy;
-        let hints = self.config.settings.hints;
+        let hint_settings = self.config.settings.hints;
         let primaries = self.cluster_view.ring().preference_list(key.position(), n);
         // While ranges move, a write also goes to the key's future replicas, and to its former replicas until all
         // nodes have heard of the change. Each extra node raises the quorum by one, so that W replicas have the write
         // on whichever ring a read uses.
         let extra_targets = self.cluster_view.extra_write_targets(key.position(), &primaries, n);
         let mut needed = self.needed(Operation::Put, operation.options);
-        extra_targets.iter().for_each(|node| needed.add(*node));
-        let mut targets = Targets { asked: PreferenceList::new(), hints: SmallVec::new(), needed };
+        extra_targets.iter().for_each(|node| needed.require_one_more(*node));
+        let mut targets =
+            Targets { asked: PreferenceList::new(), fallbacks: SmallVec::new(), needed };
         let mut used_nodes = PreferenceList::from_slice(&primaries);
         used_nodes.extend_from_slice(&extra_targets);
         // A strict quorum sends the write even to a primary that is believed to be down, and a sloppy quorum does not.
@@ -231,11 +237,11 @@ impl Node {
             if is_up || !sloppy {
                 targets.asked.push(primary);
             }
-            if is_up || !(sloppy || hints.on) {
+            if is_up || !(sloppy || hint_settings.on) {
                 continue;
             }
             // No hint is kept for a primary that has been silent for longer than the hint window.
-            if hints.on && self.cluster_view.silence(primary, now) > hints.window {
+            if hint_settings.on && self.cluster_view.silence(primary, now) > hint_settings.window {
                 let request = *request;
                 let key = key.clone();
                 let target = primary;
@@ -246,7 +252,7 @@ impl Node {
             let holder = self.hint_holder(key, primary, &used_nodes);
             if let Some(holder) = holder {
                 used_nodes.push(holder);
-                targets.hints.push(Fallback { target: primary, holder });
+                targets.fallbacks.push(Fallback { target: primary, holder });
             }
         }
         targets.asked.extend_from_slice(&extra_targets);
@@ -289,7 +295,7 @@ impl Node {
         write: &Write,
         fallback: Fallback,
         why: HintCause,
-        ack: bool,
+        needs_ack: bool,
     ) -> bool {
         let Write { request, key, siblings, .. } = write;
         let request = *request;
@@ -300,7 +306,7 @@ impl Node {
         }
         let key = key.clone();
         let siblings = siblings.clone();
-        self.replica.send(holder, Message::Hint { request, key, target, siblings, ack });
+        self.replica.send(holder, Message::Hint { request, key, target, siblings, ack: needs_ack });
         false
     }
 
@@ -309,8 +315,8 @@ impl Node {
         let Coordination { request, key, core: Core::Put(put), tally, .. } = operation else {
             return;
         };
-        let hints = self.config.settings.hints;
-        if !hints.on || put.is_reading() {
+        let hint_settings = self.config.settings.hints;
+        if !hint_settings.on || put.is_reading() {
             return;
         }
         let primaries =
@@ -318,7 +324,7 @@ impl Node {
         let mut used_nodes = primaries.clone();
         let write = put.to_write(*request, key);
         for &target in tally.waiting() {
-            let is_past_window = self.cluster_view.silence(target, now) > hints.window;
+            let is_past_window = self.cluster_view.silence(target, now) > hint_settings.window;
             if is_past_window || put.hinted.contains(&target) || !primaries.contains(&target) {
                 continue;
             }

@@ -33,7 +33,7 @@ impl<'script> ActionRunner<'script> {
 
     /// Waits until the failure detectors are up to date on the nodes that `group` will use. These nodes are the
     /// coordinators of its requests, or all nodes if it delivers hints.
-    pub(super) fn prepare(
+    pub(super) fn wait_for_detectors(
         &self,
         scheduler: &mut Scheduler<'_>,
         group: &[&ParsedLine],
@@ -80,7 +80,7 @@ impl<'script> ActionRunner<'script> {
             }
             Statement::Show(key) => (Command::Show(cast.key(key)), String::new()),
             Statement::ShowClocks(key) => (Command::ShowClocks(cast.key(key)), String::new()),
-            Statement::Sizes(new_sizes) => {
+            Statement::QuorumSizes(new_sizes) => {
                 self.sizes.set(line, new_sizes, scheduler.lab.members().len() as u16)?;
                 self.sizes.check(parsed)?;
                 let [n, r, w] = self.sizes.n_r_w();
@@ -93,14 +93,14 @@ impl<'script> ActionRunner<'script> {
                 // This line needs no command. Its time passes in `wait_for_group`.
                 return Ok(text!("Time passes: {time}.", time = configured_duration(*time)));
             }
-            _ => return self.intervene(scheduler, parsed),
+            _ => return self.start_cluster_change(scheduler, parsed),
         };
         scheduler.command(command)?;
         Ok(sentence)
     }
 
     /// Does the work of [`Self::start`] for a line that changes the network, a node or the ring.
-    fn intervene(
+    fn start_cluster_change(
         &self,
         scheduler: &mut Scheduler<'_>,
         parsed: &ParsedLine,
@@ -142,14 +142,14 @@ impl<'script> ActionRunner<'script> {
                     describe_skew(node, *skew),
                 )
             }
-            _ => return self.repair(scheduler, parsed),
+            _ => return self.start_repair(scheduler, parsed),
         };
         scheduler.command(command)?;
         Ok(sentence)
     }
 
     /// Does the work of [`Self::start`] for a `deliver` or `sync` line, which brings replicas up to date.
-    fn repair(
+    fn start_repair(
         &self,
         scheduler: &mut Scheduler<'_>,
         parsed: &ParsedLine,
@@ -225,9 +225,9 @@ impl<'script> ActionRunner<'script> {
         // only once in the line. `affects_message` is set for clauses that lose or delay the message to the node. They
         // cannot name the coordinator, which sends no message to itself.
         let mut resolve_replicas = |names: &[Token],
-                                    needs_message: bool|
+                                    affects_message: bool|
          -> Result<Vec<NodeId>, ExampleError> {
-            let first = listed_nodes.len();
+            let clause_start = listed_nodes.len();
             for name in names {
                 let node = self.cast.node(line, name, lab.cluster().nodes().count())?;
                 let suggested_node = recipients
@@ -240,7 +240,7 @@ impl<'script> ActionRunner<'script> {
                     )
                 } else if listed_nodes.contains(&node) {
                     text!("This node appears twice in the line.").to_owned()
-                } else if needs_message && node == coordinator {
+                } else if affects_message && node == coordinator {
                     text!("This node coordinates the request, so it needs no message.").to_owned()
                 } else {
                     listed_nodes.push(node);
@@ -253,7 +253,7 @@ impl<'script> ActionRunner<'script> {
                     None => line.error(name, reason, "Ann reads x"),
                 });
             }
-            Ok(listed_nodes[first..].to_vec())
+            Ok(listed_nodes[clause_start..].to_vec())
         };
         let from = resolve_replicas(&request.from, false)?;
         let mut lost_to = resolve_replicas(&request.lost_to, true)?;
@@ -267,7 +267,7 @@ impl<'script> ActionRunner<'script> {
             );
         }
         if recipients.contains(&coordinator) && !from.contains(&coordinator) {
-            refuse_from_clause(line, request, coordinator)?;
+            refuse_any_from_clause(line, request, coordinator)?;
         }
         Ok(Command::Request(Box::new(DetailedRequest {
             person,
@@ -309,10 +309,11 @@ impl<'script> ActionRunner<'script> {
                 listed.push((node, side));
             }
         }
-        let mut groups = vec![Vec::new(); sides.len()];
+        let mut side_members = vec![Vec::new(); sides.len()];
         for node in nodes_and_people(&scheduler.lab) {
-            groups[listed.iter().find(|(other, _)| *other == node).map_or(0, |(_, side)| *side)]
-                .push(node);
+            side_members
+                [listed.iter().find(|(other, _)| *other == node).map_or(0, |(_, side)| *side)]
+            .push(node);
         }
         if !scheduler.lab.cluster().cuts().is_empty() {
             scheduler.command(Command::Heal)?;
@@ -320,18 +321,21 @@ impl<'script> ActionRunner<'script> {
         // Each `Partition` command cuts one side off from all other nodes. One side therefore needs no command of its own.
         // Skip the side with the most nodes, because a command that names all nodes of the cluster would be refused.
         let count_nodes =
-            |group: &[NodeId]| group.iter().filter(|node| node.person().is_none()).count();
-        let largest = (0..groups.len()).rev().max_by_key(|side| count_nodes(&groups[*side]));
-        for (_, group) in groups.iter().enumerate().filter(|(side, _)| Some(*side) != largest) {
-            scheduler.command(Command::Partition(group.clone()))?;
+            |members: &[NodeId]| members.iter().filter(|node| node.person().is_none()).count();
+        let largest_side =
+            (0..side_members.len()).rev().max_by_key(|side| count_nodes(&side_members[*side]));
+        for (_, members) in
+            side_members.iter().enumerate().filter(|(side, _)| Some(*side) != largest_side)
+        {
+            scheduler.command(Command::Partition(members.clone()))?;
         }
-        let sides: Vec<String> = groups.iter().map(|group| first_few(group, 8)).collect();
+        let sides: Vec<String> = side_members.iter().map(|members| first_few(members, 8)).collect();
         Ok(text!("The network is partitioned: {sides}.", sides = sides.join(" | ")))
     }
 }
 
 /// Runs the simulation until all lines in `group` have finished.
-pub(super) fn finish(
+pub(super) fn wait_for_group(
     scheduler: &mut Scheduler<'_>,
     group: &[&ParsedLine],
 ) -> Result<(), ExampleError> {
@@ -358,7 +362,7 @@ pub(super) fn finish(
 
 /// Returns an error if the request has a `from` clause. Call this if the coordinator is a replica, but is missing from
 /// that clause. `from` lists the replicas that answer first, and no replica can answer before the coordinator itself.
-fn refuse_from_clause(
+fn refuse_any_from_clause(
     line: &Line,
     request: &Request,
     coordinator: NodeId,

@@ -11,7 +11,7 @@ use ringside_lab::scenario::{
 use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
 
-use super::cursor::RESERVED;
+use super::cursor::RESERVED_WORDS;
 use super::error::{ExampleError, closest_match};
 use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
@@ -76,7 +76,7 @@ impl Cast {
                     nodes.iter().try_for_each(|node| self.add_node(line, &node.name))?;
                     continue;
                 }
-                Statement::Sizes([Some(n), ..])
+                Statement::QuorumSizes([Some(n), ..])
                     if !lines
                         .iter()
                         .any(|other| matches!(other.statement, Statement::Nodes(_))) =>
@@ -117,7 +117,7 @@ impl Cast {
         }
         validate_name(line, name, LONGEST_NODE_NAME)?;
         if self.ids_by_name.insert(name.text.to_lowercase(), id).is_some()
-            || name.is_keyword(RESERVED)
+            || name.is_any_keyword(RESERVED_WORDS)
         {
             return Err(line.error_with_fix(
                 name,
@@ -220,13 +220,13 @@ impl Cast {
         name: &Token,
         node_count: usize,
     ) -> Result<NodeId, ExampleError> {
-        self.person(line, name).map(Person::node).or_else(|error| {
+        self.person(line, name).map(Person::node).or_else(|person_error| {
             // If the name is not a node either, report the error about people only if the name resembles a person's name.
             let people: Vec<&str> = self.names.people.iter().map(String::as_str).collect();
             let is_misspelt =
                 name.text.chars().count() > 2 && closest_match(&name.text, &people).is_some();
             self.node(line, name, node_count)
-                .map_err(|node_error| if is_misspelt { error } else { node_error })
+                .map_err(|node_error| if is_misspelt { person_error } else { node_error })
         })
     }
 
@@ -245,13 +245,13 @@ impl Cast {
     }
 }
 
-fn validate_name(line: &Line, name: &Token, longest: usize) -> Result<(), ExampleError> {
-    check_name(&name.text, longest).map_err(|_| {
+fn validate_name(line: &Line, name: &Token, max_length: usize) -> Result<(), ExampleError> {
+    check_name(&name.text, max_length).map_err(|_| {
         let shorter: String =
-            name.text.chars().filter(|letter| letter.is_alphanumeric()).take(longest).collect();
+            name.text.chars().filter(|letter| letter.is_alphanumeric()).take(max_length).collect();
         line.error_with_fix(
             name,
-            text!("A name is one word of up to {longest} characters."),
+            text!("A name is one word of up to {longest} characters.", longest = max_length),
             &shorter,
         )
     })

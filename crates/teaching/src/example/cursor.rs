@@ -8,7 +8,7 @@ use super::error::{ExampleError, closest_match, unsupported_feature};
 use super::line::{Line, Token, TokenKind};
 
 /// The space-separated words that end a list of nodes, and so cannot be node names.
-pub(super) const RESERVED: &str = "and at via through only from lost late reply to hints";
+pub(super) const RESERVED_WORDS: &str = "and at via through only from lost late reply to hints";
 
 /// The maximum time that a line can specify, in microseconds: 30 days.
 const MAX_TIME_US: u64 = 30 * 86_400_000_000;
@@ -50,8 +50,8 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Consumes the next token if it is one of the space-separated `keywords`.
-    pub(super) fn take_keyword(&mut self, keywords: &str) -> Option<&'line Token> {
-        self.take_if(|token| token.is_keyword(keywords))
+    pub(super) fn take_any_keyword(&mut self, keywords: &str) -> Option<&'line Token> {
+        self.take_if(|token| token.is_any_keyword(keywords))
     }
 
     /// Consumes the next token if it is of this kind. Returns whether it did.
@@ -62,7 +62,7 @@ impl<'line> TokenCursor<'line> {
     /// Skips commas and the word "and".
     pub(super) fn skip_separators(&mut self) {
         while self
-            .take_if(|token| token.kind == TokenKind::Comma || token.is_keyword("and"))
+            .take_if(|token| token.kind == TokenKind::Comma || token.is_any_keyword("and"))
             .is_some()
         {}
     }
@@ -81,17 +81,17 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Reads a name, a key or a value. `missing_reason` is the error message to use if there is none.
-    pub(super) fn text(&mut self, missing_reason: &str) -> Result<Token, ExampleError> {
+    pub(super) fn take_text(&mut self, missing_reason: &str) -> Result<Token, ExampleError> {
         self.take_if(Token::is_text).cloned().ok_or_else(|| self.error(missing_reason))
     }
 
-    pub(super) fn name(&mut self) -> Result<Token, ExampleError> {
-        self.text(text!("The name of a node is missing."))
+    pub(super) fn take_name(&mut self) -> Result<Token, ExampleError> {
+        self.take_text(text!("The name of a node is missing."))
     }
 
-    pub(super) fn key(&mut self) -> Result<Token, ExampleError> {
-        let key = self.text(text!("The key is missing."))?;
-        if key.is_keyword("n r w") {
+    pub(super) fn take_key(&mut self) -> Result<Token, ExampleError> {
+        let key = self.take_text(text!("The key is missing."))?;
+        if key.is_any_keyword("n r w") {
             return Err(self.line.error_with_fix(
                 &key,
                 text!("N, R and W are the quorum sizes, so they cannot be keys."),
@@ -102,12 +102,15 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Reads an equals sign or the word "to", and then a value.
-    pub(super) fn value(&mut self) -> Result<Token, ExampleError> {
-        if !self.take_punctuation(TokenKind::Equals) && self.take_keyword("to").is_none() {
+    pub(super) fn take_value(&mut self) -> Result<Token, ExampleError> {
+        if !self.take_punctuation(TokenKind::Equals) && self.take_any_keyword("to").is_none() {
             let reason = text!("A key needs \u{201c}=\u{201d} and a value.");
             return Err(
                 // If a value seems to follow, suggest the line with `=` inserted before that value.
-                match self.peek(0).filter(|token| token.is_text() && !token.is_keyword(RESERVED)) {
+                match self
+                    .peek(0)
+                    .filter(|token| token.is_text() && !token.is_any_keyword(RESERVED_WORDS))
+                {
                     Some(value) => self.line.error_with_fix(
                         value,
                         reason,
@@ -117,14 +120,15 @@ impl<'line> TokenCursor<'line> {
                 },
             );
         }
-        self.text(text!("The value is missing. A value with a # needs quotes."))
+        self.take_text(text!("The value is missing. A value with a # needs quotes."))
     }
 
     /// Reads one or more names, up to the next reserved word or punctuation mark.
-    pub(super) fn names(&mut self) -> Result<Vec<Token>, ExampleError> {
+    pub(super) fn take_names(&mut self) -> Result<Vec<Token>, ExampleError> {
         let mut names = Vec::new();
         while !self.is_assignment()
-            && let Some(name) = self.take_if(|token| token.is_text() && !token.is_keyword(RESERVED))
+            && let Some(name) =
+                self.take_if(|token| token.is_text() && !token.is_any_keyword(RESERVED_WORDS))
         {
             names.push(name.clone());
             self.skip_separators();
@@ -136,7 +140,7 @@ impl<'line> TokenCursor<'line> {
         }
     }
 
-    pub(super) fn number(&mut self) -> Result<Number, ExampleError> {
+    pub(super) fn take_number(&mut self) -> Result<Number, ExampleError> {
         let value = self.peek(0).and_then(|token| token.text.parse().ok());
         match (value, self.take_if(|_| value.is_some())) {
             (Some(value), Some(token)) => Ok(Number { value, token: token.clone() }),
@@ -146,11 +150,11 @@ impl<'line> TokenCursor<'line> {
 
     /// Reads a time with an optional sign, such as `-1min` or `10 seconds`. The time extends to the next comma or "and".
     /// The result is a `Skew`, because that type holds a signed number of microseconds.
-    pub(super) fn time(&mut self) -> Result<Skew, ExampleError> {
+    pub(super) fn take_time(&mut self) -> Result<Skew, ExampleError> {
         let length = self
             .tokens
             .iter()
-            .take_while(|token| token.kind != TokenKind::Comma && !token.is_keyword("and"))
+            .take_while(|token| token.kind != TokenKind::Comma && !token.is_any_keyword("and"))
             .count();
         let (time_tokens, rest) = self.tokens.split_at(length);
         let joined: String = time_tokens.iter().map(|token| token.text.to_lowercase()).collect();
@@ -182,10 +186,10 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Reads a time that is not negative.
-    pub(super) fn duration(&mut self) -> Result<Duration, ExampleError> {
+    pub(super) fn take_duration(&mut self) -> Result<Duration, ExampleError> {
         // Build the error now, while the cursor still points at the time.
         let negative_error = self.error(text!("Time cannot run backwards."));
-        u64::try_from(self.time()?.0).map(Duration::from_us).map_err(|_| negative_error)
+        u64::try_from(self.take_time()?.0).map(Duration::from_us).map_err(|_| negative_error)
     }
 
     /// Builds the error for an unexpected next token. `expected` holds the valid keywords, separated by spaces. If the
@@ -198,7 +202,7 @@ impl<'line> TokenCursor<'line> {
         let candidates: Vec<&str> = expected.split_whitespace().collect();
         match self.peek(0).and_then(|token| Some((token, closest_match(&token.text, &candidates)?)))
         {
-            Some((token, keyword)) if !token.is_keyword(keyword) => {
+            Some((token, keyword)) if !token.is_any_keyword(keyword) => {
                 self.line.error_with_fix(token, reason, keyword)
             }
             _ => self.error(reason),
@@ -230,10 +234,9 @@ impl<'line> TokenCursor<'line> {
     /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first word,
     /// which has already been read. If no further word can belong to the value, the next token is reported as unknown.
     pub(super) fn missing_quotes_error(&self, value: &Token) -> ExampleError {
-        let following_tokens = self
-            .tokens
-            .iter()
-            .take_while(|token| !token.is_keyword(RESERVED) || token.is_keyword("and"));
+        let following_tokens = self.tokens.iter().take_while(|token| {
+            !token.is_any_keyword(RESERVED_WORDS) || token.is_any_keyword("and")
+        });
         let end = following_tokens
             .filter(|token| token.is_text())
             .last()

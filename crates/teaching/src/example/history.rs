@@ -53,7 +53,8 @@ impl TextbookHistory {
         let first =
             lines.find(|line| strip_keyword(line, "title").or(initial_assignments(line)).is_none());
         first.and_then(|line| line.split_once(':')).is_some_and(|(name, rest)| {
-            !name.trim().contains([' ', '{', '"']) && parse_opening(rest.trim_start()).is_some()
+            !name.trim().contains([' ', '{', '"'])
+                && parse_operation_start(rest.trim_start()).is_some()
         })
     }
 
@@ -67,7 +68,7 @@ impl TextbookHistory {
         check_size(&text)?;
         let mut history = History::new();
         let mut line_numbers = Vec::new();
-        let mut names: Vec<String> = Vec::new();
+        let mut process_names: Vec<String> = Vec::new();
         let mut initial_values = InitialValues::default();
         let mut title = None;
         for (line, line_number) in
@@ -94,13 +95,13 @@ impl TextbookHistory {
             };
             let name = name.trim();
             // The number of the process with this name. A new name gets the next number.
-            let process = names
+            let process = process_names
                 .iter()
                 .position(|known_name| *known_name == name.to_lowercase())
                 .unwrap_or_else(|| {
-                    history.name_process(names.len() as u64, name.to_owned());
-                    names.push(name.to_lowercase());
-                    names.len() - 1
+                    history.name_process(process_names.len() as u64, name.to_owned());
+                    process_names.push(name.to_lowercase());
+                    process_names.len() - 1
                 }) as u64;
             while let rest_of_line = rest.trim_start_matches(is_separator)
                 && !rest_of_line.is_empty()
@@ -125,7 +126,7 @@ impl TextbookHistory {
             }
         }
         let initial = initial_values.into_value(&history)?;
-        let is_zero_presumed = initial.is_none() && begins_with_zero(&history);
+        let is_zero_presumed = initial.is_none() && keys_appear_to_start_at_zero(&history);
         Ok(Self {
             record: RecordedHistory::new(history, line_numbers),
             initial,
@@ -186,7 +187,7 @@ fn initial_assignments(line: &str) -> Option<&str> {
 
 /// Whether the keys appear to have the initial value 0: no read returns `NIL`, and some read returns a 0 that nobody
 /// wrote to its key.
-fn begins_with_zero(history: &History<Datum, Datum>) -> bool {
+fn keys_appear_to_start_at_zero(history: &History<Datum, Datum>) -> bool {
     let operations = history.operations();
     let zero = Some(&Datum::Int(0));
     let keys_written_zero: Vec<&Datum> = operations
@@ -212,7 +213,7 @@ struct Operation<'text> {
 impl<'text> Operation<'text> {
     /// Parses `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)` or `W(x=a)`.
     fn parse(text: &'text str) -> Option<Self> {
-        let (is_write, inside) = parse_opening(text)?;
+        let (is_write, inside) = parse_operation_start(text)?;
         let (inside, after) = inside.split_once(')')?;
         let (key, value, rest) = if let Some((key, value)) = inside.split_once([',', '=']) {
             (key.trim(), value.trim(), after)
@@ -249,7 +250,7 @@ impl<'text> Operation<'text> {
 
 /// Parses an operation up to its opening bracket, such as `W(`, `read(` or `r1(`. A digit after the verb is ignored.
 /// Returns whether the operation is a write, and the text after the bracket.
-fn parse_opening(text: &str) -> Option<(bool, &str)> {
+fn parse_operation_start(text: &str) -> Option<(bool, &str)> {
     let (verb, rest) = text.split_once('(')?;
     match verb.trim_end().trim_end_matches(char::is_numeric).to_lowercase().as_str() {
         "w" | "write" => Some((true, rest)),

@@ -9,7 +9,7 @@ use super::error::{ExampleError, Suggestion};
 /// The maximum number of lines in an example.
 pub const MAX_LINES: usize = 2_000;
 /// The maximum length of a line, in bytes.
-const LONGEST_LINE: usize = 5_000;
+const MAX_LINE_BYTES: usize = 5_000;
 
 /// The bullets that slides use, and the `>` that quotes a line in an email.
 const BULLETS: [char; 11] = [
@@ -56,7 +56,7 @@ pub(super) struct Token {
 
 impl Token {
     /// Whether the token is one of the space-separated `keywords`, ignoring case.
-    pub(super) fn is_keyword(&self, keywords: &str) -> bool {
+    pub(super) fn is_any_keyword(&self, keywords: &str) -> bool {
         self.kind == TokenKind::Word
             && keywords.split(' ').any(|keyword| self.text.eq_ignore_ascii_case(keyword))
     }
@@ -95,8 +95,8 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
         bytes += line.len() + 1;
         let reason = if number as usize > MAX_LINES {
             text!("An example can have up to {MOST_LINES} lines.", MOST_LINES = MAX_LINES)
-        } else if line.len() > LONGEST_LINE {
-            text!("A line can have up to {LONGEST_LINE} bytes.")
+        } else if line.len() > MAX_LINE_BYTES {
+            text!("A line can have up to {LONGEST_LINE} bytes.", LONGEST_LINE = MAX_LINE_BYTES)
         } else if bytes > MAX_EXAMPLE_BYTES {
             text!(
                 "An example can have up to {LONGEST_EXAMPLE} bytes.",
@@ -151,7 +151,7 @@ impl Line {
         while !rest.is_empty() && !rest.starts_with('#') {
             let start = text.len() - rest.len();
             // After the keyword `title`, the rest of the line is one token. But `title = v1` sets a key called "title".
-            let is_title = matches!(&line.tokens[..], [first] if first.is_keyword("title title:"))
+            let is_title = matches!(&line.tokens[..], [first] if first.is_any_keyword("title title:"))
                 && !rest.starts_with('=');
             let (kind, inner, length) =
                 if is_title { scan_title(rest) } else { line.scan_token(start, rest)? };

@@ -52,7 +52,7 @@ pub(super) fn operation_for_verb(verb: &Token) -> Option<Operation> {
     ];
     verbs
         .into_iter()
-        .find(|(spellings, _)| verb.is_keyword(spellings))
+        .find(|(spellings, _)| verb.is_any_keyword(spellings))
         .map(|(_, operation)| operation)
 }
 
@@ -114,7 +114,7 @@ fn parse_key_and_value(
     cursor: &mut TokenCursor<'_>,
     operation: Operation,
 ) -> Result<(Token, Option<Token>), ExampleError> {
-    let key = cursor.key()?;
+    let key = cursor.take_key()?;
     if let Some(sign) = cursor
         .peek(0)
         .filter(|token| token.kind == TokenKind::Equals && operation != Operation::Put)
@@ -124,7 +124,7 @@ fn parse_key_and_value(
         let reason = text!("Only a write has a value. The store supplies the answer to a read.");
         return Err(cursor.line.error_with_fix(&Token { end, ..sign.clone() }, reason, ""));
     }
-    Ok((key, (operation == Operation::Put).then(|| cursor.value()).transpose()?))
+    Ok((key, (operation == Operation::Put).then(|| cursor.take_value()).transpose()?))
 }
 
 /// Parses the operands of an update of a counter or a set: `2 to likes` or `milk from cart`. Returns the key and the
@@ -134,11 +134,11 @@ fn parse_update(
     operation: Operation,
 ) -> Result<(Token, Option<Token>), ExampleError> {
     let reason = text!("An update names one amount or member, and then the key.");
-    let value = cursor.text(reason)?;
+    let value = cursor.take_text(reason)?;
     cursor
-        .take_keyword(if operation == Operation::Add { "to" } else { "from" })
+        .take_any_keyword(if operation == Operation::Add { "to" } else { "from" })
         .ok_or_else(|| cursor.error(reason))?;
-    Ok((cursor.key()?, Some(value)))
+    Ok((cursor.take_key()?, Some(value)))
 }
 
 /// Parses one clause into `request`. Returns `false` if the next word does not begin a clause.
@@ -148,11 +148,11 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
     let duplicate_error = |word: &Token| {
         line.error(word, text!("This clause appears twice in the line."), "Ann reads x via A, R=2")
     };
-    if let Some(word) = cursor.take_keyword("via through") {
-        if request.via.replace(cursor.name()?).is_some() {
+    if let Some(word) = cursor.take_any_keyword("via through") {
+        if request.via.replace(cursor.take_name()?).is_some() {
             return Err(duplicate_error(word));
         }
-    } else if let Some(word) = cursor.take_keyword("from only") {
+    } else if let Some(word) = cursor.take_any_keyword("from only") {
         if !is_read {
             return Err(line.error(
                 word,
@@ -161,34 +161,35 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
             ));
         }
         // Accept `only from A`, `from only A` and `from A only`.
-        if word.is_keyword("only") {
-            cursor.take_keyword("from").ok_or_else(|| cursor.unexpected_word_error("from"))?;
+        if word.is_any_keyword("only") {
+            cursor.take_any_keyword("from").ok_or_else(|| cursor.unexpected_word_error("from"))?;
         }
-        request.is_only_from |= word.is_keyword("only") || cursor.take_keyword("only").is_some();
-        request.from.extend(cursor.names()?);
-        request.is_only_from |= cursor.take_keyword("only").is_some();
-    } else if let Some(word) = cursor.take_keyword("lost late") {
-        if cursor.take_keyword("to").is_none() {
+        request.is_only_from |=
+            word.is_any_keyword("only") || cursor.take_any_keyword("only").is_some();
+        request.from.extend(cursor.take_names()?);
+        request.is_only_from |= cursor.take_any_keyword("only").is_some();
+    } else if let Some(word) = cursor.take_any_keyword("lost late") {
+        if cursor.take_any_keyword("to").is_none() {
             return Err(line.error_with_fix(
                 word,
                 text!("This word needs \u{201c}to\u{201d} and the replicas."),
                 &format!("{} to", word.text),
             ));
         }
-        let list =
-            if word.is_keyword("lost") { &mut request.lost_to } else { &mut request.late_to };
-        list.extend(cursor.names()?);
-    } else if cursor.take_keyword("reply").is_some() {
+        let listed_replicas =
+            if word.is_any_keyword("lost") { &mut request.lost_to } else { &mut request.late_to };
+        listed_replicas.extend(cursor.take_names()?);
+    } else if cursor.take_any_keyword("reply").is_some() {
         cursor.sample = "Ann writes x = v1, reply lost";
         // The word "is" is optional: `reply is lost`.
-        cursor.take_keyword("is");
-        cursor.take_keyword("lost").ok_or_else(|| cursor.unexpected_word_error("lost"))?;
+        cursor.take_any_keyword("is");
+        cursor.take_any_keyword("lost").ok_or_else(|| cursor.unexpected_word_error("lost"))?;
         request.is_reply_lost = true;
     } else if cursor.is_assignment()
-        && let Some(letter) = cursor.take_keyword("n r w")
+        && let Some(letter) = cursor.take_any_keyword("n r w")
     {
         let allowed_letter = if is_read { "R" } else { "W" };
-        if !letter.is_keyword(allowed_letter) {
+        if !letter.is_any_keyword(allowed_letter) {
             return Err(line.error_with_fix(
                 letter,
                 text!("A read can set only its R, and a write only its W."),
@@ -196,7 +197,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
             ));
         }
         cursor.take_punctuation(TokenKind::Equals);
-        if request.quorum.replace(cursor.number()?).is_some() {
+        if request.quorum.replace(cursor.take_number()?).is_some() {
             return Err(duplicate_error(letter));
         }
     } else {

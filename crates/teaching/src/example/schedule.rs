@@ -11,7 +11,7 @@ use ringside_lab::{
 };
 use ringside_language::text;
 
-use super::actions::{ActionRunner, finish};
+use super::actions::{ActionRunner, wait_for_group};
 use super::cast::Cast;
 use super::error::{ExampleError, Suggestion};
 use super::setup::{QuorumSizes, first_action_index};
@@ -72,14 +72,14 @@ pub(super) fn schedule(
     }
     // Under last write wins, a write through a clock that is behind could lose against a starting value. To prevent
     // that, wait for as long as the slowest clock is behind, so that the starting values have the oldest timestamps.
-    let lag_us = lines.iter().map(|parsed| match parsed.statement {
+    let clock_lags_us = lines.iter().map(|parsed| match parsed.statement {
         Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()
         }
         _ => 0,
     });
     scheduler.wait(LINE_GAP)?;
-    scheduler.wait(Duration::from_us(lag_us.max().unwrap_or_default()))?;
+    scheduler.wait(Duration::from_us(clock_lags_us.max().unwrap_or_default()))?;
     let begins = scheduler.lab.now();
 
     let mut steps: Vec<ExampleStep> = Vec::new();
@@ -98,7 +98,7 @@ pub(super) fn schedule(
         }
         scheduler.current_line = Some(group[0]);
         scheduler.wait(LINE_GAP)?;
-        actions.prepare(&mut scheduler, group)?;
+        actions.wait_for_detectors(&mut scheduler, group)?;
         let first_step = steps.len();
         let start = scheduler.lab.now();
         for parsed in group {
@@ -112,7 +112,7 @@ pub(super) fn schedule(
                 sentence,
             });
         }
-        finish(&mut scheduler, group)?;
+        wait_for_group(&mut scheduler, group)?;
         steps[first_step..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
     }
     scheduler.wait(LINE_GAP)?;

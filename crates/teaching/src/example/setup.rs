@@ -22,7 +22,7 @@ use super::statement::{Mechanism, ParsedLine, Statement};
 /// that a clock skew of a few milliseconds is enough to reorder the timestamps of two consecutive writes.
 const LATENCY: Duration = Duration::from_us(200);
 /// The distance between neighbouring ring tokens if the example does not give their positions.
-const SPACING: u32 = 100;
+const NODE_SPACING: u32 = 100;
 /// The largest ring that an example may declare with a line such as `ring 64`.
 const MAX_POSITIONS: u32 = 1_000_000_000;
 
@@ -40,7 +40,7 @@ impl QuorumSizes {
         let mut sizes = Self { n: cast.initial_node_count.min(3), explicit_r_w: [None; 2] };
         let mut last_sizes_line = None;
         for parsed in &lines[..first_action_index(lines)] {
-            if let Statement::Sizes(new_sizes) = &parsed.statement {
+            if let Statement::QuorumSizes(new_sizes) = &parsed.statement {
                 sizes.set(&parsed.line, new_sizes, cast.initial_node_count)?;
                 last_sizes_line = Some(parsed);
             }
@@ -96,7 +96,7 @@ impl QuorumSizes {
 pub(super) fn first_action_index(lines: &[ParsedLine]) -> usize {
     let is_action = |parsed: &ParsedLine| {
         !parsed.statement.is_setup()
-            && !matches!(parsed.statement, Statement::Sizes(_) | Statement::Clock(..))
+            && !matches!(parsed.statement, Statement::QuorumSizes(_) | Statement::Clock(..))
     };
     lines.iter().position(is_action).unwrap_or(lines.len())
 }
@@ -116,7 +116,7 @@ pub(super) fn scenario(
     let cluster = &mut scenario.cluster;
     cluster.nodes = cast.initial_node_count;
     [cluster.n, cluster.r, cluster.w] = QuorumSizes::at_start(lines, cast)?.n_r_w();
-    let layout = RingLayout::from_lines(lines, cast)?;
+    let ring_layout = RingLayout::from_lines(lines, cast)?;
     for parsed in lines {
         match &parsed.statement {
             Statement::Title(title) => scenario.title = shortened(title, 200),
@@ -125,7 +125,7 @@ pub(super) fn scenario(
             }
             Statement::Join(_) | Statement::Leave(_) => scenario.store.gossip.on = true,
             Statement::KeyOnNodes { key, .. } | Statement::KeyAtPosition { key, .. } => {
-                let declared_key = layout.place_key(parsed, key, cast, scenario.cluster.n)?;
+                let declared_key = ring_layout.place_key(parsed, key, cast, scenario.cluster.n)?;
                 if scenario.keys.iter().any(|other| other.key == declared_key.key) {
                     return Err(parsed.line.error(
                         key,
@@ -146,7 +146,7 @@ pub(super) fn scenario(
     {
         scenario.store.hints.holder = Holder::Coordinator;
     }
-    scenario.cluster.tokens = Tokens::Placed(layout.tokens);
+    scenario.cluster.tokens = Tokens::Placed(ring_layout.ring_tokens);
     Ok(scenario)
 }
 
@@ -268,14 +268,14 @@ const fn enable(mechanism: Mechanism, scenario: &mut Scenario) {
 /// The positions of the nodes on the ring. Each node has one ring token.
 struct RingLayout {
     /// The size of the ring (`ring`) and the position of each node (`at`).
-    tokens: PlacedTokens,
+    ring_tokens: PlacedTokens,
     /// Whether the example gives the positions. Otherwise the nodes are evenly spaced, in order.
     has_explicit_positions: bool,
 }
 
 impl RingLayout {
     fn from_lines(lines: &[ParsedLine], cast: &Cast) -> Result<Self, ExampleError> {
-        let mut size = None;
+        let mut declared_size = None;
         let mut nodes = Vec::new();
         for parsed in lines {
             match &parsed.statement {
@@ -289,7 +289,7 @@ impl RingLayout {
                         "64",
                     ));
                 }
-                Statement::Ring(number) => size = Some((parsed, number.value)),
+                Statement::Ring(number) => declared_size = Some((parsed, number.value)),
                 Statement::Nodes(declared_nodes) => {
                     nodes.extend(declared_nodes.iter().map(|node| (&parsed.line, node)));
                 }
@@ -297,7 +297,7 @@ impl RingLayout {
                 _ => {}
             }
         }
-        let Some((ring_line, ring_size)) = size else {
+        let Some((ring_line, ring_size)) = declared_size else {
             if let Some((line, at)) =
                 nodes.iter().find_map(|(line, node)| Some((line, node.position.as_ref()?)))
             {
@@ -334,7 +334,7 @@ impl RingLayout {
             return Err(ring_line.error(missing_position_reason, "nodes A at 8, B at 20, C at 32"));
         }
         Ok(Self {
-            tokens: PlacedTokens { ring: ring_size, at: positions },
+            ring_tokens: PlacedTokens { ring: ring_size, at: positions },
             has_explicit_positions: true,
         })
     }
@@ -342,20 +342,24 @@ impl RingLayout {
     /// Spaces the initial nodes evenly. Each node that joins later is placed in the middle of the longest arc. If several
     /// arcs are equally long, the last one clockwise from position 0 is split.
     fn evenly_spaced(cast: &Cast) -> Self {
-        let ring_size = SPACING * u32::from(cast.initial_node_count);
-        let mut tokens = PlacedTokens {
+        let ring_size = NODE_SPACING * u32::from(cast.initial_node_count);
+        let mut ring_tokens = PlacedTokens {
             ring: ring_size,
-            at: (0..ring_size).step_by(SPACING as usize).collect(),
+            at: (0..ring_size).step_by(NODE_SPACING as usize).collect(),
         };
-        while tokens.at.len() < cast.names.nodes.len() {
+        while ring_tokens.at.len() < cast.names.nodes.len() {
             // Compare the arcs by length, and then by `end - 1`, so that the arc that ends at position 0 counts as the last.
-            let arcs = tokens.at.iter().map(|end| {
-                (arc_before(&tokens.at, ring_size, *end), (end + ring_size - 1) % ring_size, *end)
+            let arcs = ring_tokens.at.iter().map(|end| {
+                (
+                    arc_before(&ring_tokens.at, ring_size, *end),
+                    (end + ring_size - 1) % ring_size,
+                    *end,
+                )
             });
             let (length, _, end) = arcs.max().unwrap_or_default();
-            tokens.at.push((end + ring_size - length / 2) % ring_size);
+            ring_tokens.at.push((end + ring_size - length / 2) % ring_size);
         }
-        Self { tokens, has_explicit_positions: false }
+        Self { ring_tokens, has_explicit_positions: false }
     }
 
     /// Places a key on the ring, as a line such as `x at 14` or `x on B C D` asks.
@@ -371,7 +375,7 @@ impl RingLayout {
         let names = match &parsed.statement {
             Statement::KeyOnNodes { nodes, .. } => nodes,
             Statement::KeyAtPosition { position, .. } if self.has_explicit_positions => {
-                check_position(line, position, self.tokens.ring)?;
+                check_position(line, position, self.ring_tokens.ring)?;
                 return Ok(DeclaredKey { key, at: Some(position.value), ..DeclaredKey::default() });
             }
             _ => {
@@ -400,7 +404,7 @@ impl RingLayout {
                 format!("N={}", replicas.len()),
             ));
         }
-        let PlacedTokens { ring: ring_size, at: positions } = &self.tokens;
+        let PlacedTokens { ring: ring_size, at: positions } = &self.ring_tokens;
         let positions = &positions[..initial_node_count];
         let first_position = positions[replicas[0].index()];
         let mut clockwise: Vec<NodeId> = (0..cast.initial_node_count).map(NodeId).collect();
@@ -428,8 +432,8 @@ impl RingLayout {
 
 /// Returns the length of the arc that ends at position `end`: the distance from the nearest preceding position in
 /// `positions`. If `end` is the only position, the arc is the whole ring.
-fn arc_before(tokens: &[u32], ring_size: u32, end: u32) -> u32 {
-    tokens
+fn arc_before(positions: &[u32], ring_size: u32, end: u32) -> u32 {
+    positions
         .iter()
         .map(|other| (end + ring_size - other - 1) % ring_size + 1)
         .min()

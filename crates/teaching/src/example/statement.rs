@@ -79,20 +79,11 @@ pub(super) enum Statement {
     /// `with read repair, sloppy quorum`
     With(Vec<Mechanism>),
     /// `x = v0`
-    StartingValue {
-        key: Token,
-        value: Token,
-    },
+    StartingValue { key: Token, value: Token },
     /// `x on B C D`, which chooses the key's replicas.
-    KeyOnNodes {
-        key: Token,
-        nodes: Vec<Token>,
-    },
+    KeyOnNodes { key: Token, nodes: Vec<Token> },
     /// `x at 14`, which chooses the key's position on the ring.
-    KeyAtPosition {
-        key: Token,
-        position: Number,
-    },
+    KeyAtPosition { key: Token, position: Number },
     /// `likes is a counter` or `cart is a set with milk, eggs`
     KeyType {
         key: Token,
@@ -101,7 +92,7 @@ pub(super) enum Statement {
         values: Vec<Token>,
     },
     /// `N=3 R=2 W=2`, in this order. A size is `None` if the line leaves it out.
-    Sizes([Option<Number>; 3]),
+    QuorumSizes([Option<Number>; 3]),
     /// `Ann writes x = v1`
     Request(Box<Request>),
     /// `Ann retries`
@@ -232,13 +223,14 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     }
     let mut cursor = TokenCursor::new(&line, tokens);
     // In `meanwhile = v1`, the word is a key and not a keyword.
-    let meanwhile = if cursor.is_assignment() { None } else { cursor.take_keyword("meanwhile") };
+    let meanwhile =
+        if cursor.is_assignment() { None } else { cursor.take_any_keyword("meanwhile") };
     if meanwhile.is_some() {
         cursor.skip_separators();
     }
     let statement = parse_statement(&mut cursor)?;
     cursor.expect_end()?;
-    if let Some((mark, _)) = question
+    if let Some((question_mark, _)) = question
         && !matches!(
             statement,
             Statement::Request(_)
@@ -248,7 +240,7 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
         )
     {
         return Err(line.error_with_fix(
-            mark,
+            question_mark,
             text!("Only a request or \u{201c}show\u{201d} has an answer to guess."),
             "",
         ));
@@ -268,8 +260,8 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
         return Err(cursor.error(text!("A line begins with a person, a key or a keyword.")));
     };
     if cursor.is_assignment() {
-        return if first.is_keyword("n r w") {
-            parse_sizes(cursor)
+        return if first.is_any_keyword("n r w") {
+            parse_quorum_sizes(cursor)
         } else {
             parse_starting_value(cursor)
         };
@@ -290,24 +282,24 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
         cursor.skip();
         return Ok(Statement::Request(Box::new(request::parse(cursor, first.clone(), operation)?)));
     }
-    if second.is_some_and(|token| token.is_keyword("is"))
-        && cursor.line.tokens.iter().skip(2).any(|token| token.is_keyword("a counter set"))
+    if second.is_some_and(|token| token.is_any_keyword("is"))
+        && cursor.line.tokens.iter().skip(2).any(|token| token.is_any_keyword("a counter set"))
     {
         return parse_declaration(cursor);
     }
     // The remaining statements are `x on A B C`, `x at 14` and `Ann retries`.
-    if second.is_some_and(|token| token.is_keyword("retries retry on at")) {
+    if second.is_some_and(|token| token.is_any_keyword("retries retry on at")) {
         cursor.sample = "x on A B C";
-        let subject = if second.is_some_and(|token| token.is_keyword("on at")) {
-            cursor.key()?
+        let subject = if second.is_some_and(|token| token.is_any_keyword("on at")) {
+            cursor.take_key()?
         } else {
-            cursor.name()?
+            cursor.take_name()?
         };
-        return Ok(if cursor.take_keyword("on").is_some() {
-            Statement::KeyOnNodes { key: subject, nodes: cursor.names()? }
-        } else if cursor.take_keyword("at").is_some() {
+        return Ok(if cursor.take_any_keyword("on").is_some() {
+            Statement::KeyOnNodes { key: subject, nodes: cursor.take_names()? }
+        } else if cursor.take_any_keyword("at").is_some() {
             cursor.sample = "x at 14";
-            Statement::KeyAtPosition { key: subject, position: cursor.number()? }
+            Statement::KeyAtPosition { key: subject, position: cursor.take_number()? }
         } else {
             // Skip the word "retries".
             cursor.skip();
@@ -351,7 +343,7 @@ fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> Examp
     if let Some(error) = cursor.unsupported_feature_error() {
         return error;
     }
-    if cursor.line.tokens.iter().any(|token| token.is_keyword("tombstone tombstones")) {
+    if cursor.line.tokens.iter().any(|token| token.is_any_keyword("tombstone tombstones")) {
         let reason = text!("Tombstones are kept forever, unless the setup gives them a time.");
         return line.error(first, reason, "with tombstones kept for 10 days");
     }
@@ -359,10 +351,10 @@ fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> Examp
     if let Some(keyword) = closest_match(&first.text, &keywords) {
         return line.error_with_fix(first, reason, keyword);
     }
-    if first.is_keyword("replicas servers node") {
+    if first.is_any_keyword("replicas servers node") {
         return line.error_with_fix(first, reason, "nodes");
     }
-    if first.is_keyword("recover recovers revive") {
+    if first.is_any_keyword("recover recovers revive") {
         return line.error_with_fix(first, reason, "restart");
     }
     // Point the error at the second word, if there is one, because that is where a verb was expected.
@@ -377,9 +369,9 @@ fn parse_keyword_statement(
     keyword: &str,
 ) -> Result<Statement, ExampleError> {
     Ok(match keyword {
-        "title" => Statement::Title(cursor.text(text!("The title is missing."))?.text),
+        "title" => Statement::Title(cursor.take_text(text!("The title is missing."))?.text),
         "format" => {
-            let format = cursor.number()?;
+            let format = cursor.take_number()?;
             if format.value != FORMAT {
                 let reason = text!("This version of Ringside reads examples of format {FORMAT}.");
                 return Err(cursor.line.error(&format.token, reason, cursor.sample));
@@ -394,12 +386,12 @@ fn parse_keyword_statement(
             }
             Statement::Nodes(nodes)
         }
-        "ring" => Statement::Ring(cursor.number()?),
+        "ring" => Statement::Ring(cursor.take_number()?),
         "with" => Statement::With(parse_mechanisms(cursor)?),
         "partition" => {
-            let mut sides = vec![cursor.names()?];
+            let mut sides = vec![cursor.take_names()?];
             while cursor.take_punctuation(TokenKind::Bar) {
-                sides.push(cursor.names()?);
+                sides.push(cursor.take_names()?);
             }
             if sides.len() == 1 {
                 return Err(
@@ -409,24 +401,24 @@ fn parse_keyword_statement(
             Statement::Partition(sides)
         }
         "heal" => Statement::Heal,
-        "crash" => Statement::Fault(Fault::Crash, cursor.names()?),
-        "restart" => Statement::Fault(Fault::Restart, cursor.names()?),
-        "wipe" => Statement::Fault(Fault::Wipe, cursor.names()?),
+        "crash" => Statement::Fault(Fault::Crash, cursor.take_names()?),
+        "restart" => Statement::Fault(Fault::Restart, cursor.take_names()?),
+        "wipe" => Statement::Fault(Fault::Wipe, cursor.take_names()?),
         "join" => Statement::Join(parse_new_node(cursor)?),
-        "leave" => Statement::Leave(cursor.name()?),
-        "clock" => Statement::Clock(cursor.name()?, cursor.time()?),
-        "deliver" if cursor.take_keyword("hints hint").is_some() => Statement::DeliverHints,
-        "deliver" if cursor.take_keyword("to").is_some() || cursor.peek(0).is_some() => {
-            Statement::Deliver(cursor.names()?)
+        "leave" => Statement::Leave(cursor.take_name()?),
+        "clock" => Statement::Clock(cursor.take_name()?, cursor.take_time()?),
+        "deliver" if cursor.take_any_keyword("hints hint").is_some() => Statement::DeliverHints,
+        "deliver" if cursor.take_any_keyword("to").is_some() || cursor.peek(0).is_some() => {
+            Statement::Deliver(cursor.take_names()?)
         }
         "deliver" => Statement::Deliver(Vec::new()),
         "sync" => {
-            let first = cursor.name()?;
+            let first = cursor.take_name()?;
             cursor.skip_separators();
-            cursor.take_keyword("with");
-            Statement::Sync(first, cursor.name()?)
+            cursor.take_any_keyword("with");
+            Statement::Sync(first, cursor.take_name()?)
         }
-        "wait" => Statement::Wait(cursor.duration()?),
+        "wait" => Statement::Wait(cursor.take_duration()?),
         "show" => parse_show(cursor)?,
         other => unreachable!("{other} is among the keywords"),
     })
@@ -435,22 +427,23 @@ fn parse_keyword_statement(
 /// Parses `likes is a counter` or `cart is a set with milk, eggs`.
 fn parse_declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "cart is a set with milk, eggs";
-    let key = cursor.key()?;
+    let key = cursor.take_key()?;
     // Skip the word "is". The "a" after it is optional.
     cursor.skip();
-    cursor.take_keyword("a");
-    let Some(kind) = cursor.take_keyword("counter set") else {
+    cursor.take_any_keyword("a");
+    let Some(kind) = cursor.take_any_keyword("counter set") else {
         return Err(cursor
             .unsupported_feature_error()
             .unwrap_or_else(|| cursor.error(text!("A key can be a counter or a set."))));
     };
-    let data_type = if kind.is_keyword("set") { DataType::Set } else { DataType::Counter };
+    let data_type = if kind.is_any_keyword("set") { DataType::Set } else { DataType::Counter };
     let mut values = Vec::new();
-    if cursor.take_keyword("with").is_some() {
+    if cursor.take_any_keyword("with").is_some() {
         // A counter has exactly one starting value, and a set has one or more.
         while values.is_empty() || (data_type == DataType::Set && cursor.peek(0).is_some()) {
-            values
-                .push(cursor.text(text!("The value is missing. A value with a # needs quotes."))?);
+            values.push(
+                cursor.take_text(text!("The value is missing. A value with a # needs quotes."))?,
+            );
             cursor.skip_separators();
         }
     }
@@ -460,35 +453,36 @@ fn parse_declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleE
 /// Parses the text after "show": `x`, `x with clocks` or `clocks of x`.
 fn parse_show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     const CLOCKS: &str = "clocks clock timestamps";
-    if cursor.peek(1).is_some() && cursor.take_keyword(CLOCKS).is_some() {
-        cursor.take_keyword("of");
-        return Ok(Statement::ShowClocks(cursor.key()?));
+    if cursor.peek(1).is_some() && cursor.take_any_keyword(CLOCKS).is_some() {
+        cursor.take_any_keyword("of");
+        return Ok(Statement::ShowClocks(cursor.take_key()?));
     }
-    let key = cursor.key()?;
-    if cursor.take_keyword("with").is_none() {
+    let key = cursor.take_key()?;
+    if cursor.take_any_keyword("with").is_none() {
         return Ok(Statement::Show(key));
     }
     cursor.sample = "show x with clocks";
-    cursor.take_keyword(CLOCKS).ok_or_else(|| cursor.unexpected_word_error(CLOCKS))?;
+    cursor.take_any_keyword(CLOCKS).ok_or_else(|| cursor.unexpected_word_error(CLOCKS))?;
     Ok(Statement::ShowClocks(key))
 }
 
 fn parse_new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError> {
-    let name = cursor.name()?;
-    let position = cursor.take_keyword("at").map(|_| cursor.number()).transpose()?;
+    let name = cursor.take_name()?;
+    let position = cursor.take_any_keyword("at").map(|_| cursor.take_number()).transpose()?;
     Ok(NewNode { name, position })
 }
 
-fn parse_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+fn parse_quorum_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "N=3 R=2 W=2";
     let mut sizes = [None, None, None];
     while cursor.is_assignment()
-        && let Some(letter) = cursor.take_keyword("n r w")
+        && let Some(letter) = cursor.take_any_keyword("n r w")
     {
         cursor.take_punctuation(TokenKind::Equals);
         // The index is 0 for N, 1 for R and 2 for W.
-        let index = usize::from(letter.is_keyword("r")) + 2 * usize::from(letter.is_keyword("w"));
-        if sizes[index].replace(cursor.number()?).is_some() {
+        let index =
+            usize::from(letter.is_any_keyword("r")) + 2 * usize::from(letter.is_any_keyword("w"));
+        if sizes[index].replace(cursor.take_number()?).is_some() {
             return Err(cursor.line.error(
                 letter,
                 text!("This clause appears twice in the line."),
@@ -497,13 +491,13 @@ fn parse_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> 
         }
         cursor.skip_separators();
     }
-    Ok(Statement::Sizes(sizes))
+    Ok(Statement::QuorumSizes(sizes))
 }
 
 fn parse_starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     cursor.sample = "x = v0";
-    let key = cursor.key()?;
-    let value = cursor.value()?;
+    let key = cursor.take_key()?;
+    let value = cursor.take_value()?;
     // Words after the value usually mean that quotes are missing, as in `x = hello world`. But a line such as
     // `x = 1, y = 2` has two statements, which the caller reports when it checks for the end of the line.
     let has_another_key =
@@ -522,13 +516,14 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
     while mechanisms.is_empty() || cursor.peek(0).is_some() {
         // Look for an unsupported feature now, before its name is consumed. The error is used only if no mechanism matches.
         let unsupported_error = cursor.unsupported_feature_error();
-        let mut phrase = cursor.text(text!("The name of a mechanism is missing."))?;
+        let mut phrase = cursor.take_text(text!("The name of a mechanism is missing."))?;
         let find_mechanism = |phrase: &Token| {
             MECHANISMS.into_iter().find(|(name, _)| normalize(name) == normalize(&phrase.text))
         };
         // A name can have several words, so extend the phrase one word at a time until it matches.
         while find_mechanism(&phrase).is_none()
-            && let Some(next) = cursor.take_if(|token| token.is_text() && !token.is_keyword("and"))
+            && let Some(next) =
+                cursor.take_if(|token| token.is_text() && !token.is_any_keyword("and"))
         {
             phrase.text = format!("{} {}", phrase.text, next.text);
             phrase.end = next.end;
@@ -556,8 +551,8 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
         mechanisms.push(match mechanism {
             Mechanism::TombstoneGrace(_) => {
                 cursor.sample = "with tombstones kept for 10 days";
-                cursor.take_keyword("of");
-                Mechanism::TombstoneGrace(cursor.duration()?)
+                cursor.take_any_keyword("of");
+                Mechanism::TombstoneGrace(cursor.take_duration()?)
             }
             other => other,
         });

@@ -76,7 +76,7 @@ pub fn suggested_conditions() -> Vec<Moment> {
         Moment::BackwardRead(any_operation()),
         Moment::MissedWrite(any_operation()),
         Moment::StaleRead(any_operation()),
-        Moment::LostUpdate(any_operation()),
+        Moment::LostWrite(any_operation()),
         Moment::Conflict(any_operation()),
         Moment::NotFound(any_operation()),
         Moment::Fails(OperationFilter { operation: Some(Operation::Get), ..any_operation() }),

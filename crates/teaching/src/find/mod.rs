@@ -130,14 +130,14 @@ impl Query {
     /// Returns an error that names the invalid field of the scenario.
     pub fn advance(
         &self,
-        run: &mut SeedSearch,
+        seed_search: &mut SeedSearch,
         max_entries: u64,
     ) -> Result<Progress, ScenarioError> {
-        if !run.search.advance(max_entries) {
+        if !seed_search.search.advance(max_entries) {
             return Ok(Progress::Searching);
         }
-        let Some(step) = run.search.steps().first() else { return Ok(Progress::NotFound) };
-        self.build_result(run.seed, step).map(Progress::Found)
+        let Some(step) = seed_search.search.steps().first() else { return Ok(Progress::NotFound) };
+        self.build_result(seed_search.seed, step).map(Progress::Found)
     }
 
     /// Replays the run of `seed` up to `step`, where the condition is met, and builds the result.
@@ -179,22 +179,22 @@ pub struct Scan {
     query: Query,
     /// The seed that is being searched, or that will be searched next.
     next_seed: u64,
-    searched: u32,
+    seeds_searched: u32,
     /// The number of seeds to try.
     seed_count: u32,
     /// The search of the run with `next_seed`, once it has started.
-    run: Option<SeedSearch>,
+    seed_search: Option<SeedSearch>,
 }
 
 impl Scan {
     /// Creates a search through `seed_count` consecutive seeds, starting at `first_seed`.
     pub const fn new(query: Query, first_seed: u64, seed_count: u32) -> Self {
-        Self { query, next_seed: first_seed, searched: 0, seed_count, run: None }
+        Self { query, next_seed: first_seed, seeds_searched: 0, seed_count, seed_search: None }
     }
 
     /// Returns the number of seeds that have been searched without a match.
-    pub const fn searched(&self) -> u32 {
-        self.searched
+    pub const fn seeds_searched(&self) -> u32 {
+        self.seeds_searched
     }
 
     /// Continues the search for about `max_entries` journal entries, or until the current run ends. Returns
@@ -204,23 +204,23 @@ impl Scan {
     ///
     /// Returns an error that names the invalid field of the scenario.
     pub fn advance(&mut self, max_entries: u64) -> Result<Progress, ScenarioError> {
-        if self.searched >= self.seed_count {
+        if self.seeds_searched >= self.seed_count {
             return Ok(Progress::NotFound);
         }
-        let mut run = match self.run.take() {
-            Some(run) => run,
+        let mut seed_search = match self.seed_search.take() {
+            Some(seed_search) => seed_search,
             None => self.query.begin(self.next_seed)?,
         };
-        match self.query.advance(&mut run, max_entries)? {
-            Progress::Searching => self.run = Some(run),
+        match self.query.advance(&mut seed_search, max_entries)? {
+            Progress::Searching => self.seed_search = Some(seed_search),
             Progress::NotFound => {
-                self.searched += 1;
+                self.seeds_searched += 1;
                 // Seeds wrap around, so that a scan can start at any seed.
                 self.next_seed = self.next_seed.wrapping_add(1);
             }
             found @ Progress::Found(_) => return Ok(found),
         }
-        let is_over = self.searched >= self.seed_count;
+        let is_over = self.seeds_searched >= self.seed_count;
         Ok(if is_over { Progress::NotFound } else { Progress::Searching })
     }
 }

@@ -53,7 +53,7 @@ impl Lesson {
     }
 
     /// Returns the number of questions in all runs.
-    pub fn questions(&self) -> usize {
+    pub fn question_count(&self) -> usize {
         self.runs.iter().map(|run| run.questions.len()).sum()
     }
 
@@ -108,7 +108,7 @@ impl Lesson {
     ///
     /// Returns an error that names the invalid field.
     pub fn examine(&self) -> Result<Report, ScenarioError> {
-        let mut report = Report { questions: self.questions(), ..Report::default() };
+        let mut report = Report { questions: self.question_count(), ..Report::default() };
         report.flaws.extend(self.text_flaws());
         for (index, run) in self.runs.iter().enumerate() {
             let path = format!("runs[{index}]");
@@ -169,7 +169,7 @@ impl Lesson {
             lab.command(command.clone()).map_err(refused)?;
         }
         lab.advance_to(Instant::ZERO + challenge.lasts);
-        Ok(format!("{}?lesson={}", lab.link(), super::challenge_mark(&self.name)))
+        Ok(format!("{}?lesson={}", lab.link(), super::challenge_parameter_value(&self.name)))
     }
 
     /// Checks that the challenge passes with its solution, and fails without any commands.

@@ -24,13 +24,13 @@ const LESSON_PARAMETER: &str = "lesson";
 const CHALLENGE_SUFFIX: &str = "~challenge";
 
 /// Returns the value of the `lesson` parameter for links to the challenge of the lesson `name`.
-pub fn challenge_mark(name: &str) -> String {
+pub fn challenge_parameter_value(name: &str) -> String {
     format!("{name}{CHALLENGE_SUFFIX}")
 }
 
 /// Extracts the lesson's name from a value of the `lesson` parameter, or returns `None` if the value has no `~`.
 /// Anything is accepted after the `~`, because older links have a number there.
-pub fn marked_challenge(value: &str) -> Option<&str> {
+pub fn challenge_lesson_name(value: &str) -> Option<&str> {
     Some(value.rsplit_once('~')?.0)
 }
 
@@ -105,7 +105,7 @@ pub enum GradeError {
 fn lesson_of(link: &str) -> Option<&str> {
     let query = link.split_once('?')?.1;
     let mut parameters = query.split('&').filter_map(|parameter| parameter.split_once('='));
-    marked_challenge(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)
+    challenge_lesson_name(parameters.find(|(name, _)| *name == LESSON_PARAMETER)?.1)
 }
 
 impl Grading {

@@ -27,7 +27,8 @@ pub use condition::Condition;
 pub use evidence::Finding;
 pub use figure::Figure;
 pub use grade::{
-    CriterionVerdict, GradeError, Grader, Grading, challenge_mark, grade, marked_challenge,
+    CriterionVerdict, GradeError, Grader, Grading, challenge_lesson_name,
+    challenge_parameter_value, grade,
 };
 pub use question::{Answer, Choice, Question};
 pub use simplified::{Simplified, simplified};

@@ -33,7 +33,7 @@ pub struct Trial {
     /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
     /// The key, value and kind of the operations that have begun, which conditions use to filter events.
-    requests: WatchedOperations,
+    watched_operations: WatchedOperations,
     from: Instant,
     until: Instant,
     /// The next time at which to sample the metrics, or `None` if no condition uses a metric.
@@ -87,12 +87,12 @@ impl Trial {
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
         let next_sample_at = has_figures.then_some(from + SAMPLE_INTERVAL);
-        let requests = WatchedOperations::default();
+        let watched_operations = WatchedOperations::default();
         Self {
             lab,
             conditions,
             leaves,
-            requests,
+            watched_operations,
             from,
             until,
             next_sample_at,
@@ -116,11 +116,12 @@ impl Trial {
                 (Some(_), None) => self.until,
             };
             let mut entries = Vec::new();
-            let arrived = self
-                .lab
-                .advance_with(target, ENTRIES_PER_SLICE, &mut |entry| entries.push(entry.clone()));
+            let has_reached_target =
+                self.lab.advance_with(target, ENTRIES_PER_SLICE, &mut |entry| {
+                    entries.push(entry.clone())
+                });
             self.examine(&entries);
-            if arrived {
+            if has_reached_target {
                 if self.initial_placement.is_none() {
                     self.initial_placement = Some(Placement::from_lab(&self.lab));
                 } else if target >= self.until {
@@ -163,18 +164,18 @@ impl Trial {
         let marks = self.lab.take_marks();
         for entry in entries {
             // Note the start of each operation even before `from`, because the operation may end within the interval.
-            let request = self.requests.observe(entry);
+            let request = self.watched_operations.observe(entry);
             // The interval excludes `from` itself, unless the interval starts at time zero.
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
-            let request_info = self.requests.get(request);
+            let request_info = self.watched_operations.get(request);
             for leaf in &mut self.leaves {
                 leaf.examine(entry, request, request_info);
             }
         }
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
-            let request_info = self.requests.get(mark.request);
+            let request_info = self.watched_operations.get(mark.request);
             for leaf in self.leaves.iter_mut().filter(|leaf| leaf.decided_at.is_none()) {
                 if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, request_info)) {
                     leaf.decided_at = Some(mark.at);

@@ -96,7 +96,7 @@ impl GossipFrame {
     }
 
     /// Returns the most common opinion.
-    pub(crate) fn majority(&self) -> Option<Opinion> {
+    pub(crate) fn most_common_opinion(&self) -> Option<Opinion> {
         self.opinions
             .iter()
             .map(|(_, opinion)| *opinion)
@@ -136,7 +136,7 @@ pub struct Gossip {
     chosen_subject: Option<NodeId>,
     chosen_observer: Option<NodeId>,
     /// The subject of the previous picture. `choose_subject` prefers it among equal candidates, to keep the picture steady.
-    subject: Option<NodeId>,
+    shown_subject: Option<NodeId>,
 }
 
 impl Gossip {
@@ -160,7 +160,7 @@ impl Gossip {
         let sides = session.lab().sides();
         // Prefer, in this order: a node that is crashed or paused; a node that is cut off or that a peer does not
         // consider up; the previous subject; and the middle node of the list, as an arbitrary default.
-        let trouble_rank = |node: &NodeId| {
+        let interest_rank = |node: &NodeId| {
             let mut opinions = peer_views
                 .rows
                 .iter()
@@ -173,16 +173,16 @@ impl Gossip {
             (
                 !peer_views.truths[node.index()].answers(),
                 is_doubted,
-                Some(*node) == self.subject,
+                Some(*node) == self.shown_subject,
                 is_middle,
             )
         };
-        members.iter().copied().max_by_key(trouble_rank)
+        members.iter().copied().max_by_key(interest_rank)
     }
 
     /// Returns the observer and the subject of the suspicion chart, or `None` if the chart is not shown.
     fn charted_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
-        let subject = self.chosen_subject.or(self.subject)?;
+        let subject = self.chosen_subject.or(self.shown_subject)?;
         if session.layout.view != ViewKind::Gossip || !session.shows_details() {
             return None;
         }
@@ -206,7 +206,7 @@ impl Feature for Gossip {
     fn on_change(&mut self, session: &mut Session, change: Change) {
         let node_count = session.lab().cluster().nodes().count();
         // Forget the subject if another run was opened, or if the node does not exist at the new point in time.
-        for node in [&mut self.chosen_subject, &mut self.subject] {
+        for node in [&mut self.chosen_subject, &mut self.shown_subject] {
             node.take_if(|node| change == Change::Run || node.index() >= node_count);
         }
         // A seek records phi only for the time that it replays, which may leave a gap in the chart. `watch_phi` replays the
@@ -232,8 +232,8 @@ impl Feature for Gossip {
         }
         let lab = session.lab();
         let peer_views = lab.peer_views();
-        self.subject = self.choose_subject(session, &peer_views, &snapshot.members);
-        let Some(subject) = self.subject else { return };
+        self.shown_subject = self.choose_subject(session, &peer_views, &snapshot.members);
+        let Some(subject) = self.shown_subject else { return };
         // `rows[a][b]` is node a's view of node b. The row of a stopped node is `None`, so that node has no opinion.
         let opinion = |node: &NodeId| {
             Some((
@@ -313,8 +313,8 @@ fn caption(frame: &GossipFrame) -> Caption {
             text!("No node suspects {subject}."),
             text!("Suspicion grows until its next heartbeat arrives."),
         ),
-        (true, number) => Caption::new(
-            if number < frame.opinions.len() {
+        (true, suspecting_count) => Caption::new(
+            if suspecting_count < frame.opinions.len() {
                 suspicion_text
             } else {
                 text!("All other running nodes suspect {subject}.")
@@ -325,7 +325,7 @@ fn caption(frame: &GossipFrame) -> Caption {
             text!("{subject} is silent, and no node suspects it yet."),
             text!("Its heartbeat has stopped, and suspicion grows."),
         ),
-        (false, number) if number < frame.opinions.len() => {
+        (false, suspecting_count) if suspecting_count < frame.opinions.len() => {
             Caption::new(suspicion_text, text!("For now, the nodes disagree."))
         }
         (false, _) => Caption::new(

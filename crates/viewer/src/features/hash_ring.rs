@@ -92,7 +92,7 @@ pub struct HashRing {
 impl HashRing {
     /// Returns the handover of `change`, or `None` if the walk should be shown instead. Unless the user has chosen one
     /// of the two, the handover is shown until she makes her next request.
-    fn handover(
+    fn handover_to_show(
         &mut self,
         session: &Session,
         frame: &Frame,
@@ -138,7 +138,7 @@ impl Feature for HashRing {
         let ranges = ranges(lab.tokens());
         let last_change = lab.last_member_change();
         let handover =
-            last_change.and_then(|change| self.handover(session, &snapshot.frame, change));
+            last_change.and_then(|change| self.handover_to_show(session, &snapshot.frame, change));
         let join_handover = handover.as_ref().filter(|handover| handover.change.joins);
         let mut single_tokens = Vec::new();
         // There is one range for each token, so equal counts mean that every node has exactly one token.

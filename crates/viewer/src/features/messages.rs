@@ -85,7 +85,7 @@ impl Messages {
             .cached_example
             .get_or_insert_with(|| (position, Rc::new(session.run.timeline.messages(&requests))));
         // Give each value in the diagram its own colour and shape.
-        session.assign_value_marks(snapshot, &values(sequence));
+        session.assign_value_marks(snapshot, &carried_values(sequence));
         let lab = session.lab();
         let operation =
             snapshot.frame.operation.as_ref().filter(|_| session.selection.operation.is_some());
@@ -123,7 +123,7 @@ impl Feature for Messages {
         let key = snapshot.frame.key.clone();
         // Colours and shapes are assigned only to values of the selected key, so skip an operation on another key.
         if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
-            session.assign_value_marks(snapshot, &values(&sequence));
+            session.assign_value_marks(snapshot, &carried_values(&sequence));
         }
         // If the ring's caption describes an operation, keep it, because it explains more than this view's caption.
         if snapshot.ring.answer.is_none() {
@@ -157,7 +157,7 @@ fn is_stale(operation: Option<&OperationFrame>) -> bool {
 }
 
 /// Lists the values that the messages carry.
-fn values(sequence: &MessagesData) -> Vec<&str> {
+fn carried_values(sequence: &MessagesData) -> Vec<&str> {
     let mut values = Vec::new();
     for arrow in &sequence.messages {
         match &arrow.contents {

@@ -22,7 +22,7 @@ const LOG_LINES_PAUSED: usize = 240;
 const VERDICT_MS_PER_OPERATION: f64 = 0.1;
 
 /// The upper limit for the real time between two checks of a key that has changed, in milliseconds.
-const VERDICT_EVERY_MS: f64 = 1_000.0;
+const MAX_VERDICT_INTERVAL_MS: f64 = 1_000.0;
 
 /// The checkers' verdict on the selected key, with the key and the moment that it is for.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,7 +50,7 @@ impl KeyVerdict {
     }
 
     /// Returns the state of a key that has not been checked yet.
-    pub(crate) fn before_any(key: Option<&str>) -> Self {
+    pub(crate) fn unchecked(key: Option<&str>) -> Self {
         key.map_or(Self::NoKey, |key| Self::Checking(key.to_owned()))
     }
 }
@@ -59,16 +59,16 @@ impl KeyVerdict {
 #[derive(Debug, Default)]
 pub struct Readings {
     slo_status: Rc<SloStatus>,
-    checked: Option<Checked>,
+    last_check: Option<VerdictCheck>,
 }
 
 /// The latest verdict, with the part of the run that it covers.
 #[derive(Debug)]
-struct Checked {
+struct VerdictCheck {
     key: String,
     /// The number of records in the key's history of operations at the time of the check. If the number has changed,
     /// the verdict is outdated.
-    length: u64,
+    history_length: u64,
     /// The virtual time of the check.
     at: Instant,
     /// The real time of the check, in milliseconds.
@@ -96,27 +96,30 @@ impl Readings {
     /// Returns the milliseconds until the key's next check, which is due if the result is zero or less. Returns `None`
     /// if the latest verdict is still up to date.
     fn verdict_due_ms(&self, lab: &Lab, key: &str, now_ms: f64) -> Option<f64> {
-        let Some(checked) = self.checked.as_ref().filter(|checked| checked.key == key) else {
+        let Some(checked) = self.last_check.as_ref().filter(|checked| checked.key == key) else {
             return Some(0.0);
         };
         let operations = checked.verdict.as_ref().map_or(0, |verdict| verdict.operations);
-        let every_ms = (operations as f64 * VERDICT_MS_PER_OPERATION).min(VERDICT_EVERY_MS);
-        (checked.length != lab.history_length(key)).then_some(checked.at_ms + every_ms - now_ms)
+        let interval_ms =
+            (operations as f64 * VERDICT_MS_PER_OPERATION).min(MAX_VERDICT_INTERVAL_MS);
+        (checked.history_length != lab.history_length(key))
+            .then_some(checked.at_ms + interval_ms - now_ms)
     }
 
     /// Returns the stored verdict for a key, labelled with whether it is up to date. It runs no check.
     fn verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
         let length = lab.history_length(key);
-        match self.checked.as_ref().filter(|checked| checked.key == key) {
-            Some(checked) if checked.length == length => checked
+        match self.last_check.as_ref().filter(|checked| checked.key == key) {
+            Some(checked) if checked.history_length == length => checked
                 .verdict
                 .clone()
                 .map_or_else(|| KeyVerdict::Unused(key.to_owned()), KeyVerdict::Now),
-            Some(Checked { length: earlier, at, verdict: Some(verdict), .. })
-                if *earlier < length =>
-            {
-                KeyVerdict::UpTo(*at, verdict.clone())
-            }
+            Some(VerdictCheck {
+                history_length: checked_length,
+                at,
+                verdict: Some(verdict),
+                ..
+            }) if *checked_length < length => KeyVerdict::UpTo(*at, verdict.clone()),
             // There is no usable verdict. That includes a verdict from a later moment, after the user has rewound.
             _ => KeyVerdict::Checking(key.to_owned()),
         }
@@ -126,7 +129,7 @@ impl Readings {
 impl Feature for Readings {
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         if change != Change::Seek {
-            self.checked = None;
+            self.last_check = None;
         }
     }
 
@@ -142,8 +145,13 @@ impl Feature for Readings {
             Some(due_ms) if due_ms <= 0.0 => {
                 let verdict = session.run.timeline.verdict(&key).map(Rc::new);
                 let length = session.lab().history_length(&key);
-                self.checked =
-                    Some(Checked { key, length, at: session.lab().now(), at_ms, verdict });
+                self.last_check = Some(VerdictCheck {
+                    key,
+                    history_length: length,
+                    at: session.lab().now(),
+                    at_ms,
+                    verdict,
+                });
             }
             // While the run is paused, no animation frame calls this method again. Set a timer for the check instead.
             Some(due_ms) if session.playback.is_paused() => {
@@ -161,8 +169,8 @@ impl Feature for Readings {
         if let Some(key) = session.selection.shown_key() {
             snapshot.verdict = self.verdict(lab, key);
         }
-        let lines = if session.is_playing() { LOG_LINES_PLAYING } else { LOG_LINES_PAUSED };
-        snapshot.log = Rc::new(session.run.timeline.log(lines));
+        let line_count = if session.is_playing() { LOG_LINES_PLAYING } else { LOG_LINES_PAUSED };
+        snapshot.log = Rc::new(session.run.timeline.log(line_count));
         let slo_status = lab.slo_status(session.layout.timescale);
         if *self.slo_status != slo_status {
             self.slo_status = Rc::new(slo_status);

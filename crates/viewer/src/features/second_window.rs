@@ -53,20 +53,20 @@ impl SecondWindow {
     /// Handles a message from the other window.
     fn receive(&mut self, session: &mut Session, texts: &[String]) {
         let Some((kind, texts)) = texts.split_first() else { return };
-        let is_second = session.embedding() == Some(Embedding::Screen);
+        let is_second_window = session.embedding() == Some(Embedding::Screen);
         match (kind.as_str(), texts) {
-            ("hello", _) if !is_second => self.sent = Some(Sent::default()),
-            ("bye", _) if !is_second => self.sent = None,
-            _ if !is_second => {}
+            ("hello", _) if !is_second_window => self.sent = Some(Sent::default()),
+            ("bye", _) if !is_second_window => self.sent = None,
+            _ if !is_second_window => {}
             ("run", [link]) => {
                 if let Ok((lab, until)) = Lab::open_link(link) {
                     let replay = Replay { until, position: None, then_play: false };
                     session.replace_run(Run::new(lab, Origin::Link), Some(replay));
                 }
             }
-            ("time", [at_us, written]) => {
-                if let (Ok(at_us), Ok(written)) = (at_us.parse(), written.parse()) {
-                    go_to(session, Position { at: Instant::from_us(at_us), entry_count: written });
+            ("time", [at_us, entry_count]) => {
+                if let (Ok(at_us), Ok(entry_count)) = (at_us.parse(), entry_count.parse()) {
+                    go_to(session, Position { at: Instant::from_us(at_us), entry_count });
                 }
             }
             ("view", [params]) => session.apply_view_params(ViewParams::parse(params)),
@@ -83,12 +83,12 @@ impl SecondWindow {
         if sent.commands != commands {
             // `whole_link` encodes the run with all its commands, including those after the current moment.
             let Ok(link) = session.run.timeline.whole_link() else { return };
-            post(session, "run", vec![link]);
+            post_to_window(session, "run", vec![link]);
             *sent = Sent { commands, position: None, view: None };
         }
         let position = session.run.position();
         if sent.position.replace(position) != Some(position) {
-            post(
+            post_to_window(
                 session,
                 "time",
                 vec![position.at.as_us().to_string(), position.entry_count.to_string()],
@@ -112,8 +112,8 @@ impl Feature for SecondWindow {
                 self.sent = None;
                 session.refuse(text!("The browser has blocked the second window."));
             }
-            WindowMessage::Follow => post(session, "hello", Vec::new()),
-            WindowMessage::Closing => post(session, "bye", Vec::new()),
+            WindowMessage::Follow => post_to_window(session, "hello", Vec::new()),
+            WindowMessage::Closing => post_to_window(session, "bye", Vec::new()),
             WindowMessage::Received(texts) => self.receive(session, &texts),
         }
     }
@@ -136,15 +136,15 @@ impl Feature for SecondWindow {
         snapshot.has_second_window = true;
         let view = (session.view_params(), slide(session, snapshot));
         if sent.view.as_ref() != Some(&view) {
-            post(session, "view", vec![view.0.append_to("")]);
-            post(session, "slide", view.1.written());
+            post_to_window(session, "view", vec![view.0.append_to("")]);
+            post_to_window(session, "slide", view.1.written());
             sent.view = Some(view);
         }
     }
 }
 
 /// Sends a message of this kind to the other window.
-fn post(session: &mut Session, kind: &str, mut texts: Vec<String>) {
+fn post_to_window(session: &mut Session, kind: &str, mut texts: Vec<String>) {
     texts.insert(0, kind.to_owned());
     session.emit(Effect::PostToWindow(texts));
 }

@@ -10,7 +10,9 @@ use ringside_lab::frame::Frame;
 use ringside_lab::ring::{Caption, Narration, RingFrame};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::{Answered, Companion, Difference, TwinSetting, Twins as Pair, Unpaired};
+use ringside_lab::twins::{
+    Answered, Companion, Difference, TwinSetting, Twins as TwinRuns, Unpaired,
+};
 use ringside_lab::{Duration, Instant, NodeId, Quorum, ScenarioError};
 use ringside_language::{count, text};
 use thiserror::Error;
@@ -116,8 +118,9 @@ impl TwinsFrame {
     /// Returns the names of the shown run and the other run. Twins are named after the setting in which they differ.
     pub fn names(&self) -> [String; 2] {
         let this_run = || text!("This run").to_owned();
-        let setting_name =
-            |setting: TwinSetting| format!("{} {}", setting.title(), setting.shown_value());
+        let setting_name = |setting: TwinSetting| {
+            format!("{} {}", setting.display_name(), setting.display_value())
+        };
         match self.versus {
             Some(CompareWith::Setting(setting)) => {
                 [self.shown_setting.map_or_else(this_run, setting_name), setting_name(setting)]
@@ -149,7 +152,7 @@ pub struct Twins {
     comparison: Option<Comparison>,
     frame: Rc<TwinsFrame>,
     /// The real time at which `frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
-    frame_ms: Option<f64>,
+    frame_built_ms: Option<f64>,
 }
 
 #[derive(Debug)]
@@ -192,7 +195,7 @@ impl Twins {
         let user_choice =
             session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
         let versus = user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
-        let companion_of = |other: &Timeline| Companion::beside(other.clone(), timeline);
+        let companion_of = |other: &Timeline| Companion::from_run(other.clone(), timeline);
         let other = match versus {
             CompareWith::Setting(setting) => {
                 Companion::twin(timeline, setting).map_err(TwinError::Setting)
@@ -237,7 +240,7 @@ impl Twins {
             }
         };
         let sides = if comparison.is_in_step {
-            let [shown_answered, other_answered] = companion.answered();
+            let [shown_answered, other_answered] = companion.paired_measurements();
             Some([side(timeline, shown_answered), side(companion.timeline(), other_answered)])
         } else {
             self.frame.sides.clone()
@@ -264,7 +267,7 @@ impl Twins {
         // Let the other run catch up. Each call of `follow` does a bounded amount of work, and returns `true` when it
         // is done.
         while !companion.follow(&session.run.timeline) {}
-        let mut pair = Pair::of(session.run.timeline.snapshot(), companion.snapshot());
+        let mut pair = TwinRuns::of(session.run.timeline.snapshot(), companion.snapshot());
         let until = session.lab().now() + MAX_SEARCHED_TIME;
         let entry_limit = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
@@ -293,7 +296,7 @@ impl Twins {
     fn forget_comparison(&mut self) {
         self.comparison = None;
         self.frame = Rc::new(TwinsFrame { number: self.frame.number + 1, ..TwinsFrame::default() });
-        self.frame_ms = None;
+        self.frame_built_ms = None;
     }
 }
 
@@ -356,10 +359,10 @@ impl Feature for Twins {
         };
         let now_ms = session.now_ms();
         let has_waited =
-            self.frame_ms.is_none_or(|frame_ms| now_ms - frame_ms >= FRAME_INTERVAL_MS);
+            self.frame_built_ms.is_none_or(|frame_ms| now_ms - frame_ms >= FRAME_INTERVAL_MS);
         if has_waited || session.playback.is_paused() {
             self.frame = Rc::new(self.build_frame(session, comparison));
-            self.frame_ms = Some(now_ms);
+            self.frame_built_ms = Some(now_ms);
         }
         snapshot.view_frame = ViewFrame::Twins(self.frame.clone());
         snapshot.view_sentence = Some(caption(&self.frame));
@@ -387,7 +390,7 @@ fn caption(frame: &TwinsFrame) -> Caption {
     let Some(CompareWith::Setting(twin_setting)) = frame.versus else {
         return Caption::new(text!("Two runs at the same time."), progress_text);
     };
-    let setting = twin_setting.title();
+    let setting = twin_setting.display_name();
     let same_inputs_text = text!("Both runs get the same requests and the same delays.");
     // Collect the values that the selected operation returned in each run. `verb` is set once the client has its
     // answer.

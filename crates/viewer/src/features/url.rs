@@ -66,7 +66,7 @@ impl Session {
 
     /// Whether the run has reached the moment that is shown, and differs from what an empty URL opens.
     fn can_save(&self) -> bool {
-        !self.url_state.is_changing
+        !self.url_state.is_navigation_pending
             && !self.is_seeking()
             && !self.is_replaying()
             && !self.matches_empty_url()
@@ -75,7 +75,7 @@ impl Session {
     /// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
     /// opening, and does not leave the app.
     fn leave_empty_url(&mut self, fragment: String) {
-        self.url_state.entry = self.next_entry(self.url_state.entry.origin);
+        self.url_state.entry = self.next_history_entry(self.url_state.entry.origin);
         self.url_state.fragment = Some(fragment.clone());
         self.emit(Effect::History(HistoryEffect::Push(self.url_state.entry, fragment)));
         self.mark_url_saved();
@@ -96,7 +96,7 @@ impl Session {
     /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.
     pub(crate) fn count_url_write(&mut self) -> bool {
         let now_ms = self.now_ms();
-        let written_ms = &mut self.url_state.written_ms;
+        let written_ms = &mut self.url_state.write_times_ms;
         written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);
         let has_room = written_ms.len() < MAX_WRITES;
         if has_room {

@@ -40,7 +40,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
     for spot in &ring.arrangement.spots {
         draw_node(&mut scene, frame, spot.node, ring.to_scene(spot.centre), radius(spot));
     }
-    let majority = frame.majority();
+    let majority = frame.most_common_opinion();
     for spot in &ring.arrangement.spots {
         let opinion = frame.opinion(spot.node);
         let (label, bar) = match opinion {

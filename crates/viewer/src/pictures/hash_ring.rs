@@ -47,7 +47,8 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     scene.describe(&text!("A hash ring of {nodes} with {ranges}."));
     let key = snapshot.frame.key.as_ref();
     // The ranges to highlight, and the nodes to draw large: the node that joins or leaves, or else the key's replicas.
-    let (marked_ranges, large_nodes): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key) {
+    let (highlighted_ranges, large_nodes): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key)
+    {
         (Some(handover), _) => {
             let transfers = handover.transfers.iter();
             let moved_ranges = transfers.map(|range| Range {
@@ -64,7 +65,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
         }
         (None, None) => (Vec::new(), Vec::new()),
     };
-    band.draw_ranges(&mut scene, frame, &marked_ranges);
+    band.draw_ranges(&mut scene, frame, &highlighted_ranges);
     let ring = inner_ring(frame, snapshot, band, &large_nodes);
     draw_nodes(&mut scene, frame, snapshot, &ring, &large_nodes);
     match (&frame.handover, key) {
@@ -100,16 +101,16 @@ impl RangeBand {
     }
 
     /// Draws the highlighted ranges, the gaps between ranges, a dot for each key, and the owners' names.
-    fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, marked_ranges: &[Range]) {
+    fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, highlighted_ranges: &[Range]) {
         // A range that is too short to see is still drawn 2 units long.
         let min_length = 2.0 / (TAU * self.radius);
-        let arcs = marked_ranges
+        let arcs = highlighted_ranges
             .iter()
             .map(|range| self.arc(range.start, range.end.max(range.start + min_length), 0.0));
         scene.path(Paint::MarkedBand, arcs.collect());
         if frame.ranges.len() <= MAX_SEPARATED_RANGES {
             let mut gaps = String::new();
-            for range in frame.ranges.iter().chain(marked_ranges) {
+            for range in frame.ranges.iter().chain(highlighted_ranges) {
                 let [inner, outer] = [-1.0, 1.0]
                     .map(|side| svg_point(self.point(range.end, side * BAND_WIDTH / 2.0)));
                 _ = write!(gaps, "M{inner}L{outer}");
@@ -125,9 +126,10 @@ impl RangeBand {
             );
         }
         scene.path(Paint::Dots, keys);
-        let is_marked = |turn: f64| marked_ranges.iter().any(|range| range.contains(turn));
-        let others = frame.ranges.iter().filter(|range| !is_marked(range.middle()));
-        for (range, is_highlighted) in marked_ranges
+        let is_in_highlighted_range =
+            |turn: f64| highlighted_ranges.iter().any(|range| range.contains(turn));
+        let others = frame.ranges.iter().filter(|range| !is_in_highlighted_range(range.middle()));
+        for (range, is_highlighted) in highlighted_ranges
             .iter()
             .map(|range| (range, true))
             .chain(others.map(|range| (range, false)))
@@ -148,8 +150,8 @@ impl RangeBand {
             BAND_WIDTH / 2.0 + if label.style == TextStyle::Word { 22.0 } else { 12.0 },
         );
         // At the left and right of the ring, shift the label by half its width, so that it stays clear of the band.
-        let across = (2.0 * outwards.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
-        scene.try_text(Text { at: edge.moved(across, outwards.y * 8.0), ..label })
+        let x_shift = (2.0 * outwards.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
+        scene.try_text(Text { at: edge.moved(x_shift, outwards.y * 8.0), ..label })
     }
 }
 

@@ -25,40 +25,42 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let Some(sides) = &frame.sides else {
         // The other run is not ready yet, so draw two placeholders.
-        for share in [0.25, 0.75] {
+        for x_fraction in [0.25, 0.75] {
             scene.disc(
                 Paint::Absent,
-                Point::new(share * size.width, size.height / 2.0),
+                Point::new(x_fraction * size.width, size.height / 2.0),
                 size.width / 7.0,
             );
         }
         scene.describe(text!("The other run is being opened."));
         return scene;
     };
-    let reach = (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
-    for ((side, name), share) in sides.iter().zip(frame.names()).zip([0.25, 0.75]) {
+    let outer_radius =
+        (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+    for ((side, name), x_fraction) in sides.iter().zip(frame.names()).zip([0.25, 0.75]) {
         let centre =
-            Point::new(share * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
-        let letters = if size.is_narrow() { TextStyle::Word } else { TextStyle::Big };
+            Point::new(x_fraction * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+        let name_style = if size.is_narrow() { TextStyle::Word } else { TextStyle::Big };
         scene.describe(&format!("{name}:"));
-        let name = letters.fit(&name, size.width / 2.0 - 10.0);
-        scene.text(Text::new(letters, centre.moved(0.0, -reach - 16.0), name));
-        draw_ring(&mut scene, side, marks, centre, reach);
+        let name = name_style.fit(&name, size.width / 2.0 - 10.0);
+        scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
+        draw_ring(&mut scene, side, marks, centre, outer_radius);
         let staleness = &side.answered.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let figure = text!("{part} of {cases}", part = stale, cases = reads);
         scene.describe(&format!("{figure} {}.", text!("reads were stale")));
-        let letters = if size.is_narrow() { TextStyle::Big } else { TextStyle::Huge };
+        let count_style = if size.is_narrow() { TextStyle::Big } else { TextStyle::Huge };
         scene.text(
-            Text::new(letters, centre.moved(0.0, reach + 20.0), figure).bad_if(staleness.stale > 0),
+            Text::new(count_style, centre.moved(0.0, outer_radius + 20.0), figure)
+                .bad_if(staleness.stale > 0),
         );
-        scene.text(Text::note(centre.moved(0.0, reach + 50.0), text!("reads were stale")));
+        scene.text(Text::note(centre.moved(0.0, outer_radius + 50.0), text!("reads were stale")));
     }
     scene
 }
 
 /// Draws one run's ring, with its nodes and its client, within `outer_radius` of `centre`.
-fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, reach: f64) {
+fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, outer_radius: f64) {
     let holder_frames = &side.ring.holders;
     let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
     let plan = Plan {
@@ -67,13 +69,13 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         is_partitioned: side.is_partitioned,
         drawn_line: None,
     };
-    let mut ring = InnerRing::new(plan, centre, reach);
+    let mut ring = InnerRing::new(plan, centre, outer_radius);
     // A seat is the position of a client. During a partition, a seat may lie outside the ring. Shrink the ring until
     // every seat fits within `outer_radius`.
     for seat in &ring.arrangement.seats {
         let offset = seat.centre.x.abs().max(seat.centre.y.abs()).max(1.0);
-        let largest_scale =
-            ((reach - MIN_CLIENT_RADIUS) / offset).min(reach / (offset + seat.radius));
+        let largest_scale = ((outer_radius - MIN_CLIENT_RADIUS) / offset)
+            .min(outer_radius / (offset + seat.radius));
         ring.scale = ring.scale.min(largest_scale);
     }
     ring.draw_track(scene, side.is_partitioned);
@@ -121,21 +123,25 @@ fn draw_replica(
     let values: Vec<Option<&str>> =
         holder.versions.iter().map(|version| version.value.as_deref()).collect();
     scene.values(marks, &values, at, 0.85 * radius);
-    let outer = 1.22 * radius;
-    let half = |sweep: u8| {
+    let arc_radius = 1.22 * radius;
+    let half_circle = |sweep: u8| {
         format!(
-            "M{}a{outer:.1} {outer:.1} 0 0 {sweep} 0 {:.1}",
-            svg_point(at.moved(0.0, -outer)),
-            2.0 * outer
+            "M{}a{arc_radius:.1} {arc_radius:.1} 0 0 {sweep} 0 {:.1}",
+            svg_point(at.moved(0.0, -arc_radius)),
+            2.0 * arc_radius
         )
     };
     if holder.is_written {
-        scene.path(Paint::Written, half(0));
+        scene.path(Paint::Written, half_circle(0));
     }
     if holder.is_read {
-        scene.path(Paint::Read, half(1));
+        scene.path(Paint::Read, half_circle(1));
     }
-    scene.describe(&text!("{node} has {value}.", node = holder.node, value = names(&values)));
+    scene.describe(&text!(
+        "{node} has {value}.",
+        node = holder.node,
+        value = describe_values(&values)
+    ));
 }
 
 /// Draws the client's circle. It shows the operation's result, or the quorum votes while the operation is in progress.
@@ -148,17 +154,24 @@ fn draw_answer(
 ) {
     let is_warning = answer.is_some_and(|answer| answer.is_warning);
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
-    let word = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
+    let fit_to_circle = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
     // `verb` is the outcome in a word or two, such as "Ann read". It is `None` while the client waits.
     match answer {
         Some(AnswerFrame { values: Some(values), verb: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
             scene.values(marks, &values, centre.moved(0.0, -12.0), 25.0);
-            scene.text(Text::note(centre.moved(0.0, 13.0), word(&names(&values))).strong());
-            scene.describe(&format!("{}: {}.", format::capitalised(verb), names(&values)));
+            scene.text(
+                Text::note(centre.moved(0.0, 13.0), fit_to_circle(&describe_values(&values)))
+                    .strong(),
+            );
+            scene.describe(&format!(
+                "{}: {}.",
+                format::capitalised(verb),
+                describe_values(&values)
+            ));
         }
         Some(AnswerFrame { verb: Some(verb), .. }) => {
-            scene.text(Text::note(centre, word(verb)).strong().bad_if(is_warning));
+            scene.text(Text::note(centre, fit_to_circle(verb)).strong().bad_if(is_warning));
             scene.describe(&format!("{}.", format::capitalised(verb)));
         }
         Some(AnswerFrame { votes: Some(votes), .. }) => {
@@ -171,7 +184,7 @@ fn draw_answer(
 }
 
 /// Describes a list of values in a word or two. `None` is a tombstone.
-fn names(values: &[Option<&str>]) -> String {
+fn describe_values(values: &[Option<&str>]) -> String {
     match values {
         [] => text!("nothing").to_owned(),
         [None] => text!("deleted").to_owned(),

@@ -117,7 +117,7 @@ impl ValueMark {
     /// other value gets its mark from a hash.
     pub fn default_for(value: &str) -> Self {
         let lower = value.trim().to_lowercase();
-        let word = without_number(&lower);
+        let word = trim_trailing_digits(&lower);
         if let Some((_, hue, outline)) = NAMED_COLOURS.into_iter().find(|named| named.0 == word) {
             return Self { hue, outline };
         }
@@ -175,14 +175,14 @@ impl ValueMarks {
                 let Some(oldest) = hidden_index else { return };
                 self.assigned_marks.remove(oldest);
             }
-            let mark = self.free_mark(value);
+            let mark = self.unused_mark_for(value);
             self.assigned_marks.push(((*value).to_owned(), mark));
         }
     }
 
     /// Returns the default mark of a value, but with another shape or colour if an assigned mark already uses that
     /// shape or colour. A value that names a colour always keeps that colour.
-    fn free_mark(&self, value: &str) -> ValueMark {
+    fn unused_mark_for(&self, value: &str) -> ValueMark {
         let mut mark = ValueMark::default_for(value);
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let word = value.trim().to_lowercase();
@@ -198,7 +198,7 @@ impl ValueMarks {
             outlines.filter(|outline| marks().all(|other| other.outline != *outline));
         mark.outline =
             free_outlines.min_by_key(|outline| is_reserved(*outline)).unwrap_or(mark.outline);
-        if named_hue(without_number(&word)).is_none() {
+        if named_hue(trim_trailing_digits(&word)).is_none() {
             let hues = [mark.hue, Violet, Orange, Teal, Pink];
             let free_hue = hues.into_iter().find(|hue| marks().all(|other| other.hue != *hue));
             mark.hue = free_hue.unwrap_or(mark.hue);
@@ -225,7 +225,7 @@ pub fn first_proposed() -> String {
 }
 
 /// Removes the trailing digits from a text.
-fn without_number(text: &str) -> &str {
+fn trim_trailing_digits(text: &str) -> &str {
     text.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end()
 }
 

@@ -61,7 +61,7 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
         cards.draw_card(&mut scene, marks, *version, *centre);
     }
     scene.begin_group("notes".to_owned(), Point::default(), false);
-    cards.draw_counts(&mut scene);
+    cards.draw_hidden_counts(&mut scene);
     if frame.shows_relation {
         for pair in frame.newest().windows(2) {
             cards.draw_comparison(&mut scene, pair[0], pair[1]);
@@ -79,8 +79,8 @@ impl<'frame> Cards<'frame> {
         let clock_width = 10.0
             + if has_timestamps { TIMESTAMP_WIDTH } else { ENTRY_WIDTH * entries.len() as f64 };
         let names = frame.generations.iter().flatten().map(|version| value_name(lineage, *version));
-        let widest = names.map(|name| TextStyle::Word.width(&name)).fold(0.0, f64::max);
-        let value_width = (widest + 24.0).clamp(100.0, 200.0);
+        let max_name_width = names.map(|name| TextStyle::Word.width(&name)).fold(0.0, f64::max);
+        let value_width = (max_name_width + 24.0).clamp(100.0, 200.0);
         let mut cards =
             Self { frame, entries, value_width, clock_width, positions: Vec::new(), button: None };
         if size.is_narrow() {
@@ -217,8 +217,8 @@ impl<'frame> Cards<'frame> {
         // Note which nodes hold the version. The note goes below a card in the lower half of a wide picture, and
         // otherwise above it.
         let holders = holders(lineage, index);
-        let is_lower_of_two = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
-        let y = if is_lower_of_two { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
+        let is_in_lower_half = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
+        let y = if is_in_lower_half { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
         let location = match holders.len() {
             0 if is_lost => text!("lost").to_owned(),
             0 => String::new(),
@@ -244,20 +244,21 @@ impl<'frame> Cards<'frame> {
         let mut descriptions = Vec::new();
         for (column, entry) in self.entries.iter().enumerate() {
             let actor = &lineage.actors[*entry];
-            let is_ahead =
+            let is_highlighted =
                 is_sibling && self.frame.shows_relation && *actor == version.dot.actor.to_string();
             let centre = Point::new(self.entry_offset(column), 0.0);
-            let paint = if is_ahead { Paint::Ink } else { Paint::Shade };
+            let paint = if is_highlighted { Paint::Ink } else { Paint::Shade };
             scene.rect(paint, Rect::new(centre, ENTRY_WIDTH - 6.0, 54.0), 8.0);
-            scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_ahead));
+            scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_highlighted));
             let count = version.cells[*entry].to_string();
             // Use the largest text style in which the count fits.
-            let sizes = [TextStyle::Big, TextStyle::Word];
-            let letters =
-                sizes.into_iter().find(|letters| letters.width(&count) < ENTRY_WIDTH - 6.0);
-            let letters = letters.unwrap_or(TextStyle::StrongNote);
-            let fitted = letters.fit(&count, ENTRY_WIDTH - 2.0);
-            scene.text(Text::new(letters, centre.moved(0.0, 10.0), fitted).inverse_if(is_ahead));
+            let styles = [TextStyle::Big, TextStyle::Word];
+            let fitting_style =
+                styles.into_iter().find(|style| style.width(&count) < ENTRY_WIDTH - 6.0);
+            let style = fitting_style.unwrap_or(TextStyle::StrongNote);
+            let fitted = style.fit(&count, ENTRY_WIDTH - 2.0);
+            scene
+                .text(Text::new(style, centre.moved(0.0, 10.0), fitted).inverse_if(is_highlighted));
             descriptions.push(format!("{actor} {count}"));
         }
         text!("vector clock {entries}", entries = descriptions.join(", "))
@@ -276,7 +277,7 @@ impl<'frame> Cards<'frame> {
 
     /// Draws labels for the versions that did not fit into the picture: "+2 more" for newest versions, and "3 earlier"
     /// for their ancestors.
-    fn draw_counts(&self, scene: &mut Scene) {
+    fn draw_hidden_counts(&self, scene: &mut Scene) {
         let VersionsFrame { lineage, hidden_newest, .. } = self.frame;
         if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest > 0) {
             let more = text!("+{more} more", more = hidden_newest);
@@ -286,8 +287,8 @@ impl<'frame> Cards<'frame> {
         }
         // A version without `past` is known only by its dot, and is not counted.
         let known_count = lineage.versions.iter().filter(|version| version.past.is_some()).count();
-        let earlier =
-            (known_count + lineage.left_out).saturating_sub(self.positions.len() + hidden_newest);
+        let earlier = (known_count + lineage.omitted_count)
+            .saturating_sub(self.positions.len() + hidden_newest);
         if earlier > 0 {
             // If `since` is set, the lineage does not reach back to the start of the run, so the count is a lower
             // bound.
@@ -354,7 +355,7 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
         drawn_versions().any(|version| version.cells[*entry] != ClockCell::default())
     };
     let mut entries: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
-    let rank = |entry: &usize| {
+    let priority = |entry: &usize| {
         let mut newest = frame.newest().iter().map(|version| &lineage.versions[*version]);
         let wrote_newest_version =
             newest.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
@@ -365,7 +366,7 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
     };
     while entries.len() > MAX_ENTRIES {
         // Drop the entry with the lowest priority. `rev` makes that the last entry if several tie.
-        let least_important = entries.iter().copied().rev().min_by_key(rank);
+        let least_important = entries.iter().copied().rev().min_by_key(priority);
         entries.retain(|entry| Some(*entry) != least_important);
     }
     entries

@@ -5,7 +5,9 @@
 //! *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise of
 //! a lesson, and it has a time limit.
 
-use ringside_lab::pace::{Course, ExchangeWatcher, Follower, Preview, Selection, Stretch, Watcher};
+use ringside_lab::pace::{
+    ExchangeWatcher, Follower, FollowerCue, Preview, Selection, Stretch, Watcher,
+};
 use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, Instant, RequestId};
 
@@ -90,7 +92,7 @@ impl Pacing {
 impl Session {
     /// Advances the run for the animation frame at `now_ms`. `is_feature_busy` says that a feature has unfinished work.
     /// Playing then lets no virtual time pass, so that the feature can catch up.
-    pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_waiting: bool) {
+    pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_feature_busy: bool) {
         let is_animated = matches!(self.playback, Playback::Playing);
         let deadline =
             self.deadline(budget_ms * if is_animated { 1.0 } else { UNANIMATED_BUDGET_FACTOR });
@@ -99,7 +101,7 @@ impl Session {
             Playback::Seeking(_) => self.continue_seek(&deadline),
             Playback::Replaying(_) => self.continue_replay(&deadline),
             Playback::Measuring(_) => self.continue_measuring(&deadline),
-            Playback::Playing => self.play(now_ms, is_waiting, &deadline),
+            Playback::Playing => self.play(now_ms, is_feature_busy, &deadline),
         }
         if self.is_challenge_over()
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
@@ -109,14 +111,14 @@ impl Session {
     }
 
     /// Plays one frame, at the pace that the open view and the chosen speed call for.
-    fn play(&mut self, now_ms: f64, is_waiting: bool, deadline: &Deadline) {
+    fn play(&mut self, now_ms: f64, is_feature_busy: bool, deadline: &Deadline) {
         // The editor of a typed example plays its lines itself.
         if self.example.is_some() {
             return;
         }
         // `frame` records this frame, and returns the real time since the previous frame.
         let elapsed_ms = self.pacing.automatic.frame(now_ms);
-        let elapsed_ms = if is_waiting { 0.0 } else { elapsed_ms };
+        let elapsed_ms = if is_feature_busy { 0.0 } else { elapsed_ms };
         let paced_ms = elapsed_ms * self.speed.tempo.factor();
         self.pacing.is_fast_forwarding = false;
         // The opening is the scripted write and read that the app plays on a first visit.
@@ -127,7 +129,7 @@ impl Session {
         } else if let Some(speed) = self.speed.fixed_speed() {
             let start = self.run.timeline.now();
             let due_us = self.pacing.fixed.due_us(now_ms, speed.ratio());
-            if !is_waiting {
+            if !is_feature_busy {
                 self.run_until(start + Duration::from_us(due_us), deadline);
             }
             // Report how much virtual time was actually run, so that the app can say when it falls behind the speed.
@@ -246,7 +248,7 @@ impl Session {
         if self.pacing.last_position != Some(self.run.position()) {
             // The user has acted, or has gone to another moment. `turn` makes the follower forget the operation that it
             // planned to show next.
-            self.pacing.follower.turn();
+            self.pacing.follower.reset();
             self.pacing.preview = None;
         }
         let mut has_time = true;
@@ -259,16 +261,16 @@ impl Session {
                 let shown_request =
                     self.shown_operation().filter(|request| self.lab().is_under_way(*request));
                 let key = self.selection.shown_key();
-                Selection::Held(shown_request.or_else(|| self.lab().repair_task(key?)))
+                Selection::ByUser(shown_request.or_else(|| self.lab().repair_task(key?)))
             };
-            match self.pacing.follower.course(self.run.timeline.lab(), selection) {
-                Course::Run(stretch) => {
+            match self.pacing.follower.cue(self.run.timeline.lab(), selection) {
+                FollowerCue::Run(stretch) => {
                     let before_ms = remaining_ms;
                     has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-                    self.pacing.follower.pass(before_ms - remaining_ms);
+                    self.pacing.follower.add_elapsed(before_ms - remaining_ms);
                 }
-                Course::Select(request, key) => self.follow(request, key),
-                Course::Search => has_time = self.search_ahead(deadline),
+                FollowerCue::Select(request, key) => self.follow(request, key),
+                FollowerCue::Search => has_time = self.search_ahead(deadline),
             }
         }
         self.pacing.last_position = Some(self.run.position());
@@ -323,8 +325,8 @@ impl Session {
         };
         let timeline = &mut self.run.timeline;
         if deadline.repeat(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
-            if let Some(Position { at, entry_count: written }) = replay.position {
-                timeline.restore(at, written);
+            if let Some(Position { at, entry_count }) = replay.position {
+                timeline.restore(at, entry_count);
             }
             self.set_playback(Playback::playing_if(replay.then_play));
         }
@@ -411,14 +413,16 @@ impl Session {
     /// Updates `Pacing::is_too_fast`. Messages can be too fast only at a fixed speed or in real time, because the
     /// automatic pace otherwise shows them in slow motion.
     pub(super) fn update_message_speed(&mut self) {
-        let real_time = (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
-        self.pacing.is_too_fast = match self.speed.fixed_speed().map(Speed::ratio).or(real_time) {
-            Some(speed) if self.run.opening.is_none() => {
-                let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed);
-                is_too_fast(self.pacing.is_too_fast, real_ms)
-            }
-            _ => false,
-        };
+        let real_time_ratio =
+            (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
+        self.pacing.is_too_fast =
+            match self.speed.fixed_speed().map(Speed::ratio).or(real_time_ratio) {
+                Some(speed) if self.run.opening.is_none() => {
+                    let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed);
+                    is_too_fast(self.pacing.is_too_fast, real_ms)
+                }
+                _ => false,
+            };
     }
 
     /// Returns the mean time in flight of the moving messages in virtual milliseconds, or `None` if there are none.

@@ -57,7 +57,7 @@ impl Session {
     }
 
     /// Sends the request in the form. `through` overrides the form's coordinator.
-    pub(super) fn request(&mut self, verb: Verb, through: Option<NodeId>) {
+    pub(super) fn send_request(&mut self, verb: Verb, through: Option<NodeId>) {
         // `command` returns `None` if the form has no key. Such a request is refused, so it must not advance the run.
         if self.request_form().command(verb).is_some() {
             self.complete_instant();
@@ -68,7 +68,7 @@ impl Session {
     }
 
     /// Sends the request in the form as Ben, through a node on his side of the partition.
-    pub(super) fn request_across(&mut self, verb: Verb) {
+    pub(super) fn send_request_as_ben(&mut self, verb: Verb) {
         let form = RequestForm { person: Person::SECOND, through: None, ..self.request_form() };
         self.send_form(&form, verb);
     }
@@ -109,7 +109,7 @@ impl Session {
         }
         let restarts_challenge =
             self.is_challenge_over() && matches!(command, Command::Quorum { .. });
-        if let Some(refusal) = self.refusal(&command, restarts_challenge) {
+        if let Some(refusal) = self.refusal_notice(&command, restarts_challenge) {
             self.notify_while(refusal.clone(), Cause::Refusal);
             return Err(refusal);
         }
@@ -174,9 +174,9 @@ impl Session {
     /// If the form's proposed value has just been written, proposes the next value. It avoids a value that a replica
     /// already holds.
     fn propose_value_after(&mut self, written_value: &str) {
-        let is_proposed = self.form.value.text == written_value;
+        let was_proposed_value = self.form.value.text == written_value;
         self.form.value.on_written(written_value);
-        if is_proposed && let Some(key) = self.selected_frame().key {
+        if was_proposed_value && let Some(key) = self.selected_frame().key {
             let held_versions = || key.replicas.iter().flat_map(|replica| &replica.versions);
             self.form.value.skip_held_value(written_value, |value| {
                 held_versions().any(|version| version.value.as_deref() == Some(value))
@@ -228,7 +228,7 @@ impl Session {
     }
 
     /// Returns why an embedded run or a challenge does not allow a command, or `None` if it is allowed.
-    fn refusal(&self, command: &Command, restarts_challenge: bool) -> Option<Notice> {
+    fn refusal_notice(&self, command: &Command, restarts_challenge: bool) -> Option<Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
             return Some(Notice::done(text!(
                 "This run is read-only. Open it in Ringside to change it."
@@ -316,7 +316,7 @@ impl Session {
         }
         if ends_opening {
             self.run.opening = None;
-            if opening::is_scenario(&self.run.scenario) {
+            if opening::is_opening_scenario(&self.run.scenario) {
                 self.cancel_opening_requests();
             }
         }

@@ -170,7 +170,7 @@ impl Session {
             session.post(RunMessage::Start(fragment.to_owned()));
         } else {
             // The tag lets the app recognise this run after the browser's Back or a reload.
-            session.mark_entry();
+            session.tag_history_entry();
             // Warn about URL parameters or a language that could not be used.
             session.report_start();
         }
@@ -186,11 +186,11 @@ impl Session {
     /// Handles a message that belongs to no feature.
     pub(crate) fn handle(&mut self, message: Message) {
         match message {
-            Message::Request(verb) => self.request(verb, None),
-            Message::RequestThrough(verb, node) => self.request(verb, Some(node)),
+            Message::Request(verb) => self.send_request(verb, None),
+            Message::RequestThrough(verb, node) => self.send_request(verb, Some(node)),
             Message::Command(command) | Message::Plan(command, None) => _ = self.act(command),
             Message::Plan(command, Some(delay)) => self.plan(command, delay),
-            Message::RequestAcross(verb) => self.request_across(verb),
+            Message::RequestAcross(verb) => self.send_request_as_ben(verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::Switch(mechanism, on) => self.switch(mechanism, on),
             Message::AddNode => self.add_node(),

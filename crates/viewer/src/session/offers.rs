@@ -160,14 +160,14 @@ impl Session {
             Offer::ChangeW(_, w) => {
                 _ = self.act(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
-            Offer::Write => self.request(Verb::Put, None),
-            Offer::WriteAcross => self.request_across(Verb::Put),
-            Offer::Read => self.request(Verb::Get, None),
-            Offer::ReadFrom(node) => self.request(Verb::Get, Some(node)),
+            Offer::Write => self.send_request(Verb::Put, None),
+            Offer::WriteAcross => self.send_request_as_ben(Verb::Put),
+            Offer::Read => self.send_request(Verb::Get, None),
+            Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
             Offer::Merge if self.layout.view == ViewKind::Versions => {
                 self.post(VersionsMessage::Merge);
             }
-            Offer::Merge => self.merge(),
+            Offer::Merge => self.merge_read_siblings(),
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),
             Offer::LoseWrite | Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::LoseWrite),
             Offer::Partition => self.partition_selected_or_default(),
@@ -177,7 +177,7 @@ impl Session {
             Offer::SwitchOn(mechanism) => self.switch(mechanism, true),
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic => self.start_traffic(),
-            Offer::CompareTrees => self.compare_trees(),
+            Offer::CompareTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
             Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
@@ -198,7 +198,7 @@ impl Session {
     }
 
     /// Lets the person who has just read siblings write one value that combines them.
-    fn merge(&mut self) {
+    fn merge_read_siblings(&mut self) {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
         let value = Some(merge_values(
@@ -216,7 +216,7 @@ impl Session {
     }
 
     /// Opens the Merkle trees view. If the caption is about an anti-entropy exchange, the view follows that exchange.
-    fn compare_trees(&mut self) {
+    fn show_merkle_trees(&mut self) {
         if let Topic::Repair(repair) = self.snapshot().ring.topic
             && repair.kind.is_anti_entropy()
         {

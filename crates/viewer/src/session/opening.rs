@@ -83,8 +83,10 @@ impl Session {
 
     pub(super) fn skip_to_first_answer(&mut self) {
         let deadline = self.deadline(f64::INFINITY);
-        while matches!(self.opening_stage(), Some(OpeningStage::AtRest | OpeningStage::FirstRound))
-        {
+        while matches!(
+            self.opening_stage(),
+            Some(OpeningStage::BeforeFirstRound | OpeningStage::FirstRound)
+        ) {
             self.play_opening(1_000.0, &deadline);
         }
         self.set_playing(false);
@@ -102,13 +104,13 @@ impl Session {
                 OpeningCue::Run(stretch) => {
                     let before_ms = left_ms;
                     let has_time = self.run_stretch(stretch, &mut left_ms, deadline);
-                    opening.pass(before_ms - left_ms);
+                    opening.add_elapsed(before_ms - left_ms);
                     if !has_time {
                         break;
                     }
                 }
                 // Only a full schedule refuses a plan. The opening then goes on without it.
-                OpeningCue::Act(command) => _ = self.run.timeline.command(command),
+                OpeningCue::Execute(command) => _ = self.run.timeline.command(command),
                 OpeningCue::Stop => {
                     self.set_playback(Playback::Paused);
                     break;

@@ -227,7 +227,7 @@ impl Session {
         if mark.is_none() && from.now == to.now {
             return None;
         }
-        let FrameDiff { is_backward: back, apart, parts } = to.diff_since(&from);
+        let FrameDiff { is_backward, time_apart: apart, phrases: parts } = to.diff_since(&from);
         let destination = mark.map(|mark| {
             let what = format::capitalised(mark.kind.name());
             text!("{what} at {at}", at = format::moment(mark.at))
@@ -235,7 +235,7 @@ impl Session {
         let apart = format::measured_duration(apart);
         Some(JumpSummary {
             destination: destination.unwrap_or_default(),
-            apart: if back { text!("{apart} earlier") } else { text!("{apart} later") },
+            apart: if is_backward { text!("{apart} earlier") } else { text!("{apart} later") },
             parts,
             request: mark.and_then(|mark| mark.request),
             keys: None,

@@ -25,7 +25,7 @@ impl Session {
             Some(Guide::Story)
         } else if let Some(tour) = self.tour.filter(|tour| !tour.has_user_deviated) {
             Some(Guide::Tour(tour))
-        } else if self.opening_stage().is_some_and(|stage| stage != OpeningStage::GoingOn) {
+        } else if self.opening_stage().is_some_and(|stage| stage != OpeningStage::LaterRounds) {
             Some(Guide::Opening)
         } else {
             None
@@ -37,8 +37,8 @@ impl Session {
         match shortcut {
             Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
             Shortcut::Step { forward } => self.step(Stride::Event, forward),
-            Shortcut::Stride { forward: true } => self.go_on(),
-            Shortcut::Stride { forward: false } => self.go_back(),
+            Shortcut::RemoteKey { forward: true } => self.go_on(),
+            Shortcut::RemoteKey { forward: false } => self.go_back(),
             Shortcut::Mark { forward } => self.seek_next_mark(forward),
             Shortcut::ToStart => self.post(TimeMessage::ToStart),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
@@ -47,7 +47,7 @@ impl Session {
             Shortcut::ShowView(other) => {
                 self.show_view(if other == view { ViewKind::Ring } else { other });
             }
-            Shortcut::Ask(verb) => self.request(verb, None),
+            Shortcut::Ask(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),
             Shortcut::Heal => self.heal_by_key(),
             Shortcut::Mechanisms => {

@@ -30,7 +30,7 @@ pub(super) struct LastShown {
     operation: Option<RequestId>,
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
-    marks: Rc<ValueMarks>,
+    value_marks: Rc<ValueMarks>,
     /// The timeline marks, counted by position for drawing on the time slider.
     ticks: Rc<Ticks>,
     /// The inputs that `ticks` was computed from: the furthest moment, how many timeline marks there were, and the
@@ -58,11 +58,11 @@ impl Session {
     /// will differ from each other and from the shapes of the values on the ring.
     pub(crate) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         let Some(key) = &snapshot.frame.key else { return };
-        if !self.last_shown.marks.has_all(&key.key, values) {
+        if !self.last_shown.value_marks.has_all(&key.key, values) {
             let mut all_values = shown_values(&snapshot.frame, &snapshot.ring);
             all_values.extend(values);
-            Rc::make_mut(&mut self.last_shown.marks).assign(&key.key, &all_values);
-            snapshot.marks = self.last_shown.marks.clone();
+            Rc::make_mut(&mut self.last_shown.value_marks).assign(&key.key, &all_values);
+            snapshot.marks = self.last_shown.value_marks.clone();
         }
     }
 
@@ -105,7 +105,7 @@ impl Session {
         Snapshot {
             offers: self.offers(&frame, &ring),
             ring: Rc::new(ring),
-            marks: self.last_shown.marks.clone(),
+            marks: self.last_shown.value_marks.clone(),
             has_several_keys: lab.holds_several_keys(),
             overdue_keys: lab.overdue_keys(),
             members: lab.members(),
@@ -131,7 +131,7 @@ impl Session {
             // The remaining fields are placeholders, which the features fill in.
             log: Rc::default(),
             slo_status: Rc::default(),
-            verdict: KeyVerdict::before_any(self.selection.shown_key()),
+            verdict: KeyVerdict::unchecked(self.selection.shown_key()),
             invariants: None,
             readings: Rc::default(),
             predictions: Rc::default(),
@@ -196,8 +196,8 @@ impl Session {
     fn record_shown(&mut self, frame: &Frame, ring: &RingFrame) {
         if let Some(key) = &frame.key {
             let values = shown_values(frame, ring);
-            if !self.last_shown.marks.has_all(&key.key, &values) {
-                Rc::make_mut(&mut self.last_shown.marks).assign(&key.key, &values);
+            if !self.last_shown.value_marks.has_all(&key.key, &values) {
+                Rc::make_mut(&mut self.last_shown.value_marks).assign(&key.key, &values);
             }
         }
         let request = frame.operation.as_ref().map(|operation| operation.request);

@@ -141,7 +141,7 @@ impl Session {
             return;
         };
         let at = step.at;
-        story.narrator = Narrator::after(index + 1);
+        story.narrator = Narrator::with_steps_shown(index + 1);
         self.pacing.forget_progress();
         self.seek(Goal::Moment(at), Arrival::StoryStep { index, should_play });
     }

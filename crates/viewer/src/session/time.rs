@@ -148,9 +148,9 @@ impl Session {
     fn seek_evidence(&mut self, invariant: Invariant, evidence: &Violation) {
         // `Arrival::Explain` takes a mark, so build one of the kind that is closest to the invariant.
         let kind = match invariant {
-            Invariant::Durable => MarkKind::LostUpdate,
+            Invariant::Durable => MarkKind::LostWrite,
             Invariant::Overlap | Invariant::Agreement => MarkKind::StaleRead,
-            Invariant::ReadYourWrites => MarkKind::MissedWrite,
+            Invariant::ReadYourWrites => MarkKind::MissedOwnWrite,
             Invariant::MonotonicReads => MarkKind::BackwardRead,
             Invariant::Siblings => MarkKind::Conflict,
             Invariant::MonotonicWrites | Invariant::WritesFollowReads | Invariant::Linearizable => {

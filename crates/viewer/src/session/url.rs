@@ -31,14 +31,14 @@ pub(crate) struct UrlState {
     saved: Option<(ViewParams, Instant)>,
     /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
     /// the browser's rate limit.
-    pub(crate) written_ms: Vec<f64>,
+    pub(crate) write_times_ms: Vec<f64>,
     /// The run that was shown before this one.
     pub(crate) previous: Option<Box<PreviousRun>>,
     /// Whether the user has been told that the run is too long for a URL.
     pub(crate) is_too_long: bool,
     /// Whether the browser has moved to another history entry, but the code that opens that entry's run is still being
     /// downloaded.
-    pub(crate) is_changing: bool,
+    pub(crate) is_navigation_pending: bool,
 }
 
 /// The previous run, in the state in which the user left it. Undo and the browser's Back button restore it with its
@@ -66,10 +66,10 @@ impl UrlState {
             fragment: environment.fragment.clone(),
             next_language: None,
             saved: None,
-            written_ms: Vec::new(),
+            write_times_ms: Vec::new(),
             previous: None,
             is_too_long: false,
-            is_changing: false,
+            is_navigation_pending: false,
         }
     }
 
@@ -138,13 +138,13 @@ impl Session {
 
     /// Stores the identity of the run in the browser's current history entry, without changing the URL. The app can
     /// then recognise the run after Back, Forward or a reload.
-    pub(crate) fn mark_entry(&mut self) {
+    pub(crate) fn tag_history_entry(&mut self) {
         self.emit(Effect::History(HistoryEffect::Mark(self.url_state.entry)));
     }
 
     /// Returns the history entry for a run that is about to be shown. The entry identifies the run by the wall-clock
     /// time in milliseconds, so it differs from all entries that this tab created before a reload.
-    pub(crate) fn next_entry(&self, origin: Origin) -> HistoryEntry {
+    pub(crate) fn next_history_entry(&self, origin: Origin) -> HistoryEntry {
         let date_ms = self.environment.started_ms + self.now_ms() as u64;
         HistoryEntry { run: date_ms.max(self.url_state.entry.run + 1), origin }
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_teaching::lesson::{challenge_mark, marked_challenge};
+use ringside_teaching::lesson::{challenge_lesson_name, challenge_parameter_value};
 
 /// A lesson, and the section of it that is shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl LessonPosition {
 
     /// Reads the value of a URL's parameter.
     pub fn read(text: &str) -> Self {
-        match marked_challenge(text) {
+        match challenge_lesson_name(text) {
             Some(name) => Self::goal(name).at(Section::Challenge),
             None => Self::goal(text),
         }
@@ -54,7 +54,7 @@ impl LessonPosition {
     /// Returns the value of the URL's parameter.
     pub fn written(&self) -> String {
         match &self.section {
-            Section::Challenge => challenge_mark(&self.name),
+            Section::Challenge => challenge_parameter_value(&self.name),
             _ => self.name.to_string(),
         }
     }

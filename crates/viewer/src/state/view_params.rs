@@ -122,9 +122,9 @@ impl ViewParams {
         let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
-        let twin = self
-            .twin
-            .map(|setting| ("twin", format!("{}{SEPARATOR}{}", setting.name(), setting.value())));
+        let twin = self.twin.map(|setting| {
+            ("twin", format!("{}{SEPARATOR}{}", setting.url_name(), setting.url_value()))
+        });
         let speed = self.speed.map(|speed| ("speed", speed.encode()));
         let at = self.position.map(|position| {
             ("at", format!("{}{SEPARATOR}{}", position.at.as_us(), position.entry_count))

@@ -77,7 +77,7 @@ pub(crate) enum AdvisorAnswer {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FileContent {
     /// A summary for the user of the data that the file contains.
-    pub found: String,
+    pub summary: String,
     /// Notes on data that was skipped or is doubtful.
     pub notes: Vec<Note>,
     /// The names of the series that were read.
@@ -99,7 +99,7 @@ impl FileContent {
             Vec::new()
         };
         Self {
-            found: String::new(),
+            summary: String::new(),
             notes: Vec::new(),
             tags,
             has_round_trips: false,
@@ -130,7 +130,7 @@ impl FileJob {
                 tags: latencies.tags(),
                 has_round_trips: matches!(latencies.content, LatencyData::Measured(_)),
                 models: latencies.models(&self.setup),
-                found: latencies.summary,
+                summary: latencies.summary,
                 notes: latencies.notes,
             }),
             // The error may be fixable: it names a setting, or the user has set an option that could be wrong. Return
@@ -174,7 +174,7 @@ impl Worker for AdvisorWorker {
     fn work(&mut self) -> Option<Vec<u8>> {
         let answer = match self.requests.pop_front() {
             Some((number, request)) => (number, self.begin(number, request)?),
-            None => self.predict()?,
+            None => self.run_next_slice()?,
         };
         Some(encode(&answer))
     }
@@ -196,7 +196,7 @@ impl AdvisorWorker {
     }
 
     /// Runs the next slice of trials, and returns an answer if one is due.
-    fn predict(&mut self) -> Option<(u32, AdvisorAnswer)> {
+    fn run_next_slice(&mut self) -> Option<(u32, AdvisorAnswer)> {
         let Prediction { number, advisor, trials } = self.prediction.as_mut()?;
         advisor.run(*trials..*trials + SLICE_TRIALS);
         *trials += SLICE_TRIALS;
@@ -255,7 +255,7 @@ mod tests {
             .collect::<Vec<_>>()
             .join("\n");
         let content = file(&raw).read().expect("raw data of YCSB");
-        assert!(content.found.starts_with("raw YCSB data"), "{content:?}");
+        assert!(content.summary.starts_with("raw YCSB data"), "{content:?}");
         assert_eq!(content.tags, ["READ"]);
         let bytes = postcard::to_allocvec(&content).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes).as_ref(), Ok(&content));

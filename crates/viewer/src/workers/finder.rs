@@ -121,12 +121,11 @@ impl FindWork {
                 Some(_) => self.model_check = None,
             }
         }
-        let searched_before = scan.searched();
+        let searched_before = scan.seeds_searched();
         let progress = scan.advance(SLICE_ENTRIES)?;
         Ok(match progress {
-            Progress::Searching => {
-                (scan.searched() > searched_before).then(|| FindAnswer::Searched(scan.searched()))
-            }
+            Progress::Searching => (scan.seeds_searched() > searched_before)
+                .then(|| FindAnswer::Searched(scan.seeds_searched())),
             Progress::Found(found) => Some(FindAnswer::Found(Box::new(found))),
             Progress::NotFound => Some(FindAnswer::Nothing),
         })

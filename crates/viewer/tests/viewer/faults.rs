@@ -80,9 +80,9 @@ fn a_delayed_message_is_overtaken() {
 fn chaos_ends_the_faults_that_it_began() {
     let mut tab = Tab::quiet();
     tab.send(Command::Chaos(0.7));
-    tab.play_until(|model| model.snapshot.frame.chaos_faults > 0);
+    tab.play_until(|model| model.snapshot.frame.active_random_faults > 0);
     tab.send(Command::Chaos(0.0));
-    assert_eq!(tab.cluster().chaos_faults, 0);
+    assert_eq!(tab.cluster().active_random_faults, 0);
     assert!(tab.cluster().nodes.iter().all(|node| node.up));
 }
 

@@ -27,7 +27,7 @@ fn an_untouched_visit_stops_at_a_stale_read_and_loads_nothing() {
 #[test]
 fn a_greater_r_cures_the_stale_read() {
     let mut tab = at_first_answer();
-    tab.send(Shortcut::Stride { forward: true });
+    tab.send(Shortcut::RemoteKey { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
     tab.wait_until(|model| model.snapshot.ring.caption.headline == "The read gets green.");
     assert_eq!(tab.model().snapshot.read_counts, (0, 1));

@@ -140,10 +140,10 @@ fn go_through(name: &str, waits: bool) {
             }
             _ => {}
         }
-        tab.send(Shortcut::Stride { forward: true });
+        tab.send(Shortcut::RemoteKey { forward: true });
         tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
     }
-    assert_eq!(counts, [lesson.expect("a lesson").questions(); 2], "{name}");
+    assert_eq!(counts, [lesson.expect("a lesson").question_count(); 2], "{name}");
 }
 
 #[test]

@@ -25,7 +25,7 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
             return questions;
         }
         questions += usize::from(stage(&tab.model()) == Some(QuestionStage::Think));
-        tab.send(Shortcut::Stride { forward: true });
+        tab.send(Shortcut::RemoteKey { forward: true });
         tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
     }
     panic!("the lesson has no end");

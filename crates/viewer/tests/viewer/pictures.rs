@@ -73,7 +73,7 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
                 );
             }
             tab.look(ViewKind::Ring);
-            tab.send(Shortcut::Stride { forward: true });
+            tab.send(Shortcut::RemoteKey { forward: true });
             tab.wait_until(|model| model.seeking.is_none());
         }
     }

@@ -92,7 +92,7 @@ fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
 fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.wait_until(|model| model.lesson.is_some());
-    tab.send(Shortcut::Stride { forward: true });
+    tab.send(Shortcut::RemoteKey { forward: true });
     tab.send(TimeMessage::StepForward(Stride::Event));
     tab.click_write();
     assert_says(tab.notice(), "The last write is still on its way");

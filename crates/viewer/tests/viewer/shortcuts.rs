@@ -39,7 +39,9 @@ fn keys_move_time() {
     tab.send(Shortcut::Mark { forward: true });
     let mark = tab.moment();
     assert!(mark.0 > Instant::ZERO);
-    for shortcut in [|forward| Shortcut::Step { forward }, |forward| Shortcut::Stride { forward }] {
+    for shortcut in
+        [|forward| Shortcut::Step { forward }, |forward| Shortcut::RemoteKey { forward }]
+    {
         tab.send(shortcut(true));
         assert_ne!(tab.moment(), mark);
         tab.send(shortcut(false));
@@ -80,14 +82,14 @@ fn keys_open_and_close_panels_dialogs_and_stage() {
 #[test]
 fn the_remote_leads_through_a_first_visit() {
     let mut tab = Tab::first_visit();
-    tab.send(Shortcut::Stride { forward: true });
+    tab.send(Shortcut::RemoteKey { forward: true });
     assert_eq!(
         (tab.model().snapshot.opening, tab.model().playing),
         (Some(OpeningStage::Answered), false)
     );
     tab.send(Shortcut::TellStory);
-    assert_eq!(tab.model().snapshot.opening, Some(OpeningStage::AtRest));
-    tab.send(Shortcut::Stride { forward: true });
-    tab.send(Shortcut::Stride { forward: true });
+    assert_eq!(tab.model().snapshot.opening, Some(OpeningStage::BeforeFirstRound));
+    tab.send(Shortcut::RemoteKey { forward: true });
+    tab.send(Shortcut::RemoteKey { forward: true });
     assert_eq!((tab.cluster().quorum.r(), tab.model().playing), (2, true));
 }

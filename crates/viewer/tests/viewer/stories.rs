@@ -81,7 +81,7 @@ fn with_reduced_motion_each_step_is_reached_by_next_and_nothing_moves() {
     tab.wait_until(|model| shown(model).is_some());
     for step in 0..tab.model().story.as_ref().expect("a story").steps() {
         assert_eq!((shown(&tab.model()), tab.model().playing), (Some(step), false));
-        tab.send(Shortcut::Stride { forward: true });
+        tab.send(Shortcut::RemoteKey { forward: true });
     }
     assert_eq!(phase(&tab), Some(Phase::Over));
     tab.send(StoryMessage::Previous);

@@ -7,8 +7,8 @@ use ringside_viewer::{Message, Shortcut};
 
 use crate::harness::{Browser, C, Tab, assert_says};
 
-const NEXT: Shortcut = Shortcut::Stride { forward: true };
-const BACK: Shortcut = Shortcut::Stride { forward: false };
+const NEXT: Shortcut = Shortcut::RemoteKey { forward: true };
+const BACK: Shortcut = Shortcut::RemoteKey { forward: false };
 
 fn offers(tab: &Tab) -> Vec<Offer> {
     tab.model().snapshot.offers.clone()

@@ -29,7 +29,7 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     tab.look(ViewKind::Versions);
     tab.wait_until(|model| !model.playing);
     assert_says(tab.caption(), "The write of yellow replaces blue.");
-    tab.send(Shortcut::Stride { forward: true });
+    tab.send(Shortcut::RemoteKey { forward: true });
     tab.wait_until(|model| model.snapshot.offers == [Offer::Merge]);
     tab.wait_ms(10_000);
     assert_says(tab.caption(), "Each vector clock is ahead in one place");
@@ -37,7 +37,7 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     assert!(scene.merge_button.is_some());
     assert_says(&scene.description, "green and blue: A 2 < 3, C 1 > 0.");
     assert_readable(&tab, "a conflict");
-    tab.send(Shortcut::Stride { forward: true });
+    tab.send(Shortcut::RemoteKey { forward: true });
     assert_says(tab.caption(), "Ann first reads them");
     tab.wait_until(|model| model.snapshot.offers == [Offer::MakeConflict]);
     assert_says(tab.caption(), "The write of blue+green replaces green and blue.");

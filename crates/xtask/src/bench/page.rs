@@ -30,7 +30,7 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
     });
     let beside = beside.transpose()?;
     node::ensure()?;
-    let chromium = CHROMIUM.ensure(project)?;
+    let chromium = CHROMIUM.find_or_install(project)?;
     node::install_packages(project)?;
     site::build(context)?;
     let advice = "The message above says why.";
@@ -44,7 +44,7 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
         .args(["--minutes", &minutes.to_string()])
         .args(beside.iter().map(|site| format!("--beside={}", site.display())))
         .in_folder(project, "tests")
-        .env(CHROMIUM.variable, chromium)
+        .env(CHROMIUM.path_variable, chromium)
         .read("The page could not be measured.")?;
     let report: Value = serde_json::from_str(&output)
         .map_err(|error| anyhow!("The browser returned no report ({error}): {output}"))?;

@@ -29,7 +29,7 @@ use document::{Document, START};
 const BUNDLER: &str = "ringside-bundler";
 
 /// The file name of the single-file build.
-pub(crate) const SINGLE: &str = "ringside.html";
+pub(crate) const SINGLE_FILE_NAME: &str = "ringside.html";
 
 /// The settings with which the app is compiled.
 #[derive(Clone, Copy, Debug)]
@@ -44,7 +44,7 @@ impl Profile {
     /// The profile of the published site: optimised for download size, and split into parts.
     pub(crate) const SHIPPED: Self = Self { name: "page", is_split: true };
     /// Optimised for download size, but not split into parts.
-    pub(crate) const WHOLE: Self = Self { name: "page", is_split: false };
+    pub(crate) const UNSPLIT: Self = Self { name: "page", is_split: false };
     /// The profile for a browser on the same machine. The app runs as fast as with `SHIPPED` and compiles faster, but
     /// it is larger.
     pub(crate) const SERVED: Self = Self { name: "served", is_split: false };
@@ -67,35 +67,38 @@ pub(crate) fn build(context: &Context) -> Result<()> {
 /// Builds the site as one HTML file in dist/.
 pub(crate) fn build_single(context: &Context) -> Result<()> {
     let folder = dist(context);
-    build_single_in(context, Profile::WHOLE, &folder)?;
-    println!("The page is {}: open it with a double click.", folder.join(SINGLE).display());
+    build_single_in(context, Profile::UNSPLIT, &folder)?;
+    println!(
+        "The page is {}: open it with a double click.",
+        folder.join(SINGLE_FILE_NAME).display()
+    );
     Ok(())
 }
 
 /// Builds the site as one HTML file in a folder.
 pub(crate) fn build_single_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
-    let program = compiled(context, profile)?;
-    clear(folder)?;
-    write_file(&folder.join(SINGLE), &single::single(context, &program)?)
+    let program = compile_and_bundle(context, profile)?;
+    recreate_folder(folder)?;
+    write_file(&folder.join(SINGLE_FILE_NAME), &single::single(context, &program)?)
 }
 
 /// Builds the site with the settings of `profile`, and writes it to `folder`.
 pub(crate) fn build_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
-    let program = compiled(context, profile)?;
-    write(context, &program, folder)
+    let program = compile_and_bundle(context, profile)?;
+    write_site(context, &program, folder)
 }
 
 /// Compiles the app, runs the bundler on it, and returns the folder with the bundler's output.
-fn compiled(context: &Context, profile: Profile) -> Result<PathBuf> {
+fn compile_and_bundle(context: &Context, profile: Profile) -> Result<PathBuf> {
     tools::ensure_wasm_target(&context.project)?;
     compile(context, profile)?;
     let program = context.packages()?.target.join("site");
-    clear(&program)?;
-    let page =
+    recreate_folder(&program)?;
+    let app_wasm =
         context.packages()?.target.join(WASM).join(profile.folder()).join("ringside-web.wasm");
     let bundler = context.packages()?.target.join("debug").join(BUNDLER);
     Invocation::new(&context.project, bundler.with_extension(std::env::consts::EXE_EXTENSION))
-        .args([&page, &program])
+        .args([&app_wasm, &program])
         .args((!profile.is_split).then_some("--whole"))
         .run("The page compiled, but could not be split: the message above says why.")?;
     Ok(program)
@@ -107,47 +110,47 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     let advice = "It did not compile, and cargo's message above says why. If cargo could not download, check \
                   the network and run the command again.";
     let name = &context.packages()?.app()?.name;
-    let page = Invocation::cargo(&context.project)
+    let app_build = Invocation::cargo(&context.project)
         .args(["rustc", "--target", WASM, "-p", name, "--bin", name])
         .args(["--profile", profile.name]);
     // To split the app, the bundler needs its symbol names and relocations. The bundler removes both afterwards.
-    let split = ["--features=split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"];
-    let page = page.args(split.iter().filter(|_| profile.is_split));
+    let split_arguments = ["--features=split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"];
+    let app_build = app_build.args(split_arguments.iter().filter(|_| profile.is_split));
     let bundler = Invocation::cargo(&context.project).args(["build", "-p", BUNDLER]);
     let progress = Progress::default();
     thread::scope(|scope| {
         let bundler = scope.spawn(|| bundler.run_in_bar(advice, &progress));
-        page.run_in_bar(advice, &progress)?;
+        app_build.run_in_bar(advice, &progress)?;
         bundler.join().unwrap_or_else(|_| Err(anyhow!("{BUNDLER} could not be compiled.")))
     })
 }
 
 /// Writes the site to `dist`: index.html, the files that index.html refers to, the service worker, and the program. The
 /// name of the program's folder contains a hash of its content, so browsers can cache that folder forever.
-fn write(context: &Context, program: &Path, dist: &Path) -> Result<()> {
-    clear(dist)?;
+fn write_site(context: &Context, program: &Path, dist: &Path) -> Result<()> {
+    recreate_folder(dist)?;
     let mut hasher = DefaultHasher::new();
-    let start = context.project.path("static").join(START);
-    for file in files(program)?.iter().chain([&start]) {
+    let start_script = context.project.path("static").join(START);
+    for file in files(program)?.iter().chain([&start_script]) {
         read(file)?.hash(&mut hasher);
     }
     let folder = format!("program-{:016x}", hasher.finish());
     copy(program, &dist.join(&folder))?;
-    copy(&start, &dist.join(&folder).join(START))?;
+    copy(&start_script, &dist.join(&folder).join(START))?;
     let mut document = Document::read(&context.project, &folder)?;
     for (from, name) in &document.copied {
         copy(&context.project.path(from), &dist.join(name))?;
     }
     // Adds the content security policy.
     document.secure(policy::of_site);
-    let page = dist.join("index.html");
-    write_file(&page, &document.text)?;
-    let worker = project::read(&context.project.path("static").join(offline::NAME))?;
-    write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker)?)?;
+    let index_path = dist.join("index.html");
+    write_file(&index_path, &document.text)?;
+    let worker_source = project::read(&context.project.path("static").join(offline::NAME))?;
+    write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker_source)?)?;
     // Add the version only now, after the service worker has hashed the site. Otherwise every commit would change that
     // hash, and browsers would download an unchanged site again.
     document.name_version(&version(context.project.root()));
-    write_file(&page, &document.text)
+    write_file(&index_path, &document.text)
 }
 
 fn write_file(file: &Path, text: &str) -> Result<()> {
@@ -155,7 +158,7 @@ fn write_file(file: &Path, text: &str) -> Result<()> {
 }
 
 /// Replaces a folder by an empty folder, or creates the folder if it does not exist.
-fn clear(folder: &Path) -> Result<()> {
+fn recreate_folder(folder: &Path) -> Result<()> {
     // The error is ignored, because removal also fails if the folder does not exist yet.
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder)
@@ -181,7 +184,7 @@ fn read(file: &Path) -> Result<Vec<u8>> {
 /// Duplicates a file, or a folder with its files.
 fn copy(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
-        clear(to)?;
+        recreate_folder(to)?;
         for file in files(from)? {
             let name = file.file_name().unwrap_or_default();
             copy(&file, &to.join(name))?;

@@ -13,7 +13,7 @@ use super::Finding;
 use crate::project::TextFile;
 
 /// A crate whose top-level modules are ordered into layers.
-struct Layered {
+struct LayeredCrate {
     /// The crate's source folder.
     folder: &'static str,
     /// The name of the crate's root file without `.rs`. The items in that file form a layer of this name.
@@ -25,7 +25,7 @@ struct Layered {
     exceptions: &'static [[&'static str; 2]],
 }
 
-const APP: Layered = Layered {
+const APP: LayeredCrate = LayeredCrate {
     folder: "web/src/",
     root: "main",
     layers: &[
@@ -41,7 +41,7 @@ const APP: Layered = Layered {
     exceptions: &[],
 };
 
-const LAB: Layered = Layered {
+const LAB: LayeredCrate = LayeredCrate {
     folder: "crates/lab/src/",
     root: "lib",
     layers: &[
@@ -73,7 +73,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
         return Vec::new();
     };
     let layer = layered.layer_of(&module);
-    if layered.height(layer).is_none() {
+    if layered.row_of(layer).is_none() {
         let message = format!("{layer} is in no layer: add it to the table in tidy/layers.rs.");
         return vec![Finding::new(file, 1, message)];
     }
@@ -81,9 +81,9 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
         return vec![Finding::new(file, 1, "This is not Rust: make it compile first.")];
     };
     let mut paths = Vec::new();
-    collect(tokens, &module, &mut paths);
+    collect_paths(tokens, &module, &mut paths);
     let finding = |path: UsedPath| {
-        let message = layered.forbidden(&module, &path.segments)?;
+        let message = layered.violation_message(&module, &path.segments)?;
         Some(Finding::new(file, path.line, message))
     };
     let mut findings: Vec<_> = paths.into_iter().filter_map(finding).collect();
@@ -92,7 +92,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     findings
 }
 
-impl Layered {
+impl LayeredCrate {
     /// Returns the module path of a file, such as `["browser", "history"]`, or `None` if the file is not a Rust file of
     /// this crate. The path of the root file is empty.
     fn module(&self, file: &TextFile) -> Option<Vec<String>> {
@@ -111,27 +111,27 @@ impl Layered {
     }
 
     /// Returns the index of a layer's row, where 0 is the lowest row, or `None` if `layer` is not in the table.
-    fn height(&self, layer: &str) -> Option<usize> {
+    fn row_of(&self, layer: &str) -> Option<usize> {
         self.layers.iter().position(|row| row.contains(&layer))
     }
 
     /// Returns an error message if the code in `module` may not use `path`, or `None` if it may.
-    fn forbidden(&self, module: &[String], path: &[String]) -> Option<String> {
+    fn violation_message(&self, module: &[String], path: &[String]) -> Option<String> {
         let from = self.layer_of(module);
         let to = self.layer_of(path);
-        let is_layer = self.height(to).is_some();
+        let is_layer = self.row_of(to).is_some();
         // If the first segment is not a layer, the path names an item in the root file, such as `crate::Config`.
         let layer = if is_layer { to } else { self.root };
         let is_excepted = self.exceptions.contains(&[from, to]);
-        if from != layer && !is_excepted && self.height(from) <= self.height(layer) {
+        if from != layer && !is_excepted && self.row_of(from) <= self.row_of(layer) {
             let origin = if is_layer { "" } else { &format!(", an item of {}.rs", self.root) };
             return Some(format!(
                 "{from} may not use {to}{origin}: the layers are in docs/code-map.md and in xtask's \
                  tidy/layers.rs."
             ));
         }
-        let is_inside = |path: &[String]| path.starts_with(&WIDGETS.map(str::to_owned));
-        if is_inside(module) && from == layer && !is_inside(path) {
+        let is_in_widgets = |path: &[String]| path.starts_with(&WIDGETS.map(str::to_owned));
+        if is_in_widgets(module) && from == layer && !is_in_widgets(path) {
             let name = path.get(1).map_or("the root of components", String::as_str);
             return Some(format!(
                 "widgets may not use {name}: other components use the widgets, and not the reverse."
@@ -152,7 +152,7 @@ struct UsedPath {
 
 /// Adds to `paths` every path in `tokens` that begins with `crate`, `self` or `super`, including the paths in nested
 /// groups. `module` is the module that contains the tokens.
-fn collect(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
+fn collect_paths(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
     let mut tokens = tokens.into_iter().peekable();
     // The name after a `mod` keyword. If a group follows, the paths in that group are relative to this inline module.
     let mut inline_module = None;
@@ -162,14 +162,14 @@ fn collect(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
                 inline_module = tokens.next_if(|token| matches!(token, TokenTree::Ident(_)));
             }
             TokenTree::Ident(word) => {
-                if let Some(start) = start(&word, module) {
-                    follow(&mut tokens, start, word.span().start().line, paths);
+                if let Some(start) = resolve_keyword(&word, module) {
+                    read_rest_of_path(&mut tokens, start, word.span().start().line, paths);
                 }
             }
             TokenTree::Group(group) => {
                 let mut module = module.to_vec();
                 module.extend(inline_module.take().map(|name| name.to_string()));
-                collect(group.stream(), &module, paths);
+                collect_paths(group.stream(), &module, paths);
             }
             _ => inline_module = None,
         }
@@ -177,7 +177,7 @@ fn collect(tokens: TokenStream, module: &[String], paths: &mut Vec<UsedPath>) {
 }
 
 /// Returns the module that `crate`, `self` or `super` means inside `module`, or `None` if `word` is any other word.
-fn start(word: &Ident, module: &[String]) -> Option<Vec<String>> {
+fn resolve_keyword(word: &Ident, module: &[String]) -> Option<Vec<String>> {
     match word.to_string().as_str() {
         "crate" => Some(Vec::new()),
         "self" => Some(module.to_vec()),
@@ -193,7 +193,7 @@ fn parent(module: &[String]) -> Vec<String> {
 
 /// Reads the rest of a path from `tokens`, and adds the whole path to `paths`. `segments` is the part that has already
 /// been read. If the path ends in a brace group, each branch of the group is added instead.
-fn follow(
+fn read_rest_of_path(
     tokens: &mut Peekable<token_stream::IntoIter>,
     mut segments: Vec<String>,
     line: usize,
@@ -209,7 +209,7 @@ fn follow(
                 segments.push(word.to_string());
             }
             Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Brace => {
-                branches(group.stream(), &segments, paths);
+                collect_branches(group.stream(), &segments, paths);
                 return;
             }
             // A glob, or the generic arguments of a type.
@@ -225,7 +225,7 @@ fn follow(
 }
 
 /// Adds one path for each branch of a brace group. For `a::{b, c}`, `prefix` is `a` and `tokens` is `b, c`.
-fn branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
+fn collect_branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
     let mut tokens = tokens.into_iter().peekable();
     while let Some(token) = tokens.next() {
         let line = token.span().start().line;
@@ -239,7 +239,7 @@ fn branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
             _ => continue,
         }
         if tokens.peek().is_some_and(is_colon) {
-            follow(&mut tokens, segments, line, paths);
+            read_rest_of_path(&mut tokens, segments, line, paths);
         } else {
             paths.push(UsedPath { segments, line });
         }
@@ -252,12 +252,12 @@ fn branches(tokens: TokenStream, prefix: &[String], paths: &mut Vec<UsedPath>) {
 fn skip_colons(tokens: &mut Peekable<token_stream::IntoIter>) -> bool {
     // Look ahead on a clone, so that a single colon, as in `self: &Self`, is not consumed.
     let mut ahead = tokens.clone();
-    let is_there = ahead.next().is_some_and(|token| is_colon(&token))
+    let has_colons = ahead.next().is_some_and(|token| is_colon(&token))
         && ahead.next().is_some_and(|token| is_colon(&token));
-    if is_there {
+    if has_colons {
         *tokens = ahead;
     }
-    is_there
+    has_colons
 }
 
 fn is_colon(token: &TokenTree) -> bool {

@@ -133,8 +133,8 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
     let models = content.models.as_ref().ok();
     // The advisor needs one-way delays, but many files hold round trips. There is one latency model for each way of
     // splitting a round trip into one-way delays.
-    let splittings = models.map_or(&[][..], |models| &models.all[..]);
-    let assumptions = splittings
+    let split_models = models.map_or(&[][..], |models| &models.all[..]);
+    let assumptions = split_models
         .iter()
         .map(|model| &model.assumption)
         .filter(|assumption| !assumption.is_empty());
@@ -150,8 +150,8 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
     html! {
         <div class="advisor-file">
             // `found` is a short description of the data in the file.
-            if !content.found.is_empty() {
-                <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.found) }</p>
+            if !content.summary.is_empty() {
+                <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.summary) }</p>
             }
             { for problems.map(problem_line) }
             { file_settings(runtime, state, file) }
@@ -161,9 +161,9 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
                     { for notes().filter(|note| !note.is_warning).map(note_item) }
                     { for assumptions.map(|assumption| html! { <li>{ assumption }</li> }) }
                 </ul>
-                if splittings.len() > 1 {
+                if split_models.len() > 1 {
                     <p>{ text!("The one-way delays were not measured. The last {ways} assumptions are ways to estimate them, and each figure is the range of their results.",
-                        ways = splittings.len()) }</p>
+                        ways = split_models.len()) }</p>
                 }
             </details>
         </div>

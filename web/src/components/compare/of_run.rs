@@ -20,8 +20,8 @@ use crate::runtime::Runtime;
 /// results. Clicking a row applies its N, R and W to the run.
 pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let details = model.snapshot.readings.details.as_ref();
-    let proofs = &model.snapshot.proofs;
-    let in_force = model.snapshot.frame.quorum;
+    let model_checks = &model.snapshot.proofs;
+    let current_quorum = model.snapshot.frame.quorum;
     let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
     let row = |quorum: Quorum| {
         let strength = guarantee_for(quorum).map(ReadGuarantee::strength);
@@ -31,12 +31,11 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
         let cells = std::iter::once(guarantee_cell(strength)).chain(common_cells(quorum, figures));
         // `COMPARED` lists the two anomalies that are model checked for each row: a stale read, and a new value
         // followed by a stale one.
-        let cells =
-            cells
-                .chain(COMPARED.map(|question| {
-                    model_check_cell(proofs.get(quorum, question).map(AsRef::as_ref))
-                }))
-                .collect();
+        let cells = cells
+            .chain(COMPARED.map(|question| {
+                model_check_cell(model_checks.get(quorum, question).map(AsRef::as_ref))
+            }))
+            .collect();
         ChoiceRow {
             quorum,
             title: guarantee_for(quorum)
@@ -54,14 +53,14 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let heads: Vec<Head> =
         std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
     // `rows` lists the choices of R and W to compare, for the current N.
-    let rows: Vec<ChoiceRow> = rows(in_force).into_iter().map(row).collect();
+    let rows: Vec<ChoiceRow> = rows(current_quorum).into_iter().map(row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
         runtime.send(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() });
     };
     html! {
         <div class="view-room">
-            <ChoiceTable {heads} {rows} {in_force} {on_press} />
+            <ChoiceTable {heads} {rows} in_force={current_quorum} {on_press} />
         </div>
     }
 }
@@ -69,12 +68,13 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
 /// Renders a description of the current N, R and W, and explains where the table's figures come from.
 pub(crate) fn compare_details(model: &ViewModel) -> Html {
     let Some(details) = &model.snapshot.readings.details else { return Html::default() };
-    let in_force = model.snapshot.frame.quorum;
+    let current_quorum = model.snapshot.frame.quorum;
     // The scope of a model checking result says which runs were searched. Show the scope of the first row that has one.
     let scope_of = |question: Question| {
-        let proofs = &model.snapshot.proofs;
-        let scope =
-            rows(in_force).into_iter().find_map(|row| proofs.get(row, question)?.scope())?;
+        let model_checks = &model.snapshot.proofs;
+        let scope = rows(current_quorum)
+            .into_iter()
+            .find_map(|row| model_checks.get(row, question)?.scope())?;
         Some(scope_details(
             &text!("What \u{201c}never\u{201d} covers: {what}", what = question.describe()),
             scope,
@@ -82,7 +82,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     };
     html! {
         <>
-            <p>{ details.guarantee(in_force).map(|guarantee| describe_quorum(in_force, guarantee)) }</p>
+            <p>{ details.guarantee(current_quorum).map(|guarantee| describe_quorum(current_quorum, guarantee)) }</p>
             <p>{ legend(details.by_quorum_since) }</p>
             <>{ for COMPARED.into_iter().filter_map(scope_of) }</>
         </>
@@ -141,7 +141,7 @@ fn guarantee_cell(strength: Option<Strength>) -> Cell {
 fn model_check_cell(answer: Option<&ModelCheckResult>) -> Cell {
     // The large sort keys put "not decided" after all counts, and "never" last.
     match answer {
-        Some(ModelCheckResult::Possible { moves, .. }) => Cell::count((*moves).into()),
+        Some(ModelCheckResult::Possible { step_count: moves, .. }) => Cell::count((*moves).into()),
         Some(ModelCheckResult::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
         Some(_) => Cell::word(text!("not decided"), usize::from(u8::MAX)),
         None => Cell::figure(None, format::percent),
@@ -168,8 +168,9 @@ fn figures_from_forecast(
 ) -> Figures<'static> {
     let Some(forecast) = forecast else { return Figures::default() };
     let p99 = |quantiles: &[Quantile]| {
-        let found = quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
-        found.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
+        let p99_quantile =
+            quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
+        p99_quantile.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
     };
     // The first point of the forecast is for reads that begin right after the write.
     let stale_share = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);

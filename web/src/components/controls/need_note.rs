@@ -31,7 +31,7 @@ pub(super) fn NeedNote(props: &NeedNoteProps) -> Html {
     else {
         return Html::default();
     };
-    let command = need.command(settings, *quorum);
+    let command = need.fix_command(settings, *quorum);
     let on_click = runtime.send_callback(command.clone());
     html! {
         <div class="need" role="status">

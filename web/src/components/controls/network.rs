@@ -8,7 +8,9 @@ use yew::prelude::*;
 
 use super::latency::{LatencyForm, mean_ms, scaled_to};
 use crate::components::widgets::glossary::Term;
-use crate::components::widgets::{Choice, DetentSlider, LOSS, MEAN_DELAY, Panel, Select};
+use crate::components::widgets::{
+    Choice, DetentSlider, MEAN_DELAY, MESSAGE_FAULT_SHARE, Panel, Select,
+};
 use crate::runtime::use_runtime;
 
 /// The settings that the panel shows.
@@ -83,7 +85,7 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
                 <p class="sentence">{ of_legs }</p>
             }
             <DetentSlider label={mean_of} scale={&MEAN_DELAY} value={mean} on_set={on_mean} />
-            <DetentSlider label={text!("Loss")} term={Term::Loss} scale={&LOSS} value={*loss} on_set={on_loss} />
+            <DetentSlider label={text!("Loss")} term={Term::Loss} scale={&MESSAGE_FAULT_SHARE} value={*loss} on_set={on_loss} />
         </Panel>
     }
 }

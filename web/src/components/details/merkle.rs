@@ -19,22 +19,19 @@ use crate::runtime::Runtime;
 
 /// The range selector lists this many ranges from the start. It lists a later range only if some of its keys differ or
 /// if it is selected.
-const MAX_RANGES: usize = 60;
+const ALWAYS_LISTED_RANGES: usize = 60;
 
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     let automatic_label = text!("An exchange that repairs a key");
     let mut exchanges = vec![(automatic_label.to_owned(), MerkleMessage::Choose(None).into())];
-    exchanges.extend(
-        frame
-            .recent_exchanges
-            .iter()
-            .map(|line| (exchange_name(line), MerkleMessage::Choose(Some(line.exchange)).into())),
-    );
+    exchanges.extend(frame.recent_exchanges.iter().map(|summary| {
+        (exchange_name(summary), MerkleMessage::Choose(Some(summary.exchange)).into())
+    }));
     let chosen_name = frame
         .recent_exchanges
         .iter()
-        .find(|line| Some(line.exchange) == frame.chosen_exchange)
+        .find(|summary| Some(summary.exchange) == frame.chosen_exchange)
         .map(exchange_name);
     html! {
         <>
@@ -49,7 +46,9 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
     let name = |index: usize| range_name(index, &frame.ranges[index], frame.ranges.len());
     let is_offered = |index: &usize| {
-        *index < MAX_RANGES || *index == selected_range || frame.ranges[*index].differing > 0
+        *index < ALWAYS_LISTED_RANGES
+            || *index == selected_range
+            || frame.ranges[*index].differing > 0
     };
     let ranges = (0..frame.ranges.len())
         .filter(is_offered)
@@ -146,7 +145,7 @@ fn describe_content(message: &ExchangeMessage) -> String {
 }
 
 /// Returns the label of a range in the selector, such as "3 of 12: equal, 40 keys".
-fn range_name(index: usize, range: &RangeSummary, all: usize) -> String {
+fn range_name(index: usize, range: &RangeSummary, range_count: usize) -> String {
     let result = match range.differs {
         None => text!("not compared yet").to_owned(),
         Some(false) => text!("equal").to_owned(),
@@ -154,30 +153,30 @@ fn range_name(index: usize, range: &RangeSummary, all: usize) -> String {
         Some(true) => count!(range.differing, "# key differs", "# keys differ"),
     };
     let keys = count!(range.keys[0].max(range.keys[1]), "# key", "# keys");
-    text!("{place} of {all}: {result}, {keys}", place = index + 1)
+    text!("{place} of {all}: {result}, {keys}", place = index + 1, all = range_count)
 }
 
 /// Returns the label of an exchange in the selector.
-fn exchange_name(line: &ExchangeSummary) -> String {
-    let [a, b] = line.ends;
+fn exchange_name(summary: &ExchangeSummary) -> String {
+    let [a, b] = summary.ends;
     text!(
         "{a} with {b} at {began}: {result}",
-        began = format::moment(line.began),
-        result = describe_result(line)
+        began = format::moment(summary.began),
+        result = describe_result(summary)
     )
 }
 
 /// Describes the result of an exchange, or its progress.
-fn describe_result(line: &ExchangeSummary) -> String {
-    let found = match line.differing {
+fn describe_result(summary: &ExchangeSummary) -> String {
+    let differences = match summary.differing {
         0 => text!("nothing differs").to_owned(),
         keys => count!(keys, "{keys} key differs", "{keys} keys differ"),
     };
-    match line.ended {
-        Some((_, ExchangeEnding::Complete)) => found,
+    match summary.ended {
+        Some((_, ExchangeEnding::Complete)) => differences,
         Some((_, ExchangeEnding::GivenUp)) => text!("timed out").to_owned(),
         Some((_, ExchangeEnding::BrokenOff)) => text!("interrupted").to_owned(),
-        None if line.differing > 0 => text!("in progress, {found}"),
+        None if summary.differing > 0 => text!("in progress, {found}", found = differences),
         None => text!("in progress").to_owned(),
     }
 }

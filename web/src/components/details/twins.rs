@@ -15,10 +15,10 @@ use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
 /// The name of a metric, and the function that formats its value for one of the two runs (a `Side`).
-type Figure = (Label, fn(&Side) -> String);
+type TwinMetric = (Label, fn(&Side) -> String);
 
 /// The metrics of operations. They count only the operations that have been answered in both runs.
-const OPERATION_FIGURES: [Figure; 16] = [
+const OPERATION_METRICS: [TwinMetric; 16] = [
     (label!("Reads that met their quorum"), |side| format::thousands(side.answered.reads.ok)),
     (label!("Failed reads"), |side| format::thousands(side.answered.reads.failed)),
     (label!("Read latency, p50"), |side| format_ms(side.answered.reads.p50_ms)),
@@ -40,7 +40,7 @@ const OPERATION_FIGURES: [Figure; 16] = [
 ];
 
 /// The metrics of the nodes, from the start of the run to the current time.
-const NODE_FIGURES: [Figure; 10] = [
+const NODE_METRICS: [TwinMetric; 10] = [
     (label!("Convergence, p50"), |side| format_ms(side.measured.convergence_ms.p50)),
     (label!("Convergence, p99"), |side| format_ms(side.measured.convergence_ms.p99)),
     (label!("Writes not converged"), |side| {
@@ -63,14 +63,15 @@ fn format_ms(value: Option<f64>) -> String {
 
 pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let [shown_name, twin_name] = twins.names();
-    let table = |title, figures: &[Figure]| {
+    let table = |title, metrics: &[TwinMetric]| {
         let [shown, twin] = twins.sides.as_ref()?;
-        let row =
-            |(name, figure): &Figure| vec![name.text().to_owned(), figure(shown), figure(twin)];
+        let row = |(name, format_value): &TwinMetric| {
+            vec![name.text().to_owned(), format_value(shown), format_value(twin)]
+        };
         Some(text_table(
             title,
             &[text!("Metric"), &shown_name, &twin_name],
-            figures.iter().map(row).collect(),
+            metrics.iter().map(row).collect(),
         ))
     };
     // Prefer the first operation whose answers differ. If there is none, show the first whose latencies differ.
@@ -80,8 +81,8 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
             <div class="details-row">{ comparison_selects(runtime, twins, position) }</div>
             <p>{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
             { difference.map(|difference| first_difference(runtime, twins, difference)) }
-            { table(text!("Operations that both runs have answered"), &OPERATION_FIGURES) }
-            { table(text!("Nodes, so far"), &NODE_FIGURES) }
+            { table(text!("Operations that both runs have answered"), &OPERATION_METRICS) }
+            { table(text!("Nodes, so far"), &NODE_METRICS) }
         </>
     }
 }
@@ -89,12 +90,13 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
 /// Renders a selector for the setting or branch to compare with. If a setting is chosen, a second selector chooses the
 /// value that this setting has in the twin.
 fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
-    let option = |name: String, versus| (name, Message::from(TwinsMessage::Compare(versus)));
+    let option =
+        |name: String, compare_with| (name, Message::from(TwinsMessage::Compare(compare_with)));
     // Each entry of `twins.settings` lists the alternative values of one setting. Choosing a setting picks the first
     // value.
     let settings = twins.settings.iter().filter_map(|values| values.first());
     let mut options: Vec<_> = settings
-        .map(|setting| option(setting.title().to_owned(), CompareWith::Setting(*setting)))
+        .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
         .collect();
     let branches = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
     options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
@@ -110,18 +112,18 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
         .settings
         .iter()
         .flatten()
-        .filter(|other| other.name() == setting.name())
+        .filter(|other| other.url_name() == setting.url_name())
         .copied()
         .collect();
     if !values.contains(&setting) {
         values.push(setting);
     }
     let values =
-        values.into_iter().map(|value| option(value.shown_value(), CompareWith::Setting(value)));
+        values.into_iter().map(|value| option(value.display_value(), CompareWith::Setting(value)));
     html! {
         <>
-            { select(runtime, text!("Differs in"), options, setting.title()) }
-            { select(runtime, text!("In the twin"), values.collect(), &setting.shown_value()) }
+            { select(runtime, text!("Differs in"), options, setting.display_name()) }
+            { select(runtime, text!("In the twin"), values.collect(), &setting.display_value()) }
         </>
     }
 }
@@ -167,14 +169,14 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
     match twins.versus {
         Some(CompareWith::Setting(setting)) if twins.shown_setting == Some(setting) => text!(
             "Both have {knob} = {value} now: choose another value for the twin.",
-            knob = setting.title(),
-            value = setting.shown_value()
+            knob = setting.display_name(),
+            value = setting.display_value()
         ),
         Some(CompareWith::Setting(setting)) => text!(
             "The twin has {knob} = {value} from its start. Both runs have the same seed, workload, \
              faults and commands, except commands on single messages.{lack}",
-            knob = setting.title(),
-            value = setting.shown_value(),
+            knob = setting.display_name(),
+            value = setting.display_value(),
             lack = describe_missing_prerequisite(twins, setting)
         ),
         Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
@@ -194,10 +196,10 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         _ => return String::new(),
     };
     let Some([_, twin]) = &twins.sides else { return String::new() };
-    let mut needs =
+    let mut unmet =
         unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
             .into_iter();
-    needs
+    unmet
         .find(|need| need.setting == dependent)
         .map_or_else(String::new, |need| format!(" {}", need.reason))
 }
@@ -207,8 +209,8 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
 /// there.
 fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> String {
     let mut parts = Vec::new();
-    let mut add = |number: u64, text: String| parts.extend((number > 0).then_some(text));
-    add(
+    let mut add_if_nonzero = |number: u64, text: String| parts.extend((number > 0).then_some(text));
+    add_if_nonzero(
         this_run.open,
         count!(
             this_run.open,
@@ -216,7 +218,7 @@ fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> Strin
             "# operations answered in this run, and still in progress in the other ({other})"
         ),
     );
-    add(
+    add_if_nonzero(
         other_run.open,
         count!(
             other_run.open,
@@ -230,7 +232,7 @@ fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> Strin
         "# operation requested in one run only",
         "# operations requested in one run only"
     );
-    add(one_run_only, text);
+    add_if_nonzero(one_run_only, text);
     if parts.is_empty() {
         return String::new();
     }

@@ -28,7 +28,7 @@ pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
                 { resolve_siblings_form(runtime, lineage) }
             }
             { text_table(text!("All versions, newest first"), &heads, rows) }
-            <p><Explained of={Term::Clock}>{ describe_clock_kind(lineage) }</Explained>{ " " }{ describe_history_start(lineage) }</p>
+            <p><Explained of={Term::Clock}>{ describe_clock_kind(lineage) }</Explained>{ " " }{ describe_recording_start(lineage) }</p>
             <p><Explained of={Term::LastWriteWins}>{ text!("Last write wins") }</Explained>{ ": " }{ describe_lost_writes(lineage) }</p>
         </>
     }
@@ -131,16 +131,16 @@ fn describe_clock_kind(lineage: &Lineage) -> &'static str {
 }
 
 /// Says since when the key's versions have been recorded, and how many earlier versions the table leaves out.
-fn describe_history_start(lineage: &Lineage) -> String {
+fn describe_recording_start(lineage: &Lineage) -> String {
     let mut sentences = Vec::from_iter(lineage.since.map(|at| {
         text!(
             "This key\u{2019}s history is recorded from {at}. Older versions are shown only if a disk still holds them.",
             at = format::moment(at)
         )
     }));
-    if lineage.left_out > 0 {
+    if lineage.omitted_count > 0 {
         sentences.push(count!(
-            lineage.left_out as u64,
+            lineage.omitted_count as u64,
             "# earlier version is left out.",
             "# earlier versions are left out."
         ));

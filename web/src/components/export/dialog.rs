@@ -46,23 +46,23 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
             dialog.close();
         }
     });
-    let set_open = |value: bool| {
+    let open_setter = |value: bool| {
         let is_open = is_open.clone();
         move || is_open.set(value)
     };
-    let on_open = set_open(true);
-    let on_close = set_open(false);
+    let on_open = open_setter(true);
+    let on_close = open_setter(false);
     // Escape fires `cancel`. Close the dialog through `is_open` instead of letting the browser close it, so that
     // `is_open` stays correct.
     let on_cancel = {
-        let close = set_open(false);
+        let close = open_setter(false);
         Callback::from(move |event: Event| {
             event.prevent_default();
             close();
         })
     };
     let close = Callback::from({
-        let close = set_open(false);
+        let close = open_setter(false);
         move |()| close()
     });
     html! {
@@ -89,7 +89,7 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
 
 fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> Html {
     let ExportDialogProps { scenario, view } = props;
-    let on_link = {
+    let on_copy_link = {
         let runtime = runtime.clone();
         // The click sends the message, and then `reform` calls `close`.
         close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
@@ -100,7 +100,7 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
              reads this link."),
                 html! {
                     <div class="export-row">
-                        <button type="button" class="primary" onclick={on_link}>{ text!("Copy the link") }</button>
+                        <button type="button" class="primary" onclick={on_copy_link}>{ text!("Copy the link") }</button>
                     </div>
                 }) }
             { section(label!("Embed"), text!("Embed this run in your own web page or slides."),

@@ -25,7 +25,7 @@ pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]
             <p>{ translated(lesson.text.get("goal")) }</p>
             <p class="lesson-hint">
                 { text!("{questions}. At each question, the run pauses until you have predicted what happens next.",
-                    questions = count!(lesson.questions() as u64, "# question", "# questions")) }
+                    questions = count!(lesson.question_count() as u64, "# question", "# questions")) }
             </p>
             <button type="button" onclick={on_present}>{ text!("Show it in a second window") }</button>
             if !lesson.after.is_empty() {

@@ -106,7 +106,7 @@ fn run(
     let number = text!(
         "Question {number} of {all}",
         number = before + progress.asked_count(),
-        all = lesson.questions()
+        all = lesson.question_count()
     );
     let asked = &lesson.runs[index].questions[open];
     if stage != QuestionStage::Explain {

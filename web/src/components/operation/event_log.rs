@@ -25,7 +25,7 @@ pub(crate) struct EventLogProps {
     /// Called with a line's operation when the user selects it.
     pub(crate) on_select: Callback<RequestId>,
     /// Fetches more lines than `lines` holds. It takes a line number, and returns all stored lines up to that number.
-    pub(crate) on_more: Callback<u64, Rc<Vec<LogLine>>>,
+    pub(crate) fetch_older_lines: Callback<u64, Rc<Vec<LogLine>>>,
 }
 
 /// The log counts as scrolled to the bottom if it is at most this far from the bottom.
@@ -40,7 +40,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let on_scroll = {
         let frozen_lines = frozen_lines.clone();
         let newest_lines = props.lines.clone();
-        let on_more = props.on_more.clone();
+        let fetch_older_lines = props.fetch_older_lines.clone();
         Callback::from(move |event: Event| {
             let Some(list) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
             else {
@@ -50,14 +50,16 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             // above. Freeze the lines when the user scrolls away from the bottom, and unfreeze them when the user
             // returns.
             match (&*frozen_lines, -list.scroll_top() > NEAR_END_PX) {
-                (None, true) => frozen_lines.set(Some(scrollable_lines(&newest_lines, &on_more))),
+                (None, true) => {
+                    frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_older_lines)))
+                }
                 (Some(_), false) => frozen_lines.set(None),
                 _ => {}
             }
         })
     };
     let list = use_node_ref();
-    let on_newest = {
+    let on_jump_to_newest = {
         let frozen_lines = frozen_lines.clone();
         let list = list.clone();
         Callback::from(move |_: MouseEvent| {
@@ -71,11 +73,11 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
         frozen_lines.as_ref().map_or(0, |frozen_lines| count_unseen(frozen_lines, &props.lines));
     // The Tab key stops at only one line, the newest that belongs to an operation. The arrow keys reach the others.
     let tab_stop_index = lines.iter().rposition(|line| line.request.is_some());
-    let keys = use_row_keys(&lines);
+    let yew_keys = use_yew_keys(&lines);
     let row = |(index, line): (usize, &LogLine)| {
         let selected = line.request.is_some() && line.request == props.selected;
         html! {
-            <LogRow key={keys[index]} line={line.clone()} {selected} stop={tab_stop_index == Some(index)}
+            <LogRow key={yew_keys[index]} line={line.clone()} {selected} stop={tab_stop_index == Some(index)}
                 on_why={props.on_why.clone()} on_select={props.on_select.clone()} />
         }
     };
@@ -89,7 +91,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
                 <ol>{ for lines.iter().enumerate().map(row) }</ol>
             </div>
             if frozen_lines.is_some() {
-                <button type="button" class="to-newest" onclick={on_newest}>
+                <button type="button" class="to-newest" onclick={on_jump_to_newest}>
                     { newest_label(unseen_count) }
                 </button>
             }
@@ -100,16 +102,16 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
 /// Returns a Yew key for each line. A line keeps its key while it is listed. A new line takes the key of a removed
 /// line, so Yew reuses that line's DOM elements, which is much cheaper than creating new elements.
 #[hook]
-fn use_row_keys(lines: &[LogLine]) -> Vec<u32> {
+fn use_yew_keys(lines: &[LogLine]) -> Vec<u32> {
     let previous_keys = use_mut_ref(Vec::<(u64, u32)>::new);
-    let keys = assign_keys(lines.iter().map(|line| line.number), &previous_keys.borrow());
+    let keys = assign_yew_keys(lines.iter().map(|line| line.number), &previous_keys.borrow());
     previous_keys.replace(lines.iter().map(|line| line.number).zip(keys.iter().copied()).collect());
     keys
 }
 
 /// Returns a Yew key for each of the ascending line `numbers`, as described at `use_yew_keys`. `previous_keys` holds
 /// the pairs of line number and Yew key from the previous render.
-fn assign_keys(
+fn assign_yew_keys(
     numbers: impl Iterator<Item = u64> + Clone,
     previous_keys: &[(u64, u32)],
 ) -> Vec<u32> {
@@ -135,9 +137,9 @@ fn assign_keys(
 /// stored.
 fn scrollable_lines(
     shown_lines: &Rc<Vec<LogLine>>,
-    on_more: &Callback<u64, Rc<Vec<LogLine>>>,
+    fetch_older_lines: &Callback<u64, Rc<Vec<LogLine>>>,
 ) -> Rc<Vec<LogLine>> {
-    let more_lines = shown_lines.last().map(|last| on_more.emit(last.number));
+    let more_lines = shown_lines.last().map(|last| fetch_older_lines.emit(last.number));
     more_lines
         .filter(|more_lines| more_lines.len() > shown_lines.len())
         .unwrap_or_else(|| shown_lines.clone())
@@ -160,13 +162,13 @@ fn count_unseen(frozen_lines: &[LogLine], newest_lines: &[LogLine]) -> u64 {
 
 /// Handles the arrow keys, Home and End, which move the focus from line to line. Lines without a button are skipped.
 fn move_between_rows(event: &KeyboardEvent) {
-    let Some(key) = keys::navigation_in(KeyScope::Log, &event.key()) else { return };
+    let Some(navigation) = keys::navigation_in(KeyScope::Log, &event.key()) else { return };
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    if matches!(key, Navigation::First | Navigation::Last) {
-        move_to_end(event, target.as_ref(), key == Navigation::Last);
+    if matches!(navigation, Navigation::First | Navigation::Last) {
+        move_to_end(event, target.as_ref(), navigation == Navigation::Last);
         return;
     }
-    let forward = key == Navigation::Next;
+    let forward = navigation == Navigation::Next;
     let row = target.and_then(|button| button.closest("li").ok().flatten());
     let next_row = |row: Element| {
         if forward { row.next_element_sibling() } else { row.previous_element_sibling() }
@@ -203,10 +205,10 @@ mod tests {
 
     #[test]
     fn a_new_line_takes_over_the_key_of_one_that_has_gone() {
-        let first = assign_keys([5, 6, 9].into_iter(), &[]);
+        let first = assign_yew_keys([5, 6, 9].into_iter(), &[]);
         assert_eq!(first, [0, 1, 2]);
         let before = [(5, 0), (6, 1), (9, 2)];
-        assert_eq!(assign_keys([6, 9, 12, 13].into_iter(), &before), [1, 2, 0, 3]);
-        assert_eq!(assign_keys([20, 30, 44].into_iter(), &before), first);
+        assert_eq!(assign_yew_keys([6, 9, 12, 13].into_iter(), &before), [1, 2, 0, 3]);
+        assert_eq!(assign_yew_keys([20, 30, 44].into_iter(), &before), first);
     }
 }

@@ -23,7 +23,7 @@ pub(super) struct InProgressProps {
 pub(super) fn InProgress(props: &InProgressProps) -> Html {
     let InProgressProps { time_limit, now, playing } = props;
     let part = time_limit.map_or(0.0, |limit| {
-        limit.at.since(*now).as_us() as f64 / limit.span.as_us().max(1) as f64
+        limit.at.since(*now).as_us() as f64 / limit.timeout.as_us().max(1) as f64
     });
     html! {
         <p class="outcome is-open">
@@ -48,7 +48,7 @@ fn left(limit: &TimeLimit, now: Instant) -> String {
         Endpoint::Client(_) => text!("the client").to_owned(),
     };
     let left = format::measured_duration(limit.at.since(now));
-    let span = format::configured_duration(limit.span);
+    let span = format::configured_duration(limit.timeout);
     text!("{left} left of {who}\u{2019}s timeout of {span}")
 }
 
@@ -62,7 +62,7 @@ mod tests {
     fn the_time_that_is_left_names_who_waits() {
         let at = Instant::from_us(1_500_000);
         let span = Duration::from_ms(500);
-        let limit = TimeLimit { waiter: Endpoint::Node(NodeId(0)), at, span };
+        let limit = TimeLimit { waiter: Endpoint::Node(NodeId(0)), at, timeout: span };
         let text = left(&limit, Instant::from_us(1_180_000));
         assert_eq!(text, "320 ms left of A\u{2019}s timeout of 500 ms");
     }

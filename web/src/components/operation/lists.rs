@@ -46,7 +46,7 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
     let body = match tab {
         Tab::Log => {
             html! {
-                <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} {on_more} />
+                <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_older_lines={on_more} />
             }
         }
         Tab::Flights => html! {

@@ -38,13 +38,13 @@ pub(crate) struct OperationPanelProps {
 #[component]
 pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
     let runtime = use_runtime();
-    let on_follow_own = runtime.send_callback(SelectionMessage::SelectOwnOperation);
+    let on_select_own = runtime.send_callback(SelectionMessage::SelectOwnOperation);
     let aside = html! {
         <span class="operation-asides">
             if let Some(follows) = props.follows {
                 if props.selected && !follows {
                     <button type="button" class="quiet" aria-label={text!("Back to mine")}
-                        title={text!("Back to the operation that you sent last")} onclick={on_follow_own}>
+                        title={text!("Back to the operation that you sent last")} onclick={on_select_own}>
                         { text!("Mine") }
                     </button>
                 }
@@ -86,15 +86,15 @@ fn follow_button(runtime: &Runtime, follows: bool) -> Html {
 }
 
 fn details(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
-    let letter = if operation.operation == Operation::Get { "R" } else { "W" };
+    let quorum_letter = if operation.operation == Operation::Get { "R" } else { "W" };
     html! {
         <>
             <p class="asked">
                 <span class="asked-what">{ request_summary(operation) }</span>
-                <span class="asked-who">{ describe_route(operation) }</span>
+                <span class="asked-who">{ describe_client_and_coordinator(operation) }</span>
             </p>
             if operation.coordinator.is_some() {
-                <VoteCircles {letter} needed={operation.needed} counted_votes={operation.counted_votes.clone()}
+                <VoteCircles letter={quorum_letter} needed={operation.needed} counted_votes={operation.counted_votes.clone()}
                     invoked={operation.invoked} />
                 { vote_counts(operation) }
                 <Votes operation={operation.clone()} {now} />
@@ -193,7 +193,7 @@ fn describe_missing_votes(operation: &OperationFrame) -> &'static str {
 }
 
 /// Names the client, the time, the coordinator and the consistency level.
-fn describe_route(operation: &OperationFrame) -> String {
+fn describe_client_and_coordinator(operation: &OperationFrame) -> String {
     let client = format::client_name(operation.client);
     let coordinator = match (operation.coordinator, operation.level) {
         (Some(node), Some(level)) if level.is_local() => {

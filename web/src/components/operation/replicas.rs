@@ -45,7 +45,7 @@ pub(crate) fn ReplicasPanel(props: &ReplicasPanelProps) -> Html {
         html! {
             <tr key={replica.node.0}>
                 <td class="replica-rank">
-                    <Explained of={Term::Rank}>{ format::ordinal(index + 1) }</Explained>
+                    <Explained of={Term::PreferenceList}>{ format::ordinal(index + 1) }</Explained>
                 </td>
                 <th scope="row">{ replica.node.to_string() }</th>
                 <td><VersionList versions={replica.versions.clone()} detailed=true /></td>

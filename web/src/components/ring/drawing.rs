@@ -74,8 +74,8 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
     let tethers: Vec<String> = displaced_spots
         .map(|spot| format!("M{}L{}", svg_point(spot.anchor), svg_point(spot.centre)))
         .collect();
-    let node = |appearance: &NodeAppearance| {
-        Some(node(
+    let render_node = |appearance: &NodeAppearance| {
+        Some(node_group(
             props,
             arrangement.spot(appearance.id)?,
             appearance,
@@ -110,7 +110,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
                 // The line from the client to its coordinator.
                 { path("wire is-used", format!("M{}L{}", svg_point(arrangement.seats[arrangement.seat_of(spot.node)].centre), svg_point(spot.centre))) }
             }
-            <g>{ for nodes.iter().filter_map(node) }</g>
+            <g>{ for nodes.iter().filter_map(render_node) }</g>
             <g>{ for (0..arrangement.seats.len()).map(|seat| client(arrangement, seat, ring.answer.as_ref(), props.person)) }</g>
             <g class="is-right">{ for link_labels.iter().zip(0..).map(link_label) }</g>
             if let Some(key) = key_name {
@@ -131,7 +131,7 @@ pub(super) fn label(class: &'static str, x: f64, y: f64, text: String) -> Html {
 }
 
 /// Renders one node. A holder whose spot is large enough also shows its values.
-fn node(
+fn node_group(
     props: &RingDrawingProps,
     spot: &Spot,
     appearance: &NodeAppearance,
@@ -229,8 +229,8 @@ fn name_and_notes(spot: &Spot, notes: &[String]) -> Html {
         let outside = Point::default().towards(anchor, 1.17);
         return label("name", outside.x - spot.centre.x, outside.y - spot.centre.y, name);
     }
-    let (class, side) = if anchor.x < -1.0 { ("is-left", -1.0) } else { ("is-right", 1.0) };
-    let x = side * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
+    let (class, direction) = if anchor.x < -1.0 { ("is-left", -1.0) } else { ("is-right", 1.0) };
+    let x = direction * (spot.radius + if spot.is_large { 20.0 } else { 9.0 });
     // The number of characters that fit between the node and the edge of the picture.
     let max_length = ((WIDTH / 2.0 - (anchor.x + x).abs()) / CHARACTER_WIDTH) as usize;
     let notes: Vec<String> = notes.iter().flat_map(|note| wrap_note(note, max_length)).collect();
@@ -259,27 +259,27 @@ fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
 /// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more
 /// values. A caption below them shows a single value's text, shortened to `max_length` characters, or the number of
 /// values. A value of `None` is a tombstone.
-pub(super) fn value_marks(value_marks: &[Option<String>], y: f64, max_length: usize) -> Html {
-    let caption = match value_marks {
+pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) -> Html {
+    let caption = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
         [None] => text!("deleted").to_owned(),
         [Some(value)] => shortened(&format::client_text(value), max_length),
         several => text!("{number} values", number = several.len()),
     };
-    let count = value_marks.len().min(4) as f64;
-    let size = match value_marks.len() {
+    let slot_count = values.len().min(4) as f64;
+    let size = match values.len() {
         1 => 30.0,
         2 | 3 => 22.0,
         _ => 17.0,
     };
-    let x = |index: u8| (f64::from(index) - (count - 1.0) / 2.0) * size;
+    let x = |index: u8| (f64::from(index) - (slot_count - 1.0) / 2.0) * size;
     let placed_mark =
         |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
     html! {
         // The key makes Yew create a new element for a new value, which restarts the arrival animation.
         <g><g key={caption.clone()} class="held">
-            { for value_marks.iter().zip(0..3).map(placed_mark) }
-            if value_marks.len() > 3 {
+            { for values.iter().zip(0..3).map(placed_mark) }
+            if values.len() > 3 {
                 { label("word", x(3), y + 6.0, "+".to_owned()) }
             }
             { label(if caption.chars().count() > MAX_VALUE_LENGTH { "long" } else { "word" }, 0.0, y + 29.0, caption) }

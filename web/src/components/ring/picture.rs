@@ -45,12 +45,12 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     }));
     // During a partition, the user plays two people, Ann and Ben, who each reach one side. If no straight line
     // separates the sides in the picture, each node is labelled with the person who can reach it.
-    let side_to_label = |node: &NodeFrame| {
+    let person_label = |node: &NodeFrame| {
         let side = sides.iter().position(|side| side.contains(&node.id))?;
         Person::PLAYED.get(side).copied().filter(|_| !arrangement.has_straight_boundary())
     };
     let nodes: Vec<_> =
-        frame.nodes.iter().map(|node| appearance(model, node, side_to_label(node))).collect();
+        frame.nodes.iter().map(|node| appearance(model, node, person_label(node))).collect();
     let mut side_names: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
     sort_by(&mut side_names, Ord::cmp);
     let partition_text = (!side_names.is_empty())
@@ -80,14 +80,14 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
         .selection
         .node_menu
         .and_then(|id| Some((frame.nodes.get(id.index())?, arrangement.spot(id)?.centre)));
-    let may_show_hint =
+    let may_show_drag_tip =
         model.embedding.is_none() && model.story.is_none() && model.lesson.is_none();
     html! {
         <section class="ring" aria-label={text!("The ring")}>
             if !is_read_only {
                 <Background arrangement={arrangement.clone()} />
             }
-            if may_show_hint && frame.cuts.is_empty() && link_labels.is_empty() {
+            if may_show_drag_tip && frame.cuts.is_empty() && link_labels.is_empty() {
                 <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
             <div class="ring-box">
@@ -162,23 +162,23 @@ struct BackgroundProps {
 fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     let runtime = use_runtime();
     // The start and the end of the line that is being dragged, or `None` if no drag is in progress.
-    let line = use_state(|| None::<(Point, Point)>);
+    let dragged_line = use_state(|| None::<(Point, Point)>);
     let on_pointer = {
-        let line = line.clone();
+        let dragged_line = dragged_line.clone();
         let arrangement = arrangement.clone();
         Callback::from(move |event: PointerEvent| {
             let Some(background) = event.target_dyn_into::<Element>() else { return };
             let pointer = || pointer_position(&background, &event);
-            match (event.type_().as_str(), *line) {
+            match (event.type_().as_str(), *dragged_line) {
                 ("pointerdown", _) if event.button() == 0 => {
                     let _ = background.set_pointer_capture(event.pointer_id());
                     runtime.send(SelectionMessage::ClearNodes);
-                    line.set(Some((pointer(), pointer())));
+                    dragged_line.set(Some((pointer(), pointer())));
                 }
-                ("pointermove", Some((from, _))) => line.set(Some((from, pointer()))),
+                ("pointermove", Some((from, _))) => dragged_line.set(Some((from, pointer()))),
                 // The drag has ended, with `pointerup` or `pointercancel`.
                 (event_type, Some((from, _))) => {
-                    line.set(None);
+                    dragged_line.set(None);
                     let side = arrangement.smaller_side(from, pointer());
                     if event_type == "pointerup"
                         && from.distance(pointer()) >= MIN_PARTITION_LINE_LENGTH
@@ -194,7 +194,7 @@ fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     html! {
         <svg class="ring-ground" viewBox={view_box()} aria-hidden="true" onpointerdown={&on_pointer}
             onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
-            if let Some((from, to)) = line.filter(|(from, to)| from != to) {
+            if let Some((from, to)) = dragged_line.filter(|(from, to)| from != to) {
                 { path("severed is-link", format!("M{}L{}", svg_point(from), svg_point(to))) }
             }
         </svg>

@@ -83,7 +83,7 @@ impl Card {
     fn of_lesson(name: &'static str) -> Option<Self> {
         let lesson = built_in(name)?.ok()?;
         let title = translated(lesson.text.get("title")).to_owned();
-        let questions = count!(lesson.questions() as u64, "# question", "# questions");
+        let questions = count!(lesson.question_count() as u64, "# question", "# questions");
         let search_text =
             format!("{name} {title} {}", translated(lesson.text.get("goal"))).to_lowercase();
         let note = format!("{questions}, {} min", lesson.minutes);

@@ -173,16 +173,16 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
     let setter = visibility.setter();
     // Each of the two observers below updates one field. They share this cell, because the state handle that a callback
     // captures would keep the value from the first render.
-    let latest = use_mut_ref(Visibility::default);
+    let latest_visibility = use_mut_ref(Visibility::default);
     use_effect_with(canvas.clone(), move |canvas| {
         let element = canvas.cast::<Element>();
         let on_resize = {
-            let latest = latest.clone();
+            let latest_visibility = latest_visibility.clone();
             let setter = setter.clone();
             let element = element.clone();
             move || {
                 if let Some(element) = &element {
-                    let mut latest = latest.borrow_mut();
+                    let mut latest = latest_visibility.borrow_mut();
                     latest.size = (element.client_width(), element.client_height());
                     setter.set(*latest);
                 }
@@ -193,20 +193,21 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
                 // The last entry is the most recent change.
                 let entry = entries.pop().dyn_into::<IntersectionObserverEntry>();
                 if let Ok(entry) = entry {
-                    let mut latest = latest.borrow_mut();
+                    let mut latest = latest_visibility.borrow_mut();
                     latest.in_view = entry.is_intersecting();
                     setter.set(*latest);
                 }
             });
-        let resizing = Resizing::watch(element.as_ref(), on_resize);
-        let observer = IntersectionObserver::new(on_intersect.as_ref().unchecked_ref()).ok();
+        let resize_observer = Resizing::watch(element.as_ref(), on_resize);
+        let intersection_observer =
+            IntersectionObserver::new(on_intersect.as_ref().unchecked_ref()).ok();
         if let Some(element) = &element {
-            observer.iter().for_each(|observer| observer.observe(element));
+            intersection_observer.iter().for_each(|observer| observer.observe(element));
         }
         move || {
-            observer.iter().for_each(IntersectionObserver::disconnect);
+            intersection_observer.iter().for_each(IntersectionObserver::disconnect);
             // The cleanup owns these two, which keeps their callbacks alive until now.
-            drop((resizing, on_intersect));
+            drop((resize_observer, on_intersect));
         }
     });
     *visibility

@@ -42,7 +42,7 @@ pub(super) fn Charts(props: &ChartsProps) -> Html {
         };
         html! {
             <Chart key={chart.id} id={chart.id} title={chart.title.text()} summary={plot.summary()} {plot}
-                table_data={Rc::new(contents)} caption={(chart.sentence)(&source)} empty_text={chart.empty_text.text()}
+                table_data={Rc::new(contents)} caption={(chart.summary)(&source)} empty_text={chart.empty_text.text()}
                 theme={props.theme} paint_index={index as u32 + 1} shows_table={shown} {on_toggle_table} />
         }
     };

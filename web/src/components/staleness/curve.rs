@@ -30,7 +30,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
     let previous =
         predictions.previous_curve.as_ref().map(|(quorum, forecast)| (name(*quorum), &**forecast));
     let previous = previous.as_ref().map(|(name, forecast)| (name.as_str(), *forecast));
-    let slowest_ms = predictions.slowest_ms(quorum.n()).unwrap_or(UNPREDICTED_MS);
+    let slowest_ms = predictions.slowest_visibility_ms(quorum.n()).unwrap_or(UNPREDICTED_MS);
     let plot = Rc::new(freshness.plot(&name(shown), previous, slowest_ms));
     let reads: u64 = details.curve.iter().map(|point| point.reads).sum();
     let line = match &predictions.curve {

@@ -61,7 +61,7 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
                         { for verdict.sessions.iter().map(|result| session_result(result, &on_select)) }
                     </ul>
                     // A note that explains how sessions are counted if one person counts as several clients.
-                    if let Some(clients) = verdict.clients {
+                    if let Some(clients) = verdict.clients_note {
                         <p class="session-clients">{ clients }</p>
                     }
                 </>
@@ -95,7 +95,7 @@ fn linearizability_result(
         Some(true) => ("is-fine", Picture::Fine, text!("Linearizable so far, after {checked}.")),
         Some(false) => ("is-page", Picture::Page, text!("Not linearizable, after {checked}.")),
         None => {
-            let why = verdict.unknown.as_deref().unwrap_or(text!("the search was stopped"));
+            let why = verdict.unknown_reason.as_deref().unwrap_or(text!("the search was stopped"));
             ("is-warning", Picture::Unknown, text!("Unknown after {checked}: {why}."))
         }
     };
@@ -120,29 +120,29 @@ fn linearizability_result(
 /// Describes how many operations were checked.
 fn describe_checked_operations(verdict: &Verdict) -> String {
     let operations = count!(verdict.operations, "# operation", "# operations");
-    if verdict.left_out == 0 {
+    if verdict.unchecked_operations == 0 {
         return operations;
     }
-    let later = format::thousands(verdict.left_out);
-    text!("{operations} ({later} later ones were not recorded)")
+    let unrecorded = format::thousands(verdict.unchecked_operations);
+    text!("{operations} ({later} later ones were not recorded)", later = unrecorded)
 }
 
 /// Renders whether one session guarantee has held, with a witness if it was broken.
-fn session_result(session_result: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
-    let (class, picture, status) = if session_result.holds {
+fn session_result(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
+    let (class, picture, status) = if session.holds {
         ("is-fine", Picture::Fine, text!("held" in "a guarantee"))
     } else {
         ("is-page", Picture::Page, text!("broken"))
     };
     html! {
-        <li key={session_result.guarantee}>
+        <li key={session.guarantee}>
             <p class={classes!("session", class)}>
-                { icon(picture) }<span>{ translated(session_result.guarantee) }</span><b>{ status }</b>
+                { icon(picture) }<span>{ translated(session.guarantee) }</span><b>{ status }</b>
             </p>
-            if let Some(frame) = &session_result.witness {
+            if let Some(frame) = &session.witness {
                 <details class="session-witness">
                     <summary>
-                        { text!("How {guarantee} was broken", guarantee = translated(session_result.guarantee)) }
+                        { text!("How {guarantee} was broken", guarantee = translated(session.guarantee)) }
                     </summary>
                     { witness_bars(frame, on_select) }
                 </details>
@@ -169,10 +169,12 @@ fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
         let request = operation.request;
         let on_select = on_select.clone();
         let on_click = Callback::from(move |_: MouseEvent| on_select.emit(request));
-        let begin = format::log_time(operation.invoked);
+        let invoked_text = format::log_time(operation.invoked);
         let interval = match operation.returned {
-            Some(at) => text!("{begin} s to {end} s", end = format::log_time(at)),
-            None => text!("from {begin} s, never answered"),
+            Some(at) => {
+                text!("{begin} s to {end} s", end = format::log_time(at), begin = invoked_text)
+            }
+            None => text!("from {begin} s, never answered", begin = invoked_text),
         };
         html! {
             <li key={format!("{:?}", operation.request)}>

@@ -38,15 +38,15 @@ const MIN_SHAPE_DISTANCE: f64 = 6.0;
 pub(super) fn TickRows(props: &TickRowsProps) -> Html {
     let container = use_node_ref();
     let width = use_width(&container);
-    let rows = use_memo((props.ticks.clone(), width), |(ticks, width)| {
-        MarkKind::ALL.map(|kind| row_path(ticks, kind, *width))
+    let paths = use_memo((props.ticks.clone(), width), |(ticks, width)| {
+        MarkKind::ALL.map(|kind| marks_path(ticks, kind, *width))
     });
     let now_x = f64::from(width) * props.elapsed_fraction;
     html! {
         <div ref={container} class="tick-rows">
             <svg viewBox={format!("0 0 {} {HEIGHT}", width.max(1))} role="img"
                 aria-label={describe_marks(&props.ticks)}>
-                { for MarkKind::ALL.iter().zip(&*rows).map(|(kind, path)| html! {
+                { for MarkKind::ALL.iter().zip(&*paths).map(|(kind, path)| html! {
                     <path class={css_class(*kind)} d={path.clone()} />
                 }) }
                 // A translucent rectangle covers the future, which makes the marks there paler.
@@ -63,9 +63,9 @@ const fn row_index(kind: MarkKind) -> u8 {
         MarkKind::Fault => 0,
         MarkKind::StaleRead => 1,
         MarkKind::BackwardRead
-        | MarkKind::MissedWrite
+        | MarkKind::MissedOwnWrite
         | MarkKind::Conflict
-        | MarkKind::LostUpdate
+        | MarkKind::LostWrite
         | MarkKind::Overwritten => 2,
         MarkKind::Failure => 3,
         MarkKind::Alert | MarkKind::NotLinearizable => 4,
@@ -77,8 +77,8 @@ const fn css_class(kind: MarkKind) -> &'static str {
     match kind {
         MarkKind::Fault => "tick-fault",
         MarkKind::StaleRead => "tick-stale",
-        MarkKind::BackwardRead | MarkKind::MissedWrite => "tick-backward",
-        MarkKind::LostUpdate | MarkKind::Overwritten => "tick-lost",
+        MarkKind::BackwardRead | MarkKind::MissedOwnWrite => "tick-backward",
+        MarkKind::LostWrite | MarkKind::Overwritten => "tick-lost",
         MarkKind::NotLinearizable => "tick-broken",
         MarkKind::Conflict => "tick-conflict",
         MarkKind::Failure => "tick-failure",
@@ -91,8 +91,8 @@ pub(super) const fn symbol(kind: MarkKind) -> &'static str {
     match kind {
         MarkKind::Fault => "\u{25b2}",
         MarkKind::StaleRead => "\u{25cf}",
-        MarkKind::BackwardRead | MarkKind::MissedWrite => "\u{25c4}",
-        MarkKind::LostUpdate | MarkKind::Overwritten => "\u{25bc}",
+        MarkKind::BackwardRead | MarkKind::MissedOwnWrite => "\u{25c4}",
+        MarkKind::LostWrite | MarkKind::Overwritten => "\u{25bc}",
         MarkKind::NotLinearizable => "\u{2605}",
         MarkKind::Conflict => "\u{25c6}",
         MarkKind::Failure => "\u{2715}",
@@ -101,7 +101,7 @@ pub(super) const fn symbol(kind: MarkKind) -> &'static str {
 }
 
 /// Returns one SVG path with all marks of a kind. `width` is the width of the timeline in SVG units.
-fn row_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
+fn marks_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
     let width = f64::from(width.max(1));
     let middle = ROW_HEIGHT * (f64::from(row_index(kind)) + 0.5);
     let shapes = ticks.positions(kind, MIN_SHAPE_DISTANCE / width).into_iter();
@@ -122,13 +122,13 @@ fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
                 x - half
             )
         }
-        MarkKind::BackwardRead | MarkKind::MissedWrite => {
+        MarkKind::BackwardRead | MarkKind::MissedOwnWrite => {
             format!("M{:.1} {y:.1}l{size}-{half}v{size}z", x - half)
         }
         MarkKind::Conflict => {
             format!("M{x:.1} {:.1}l{half} {half}-{half} {half}-{half}-{half}z", y - half)
         }
-        MarkKind::LostUpdate | MarkKind::Overwritten => {
+        MarkKind::LostWrite | MarkKind::Overwritten => {
             format!("M{x:.1} {:.1}l-{half}-{size}h{size}z", y + half)
         }
         // This kind of mark is the most important, and occurs at most once for each key, so it is drawn as a large
@@ -172,10 +172,10 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
         MarkKind::Fault => count!(number, "# fault", "# faults"),
         MarkKind::StaleRead => count!(number, "# stale read", "# stale reads"),
         MarkKind::BackwardRead => count!(number, "# backward read", "# backward reads"),
-        MarkKind::MissedWrite => count!(number, "# missed own write", "# missed own writes"),
+        MarkKind::MissedOwnWrite => count!(number, "# missed own write", "# missed own writes"),
         MarkKind::Conflict => count!(number, "# conflict", "# conflicts"),
-        // Despite their names, `LostUpdate` marks a lost write, and `Overwritten` marks a lost update.
-        MarkKind::LostUpdate => count!(number, "# lost write", "# lost writes"),
+        // Despite their names, `LostWrite` marks a lost write, and `Overwritten` marks a lost update.
+        MarkKind::LostWrite => count!(number, "# lost write", "# lost writes"),
         MarkKind::Overwritten => count!(number, "# lost update", "# lost updates"),
         MarkKind::Failure => count!(number, "# failed operation", "# failed operations"),
         MarkKind::Alert => count!(number, "# alert", "# alerts"),
@@ -204,8 +204,8 @@ fn use_width(element: &NodeRef) -> u32 {
             }
         };
         measure();
-        let resizing = Resizing::watch(element.as_deref(), measure);
-        move || drop(resizing)
+        let resize_observer = Resizing::watch(element.as_deref(), measure);
+        move || drop(resize_observer)
     });
     *width
 }
@@ -225,7 +225,7 @@ mod tests {
         let ticks = Ticks::new(marks.iter(), Instant::from_us(10));
         assert_eq!(describe_marks(&ticks), "Marks: 1 fault, 2 stale reads");
         assert_eq!(describe_marks(&Ticks::default()), "No marks");
-        let drawn = MarkKind::ALL.map(|kind| row_path(&ticks, kind, 600).matches('M').count());
+        let drawn = MarkKind::ALL.map(|kind| marks_path(&ticks, kind, 600).matches('M').count());
         assert_eq!(drawn, [1, 2, 0, 0, 0, 0, 0, 0, 0, 0]);
     }
 }

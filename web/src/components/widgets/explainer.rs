@@ -17,7 +17,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
-use super::glossary::{ATTRIBUTE, NOTE, Term};
+use super::glossary::{NOTE_ATTRIBUTE, TERM_ATTRIBUTE, Term};
 use crate::browser::tip::Tip;
 
 /// How long the pointer must rest on a term before its explanation appears.
@@ -117,11 +117,11 @@ impl ExplainerState {
 
     /// Returns the name, the meaning and the current notes for an element's term, or `None` if the element has no term.
     fn tip_texts(&self, term_element: &Element) -> Option<[String; 3]> {
-        let term = Term::find(&term_element.get_attribute(ATTRIBUTE)?)?;
+        let term = Term::find(&term_element.get_attribute(TERM_ATTRIBUTE)?)?;
         let snapshot = self.snapshot.borrow().clone()?;
         let explanation = term.explain(&snapshot.frame);
         let notes: Vec<String> = term_element
-            .get_attribute(NOTE)
+            .get_attribute(NOTE_ATTRIBUTE)
             .into_iter()
             .chain(explanation.current_settings)
             .collect();
@@ -153,7 +153,7 @@ impl ExplainerState {
             })
         };
         vec![
-            on("pointerover", Self::on_over),
+            on("pointerover", Self::on_pointer_over),
             on("pointerdown", Self::on_pointer_down),
             on("click", Self::on_click),
             on("wheel", |state, _| state.hide()),
@@ -165,15 +165,15 @@ impl ExplainerState {
 
     /// Starts a timer that explains the term under the pointer, or hides the explanation if the pointer has left the
     /// term.
-    fn on_over(self: &Rc<Self>, event: &Event) {
+    fn on_pointer_over(self: &Rc<Self>, event: &Event) {
         let (Some(mouse), Some(target)) = (event.dyn_ref::<MouseEvent>(), target_element(event))
         else {
             return;
         };
-        let index = (mouse.client_x(), mouse.client_y());
+        let position = (mouse.client_x(), mouse.client_y());
         // Ignore the event if the pointer has not moved. The event also fires when content moves under a resting
         // pointer, which should not count as hovering.
-        if is_touch(event) || self.pointer_position.replace(index) == index {
+        if is_touch(event) || self.pointer_position.replace(position) == position {
             return;
         }
         let term_element = target.closest(TERM_SELECTOR).ok().flatten();

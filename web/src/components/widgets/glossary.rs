@@ -10,11 +10,11 @@ use ringside_lab::guarantees::Strength;
 use ringside_language::{Label, count, label, number, text};
 
 /// The attribute of an element that names the term to explain.
-pub(crate) const ATTRIBUTE: &str = "data-term";
+pub(crate) const TERM_ATTRIBUTE: &str = "data-term";
 
 /// The attribute that holds an extra sentence about one particular element. The tooltip shows this sentence after the
 /// explanation of the element's term.
-pub(crate) const NOTE: &str = "data-note";
+pub(crate) const NOTE_ATTRIBUTE: &str = "data-note";
 
 /// A term that the app can explain. [`ENTRIES`] has the name and the meaning of each term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub(crate) enum Term {
     Siblings,
     Tombstone,
     Agreement,
-    Rank,
+    PreferenceList,
     Clock,
     LastWriteWins,
     Digest,
@@ -54,7 +54,7 @@ pub(crate) enum Term {
 
 /// The app writes an empty list of replaced writes as `{}`. The texts below cannot contain that, because braces mark
 /// format arguments. They use this character instead, and `Term::explain` replaces it.
-const EMPTY_CONTEXT_SIGN: char = '\u{2205}';
+const EMPTY_BRACES_PLACEHOLDER: char = '\u{2205}';
 
 /// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`], because
 /// a term's discriminant is used as the index.
@@ -209,7 +209,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::Rank,
+        Term::PreferenceList,
         label!("Preference list"),
         label!(
             "The replicas of a key: the first N different nodes clockwise from its position on the \
@@ -316,7 +316,7 @@ impl Term {
     /// Explains the term, using the run's settings in `frame`.
     pub(crate) fn explain(self, frame: &Frame) -> Explanation {
         let (_, name, meaning) = ENTRIES[self as usize];
-        let meaning = meaning.text().replace(EMPTY_CONTEXT_SIGN, "{}");
+        let meaning = meaning.text().replace(EMPTY_BRACES_PLACEHOLDER, "{}");
         Explanation { name: name.text(), meaning, current_settings: self.describe_settings(frame) }
     }
 
@@ -326,8 +326,12 @@ impl Term {
         let r = frame.quorum.r();
         let w = frame.quorum.w();
         let settings = &frame.settings;
-        let describe_quorum = |least: u16| {
-            text!("Now {least} of {n}. {promise}", promise = frame.guarantee.describe())
+        let describe_quorum = |needed: u16| {
+            text!(
+                "Now {least} of {n}. {promise}",
+                promise = frame.guarantee.describe(),
+                least = needed
+            )
         };
         Some(match self {
             Self::N => {
@@ -368,7 +372,7 @@ impl Term {
             Self::DigestRead if !settings.quorum.digests => {
                 text!("Digest reads are off now.").to_owned()
             }
-            Self::Rank => text!("Now N is {n}."),
+            Self::PreferenceList => text!("Now N is {n}."),
             _ => return None,
         })
     }
@@ -423,7 +427,7 @@ mod tests {
             format!(
                 "| {} | {} |\n",
                 name.english(),
-                meaning.english().replace(EMPTY_CONTEXT_SIGN, "{}")
+                meaning.english().replace(EMPTY_BRACES_PLACEHOLDER, "{}")
             )
         };
         let mut rows = ENTRIES.map(row);

@@ -43,7 +43,7 @@ pub(crate) static MEAN_DELAY: Scale = scale(
 );
 
 /// The share of messages that are lost, duplicated or reordered.
-pub(crate) static LOSS: Scale = scale(
+pub(crate) static MESSAGE_FAULT_SHARE: Scale = scale(
     &[0.0, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, 0.5, 0.75, 1.0],
     Unit::Percent,
 );
@@ -68,7 +68,7 @@ pub(crate) static PERIOD: Scale = scale(
 );
 
 /// A retention time, such as how long a hint is kept.
-pub(crate) static WINDOW: Scale = scale(
+pub(crate) static RETENTION_TIME: Scale = scale(
     &[
         SECOND,
         2.0 * SECOND,
@@ -130,7 +130,7 @@ pub(crate) static QUANTILE: Scale = scale(&[0.5, 0.75, 0.9, 0.95, 0.99], Unit::Q
 pub(crate) static PHI: Scale = scale(&[0.5, 1.0, 2.0, 3.0, 5.0, 8.0, 12.0, 16.0], Unit::Plain);
 
 /// The depth of a Merkle tree.
-pub(crate) static DEPTH: Scale =
+pub(crate) static MERKLE_DEPTH: Scale =
     scale(&[0.0, 1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0, 9.0, 10.0, 11.0, 12.0], Unit::Plain);
 
 /// The time that a node needs to process a message.
@@ -138,7 +138,7 @@ pub(crate) static SERVICE_TIME: Scale =
     scale(&[0.0, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0], Unit::Time);
 
 /// The number of messages that can wait at a node to be processed.
-pub(crate) static MAILBOX: Scale = scale(
+pub(crate) static MAILBOX_SIZE: Scale = scale(
     &[0.0, 1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0, 1_024.0, 10_000.0],
     Unit::Plain,
 );
@@ -147,11 +147,11 @@ pub(crate) static MAILBOX: Scale = scale(
 pub(crate) static CHAOS: Scale = scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75, 1.0], Unit::Percent);
 
 /// The extra delay of a slow node, or of one message.
-pub(crate) static SLOWNESS: Scale =
+pub(crate) static SLOWDOWN: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Time);
 
 /// The extra delay of a slow link between two nodes.
-pub(crate) static DELAY: Scale = scale(
+pub(crate) static LINK_DELAY: Scale = scale(
     &[0.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, SECOND, 2.0 * SECOND, 5.0 * SECOND],
     Unit::Time,
 );
@@ -193,21 +193,21 @@ mod tests {
             &SHARE,
             &WORKING_SET,
             &MEAN_DELAY,
-            &LOSS,
+            &MESSAGE_FAULT_SHARE,
             &PERIOD,
-            &WINDOW,
+            &RETENTION_TIME,
             &LIFETIME,
             &KEYS_PER_SECOND,
             &NUMBER,
             &CONCURRENCY_LIMIT,
             &QUANTILE,
             &PHI,
-            &DEPTH,
+            &MERKLE_DEPTH,
             &SERVICE_TIME,
-            &MAILBOX,
+            &MAILBOX_SIZE,
             &CHAOS,
-            &SLOWNESS,
-            &DELAY,
+            &SLOWDOWN,
+            &LINK_DELAY,
             &SKEW,
             &DRIFT,
         ];
@@ -226,7 +226,7 @@ mod tests {
     fn values_are_written_with_their_unit() {
         assert_eq!(RATE.written(12.0), "12/s");
         assert_eq!(MEAN_DELAY.written(10.9), "10.9 ms");
-        assert_eq!(LOSS.written(0.005), "0.5%");
+        assert_eq!(MESSAGE_FAULT_SHARE.written(0.005), "0.5%");
         assert_eq!(WORKING_SET.written(1.0), "1 key");
         assert_eq!(PERIOD.written(500.0), "500 ms");
         assert_eq!([LIFETIME.written(3.0 * HOUR), LIFETIME.written(INFINITE)], ["3 h", "forever"]);

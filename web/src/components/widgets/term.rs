@@ -25,7 +25,7 @@ pub(crate) fn label_text(label: &AttrValue, term: Option<Term>) -> Html {
 }
 
 /// A term within a text or a label. Other elements, such as badges, name their term by the attribute
-/// [`ATTRIBUTE`](super::glossary::ATTRIBUTE) themselves.
+/// [`TERM_ATTRIBUTE`](super::glossary::TERM_ATTRIBUTE) themselves.
 #[component]
 pub(crate) fn Explained(props: &ExplainedProps) -> Html {
     html! {

@@ -55,13 +55,13 @@ impl Freshness<'_> {
     /// prediction.
     pub(crate) fn rms_error(&self) -> Option<f64> {
         let mut reads = 0.0;
-        let mut squares = 0.0;
+        let mut weighted_squares = 0.0;
         for point in self.measured {
             let difference = point.fresh.value - self.predicted_at(point.mean_ms)?;
             reads += point.reads as f64;
-            squares += point.reads as f64 * difference * difference;
+            weighted_squares += point.reads as f64 * difference * difference;
         }
-        (reads > 0.0).then(|| (squares / reads).sqrt())
+        (reads > 0.0).then(|| (weighted_squares / reads).sqrt())
     }
 
     /// Returns a sentence with the measured and predicted chance of a fresh read `ms` after a write.
@@ -103,10 +103,15 @@ impl Freshness<'_> {
     ) -> Plot {
         // Round up to 1, 2 or 5 times a power of ten. `READ_OUT_MS` lists the times that the user can select, and the
         // axis never goes beyond the last of them.
-        let to_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
+        let axis_end_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             // The factor keeps a point at the very end of the axis despite rounding errors.
-            forecast.fresh.iter().take_while(|(at, _)| *at <= to_ms * 1.001).copied().collect()
+            forecast
+                .fresh
+                .iter()
+                .take_while(|(at, _)| *at <= axis_end_ms * 1.001)
+                .copied()
+                .collect()
         };
         let line = |name, stroke, fresh: &[(f64, Share)]| {
             Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
@@ -117,7 +122,7 @@ impl Freshness<'_> {
             previous.map(|(name, forecast)| line(name, Stroke::Grey, &visible_points(forecast))),
         );
         let points =
-            self.measured.iter().filter(|point| point.mean_ms <= to_ms).map(|point| Point {
+            self.measured.iter().filter(|point| point.mean_ms <= axis_end_ms).map(|point| Point {
                 at: point.mean_ms,
                 value: 1.0 - point.fresh.value,
                 // `low` and `high` bound the confidence interval. They swap places, because stale is 1 minus fresh.
@@ -126,7 +131,8 @@ impl Freshness<'_> {
                 is_faint: point.reads < MIN_RELIABLE_READS,
                 label: None,
             });
-        let x_axis = Axis::from_zero(text!("time since the write"), to_ms / 10.0, to_ms);
+        let x_axis =
+            Axis::from_zero(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
         Plot {
             band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
             points: vec![PointSeries {

@@ -40,7 +40,7 @@ pub(crate) struct TimeChart {
     /// Builds the plot.
     pub(crate) plot: fn(&ChartData<'_>) -> Plot,
     /// Summarises the whole run in a sentence.
-    pub(crate) sentence: fn(&ChartData<'_>) -> String,
+    pub(crate) summary: fn(&ChartData<'_>) -> String,
 }
 
 /// The `empty_text` of a chart that needs reads.
@@ -60,7 +60,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Stale reads"),
         empty_text: NO_READS,
         plot: stale_reads,
-        sentence: |data| {
+        summary: |data| {
             let staleness = &data.measured.staleness;
             let stale = staleness.stale;
             let reads = staleness.reads;
@@ -78,7 +78,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Staleness age"),
         empty_text: NO_READS,
         plot: staleness_age,
-        sentence: |data| {
+        summary: |data| {
             let ages = data.measured.staleness.age_ms;
             text!(
                 "So far, 95% of reads were at most {p95} stale, and 99% at most {p99}. The maximum \
@@ -94,7 +94,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Convergence"),
         empty_text: NO_WRITES,
         plot: convergence,
-        sentence: |data| {
+        summary: |data| {
             let convergence = &data.measured.convergence_ms;
             let writes = convergence.writes;
             let pending = convergence.pending;
@@ -116,7 +116,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Repair backlog"),
         empty_text: NO_WRITES,
         plot: backlog,
-        sentence: |data| {
+        summary: |data| {
             let backlog = &data.measured.debt;
             count!(
                 backlog.pairs,
@@ -135,18 +135,19 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Hints"),
         empty_text: label!("No hints yet: switch hinted handoff on (M) and crash a node."),
         plot: hints,
-        sentence: |data| {
+        summary: |data| {
             let queue = &data.measured.hint_queue;
             let held = queue.held;
             let bytes = queue.bytes;
-            let most = queue.most;
+            let peak = queue.most;
             match queue.oldest_ms.map(format::measured_duration_ms) {
                 Some(oldest) => {
                     text!(
-                        "{held} held now, {bytes} bytes, the oldest for {oldest}; {most} at most."
+                        "{held} held now, {bytes} bytes, the oldest for {oldest}; {most} at most.",
+                        most = peak
                     )
                 }
-                None => text!("{held} held now, {bytes} bytes; {most} at most."),
+                None => text!("{held} held now, {bytes} bytes; {most} at most.", most = peak),
             }
         },
     },
@@ -155,7 +156,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Conflicts"),
         empty_text: NO_OPERATIONS,
         plot: conflicts,
-        sentence: |data| {
+        summary: |data| {
             let conflicts = &data.measured.conflicts;
             text!(
                 "{reads} reads returned siblings, and {merges} merges left siblings: {branches} \
@@ -171,7 +172,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         title: label!("Latency"),
         empty_text: NO_OPERATIONS,
         plot: latency,
-        sentence: |data| {
+        summary: |data| {
             let quorums = &data.measured.quorums;
             text!(
                 "{met} operations met their quorum; {reads} reads and {writes} writes did not.",
@@ -187,11 +188,11 @@ fn stale_reads(data: &ChartData<'_>) -> Plot {
     let rate = line(data, text!("stale"), Stroke::Solid, |window| {
         (window.reads > 0).then(|| window.stale as f64 / window.reads as f64)
     });
-    let alerts = |status: &TargetStatus| alert_limits(status, format::percent);
-    let limits =
-        slo_limits(data, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
-    let max_value = y_axis_max(values(std::slice::from_ref(&rate)), &limits);
-    time_plot(data, Axis::shares(text!("share of reads"), max_value), vec![rate], limits)
+    let alerts = |status: &TargetStatus| alert_thresholds(status, format::percent);
+    let thresholds =
+        slo_thresholds(data, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
+    let max_value = y_axis_max(y_values(std::slice::from_ref(&rate)), &thresholds);
+    time_plot(data, Axis::shares(text!("share of reads"), max_value), vec![rate], thresholds)
 }
 
 fn staleness_age(data: &ChartData<'_>) -> Plot {
@@ -206,11 +207,14 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
         let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
         vec![Threshold { name, value }]
     };
-    let limits =
-        slo_limits(data, |indicator| matches!(indicator, Indicator::StalenessAge { .. }), target);
+    let thresholds = slo_thresholds(
+        data,
+        |indicator| matches!(indicator, Indicator::StalenessAge { .. }),
+        target,
+    );
     // The last line, "max", appears only in the table, so it must not stretch the axis.
-    let max_value = y_axis_max(values(&lines[..3]), &limits);
-    time_plot(data, Axis::ms(text!("age of the returned value"), max_value), lines, limits)
+    let max_value = y_axis_max(y_values(&lines[..3]), &thresholds);
+    time_plot(data, Axis::ms(text!("age of the returned value"), max_value), lines, thresholds)
 }
 
 /// Plots how long acknowledged writes took to reach all their replicas, and how long the oldest unfinished write has
@@ -222,11 +226,14 @@ fn convergence(data: &ChartData<'_>) -> Plot {
         line(data, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
         line(data, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
     ];
-    let alerts = |status: &TargetStatus| alert_limits(status, format::configured_duration_ms);
-    let limits =
-        slo_limits(data, |indicator| matches!(indicator, Indicator::Convergence { .. }), alerts);
-    let y_axis = log_axis(text!("until all replicas have it"), &lines, &limits);
-    time_plot(data, y_axis, lines, limits)
+    let alerts = |status: &TargetStatus| alert_thresholds(status, format::configured_duration_ms);
+    let thresholds = slo_thresholds(
+        data,
+        |indicator| matches!(indicator, Indicator::Convergence { .. }),
+        alerts,
+    );
+    let y_axis = log_axis(text!("until all replicas have it"), &lines, &thresholds);
+    time_plot(data, y_axis, lines, thresholds)
 }
 
 /// Plots the repair backlog, which is the number of pairs of key and replica where the replica is stale. `debt` is its
@@ -237,7 +244,7 @@ fn backlog(data: &ChartData<'_>) -> Plot {
         line(data, text!("added"), Stroke::Dashed, |window| Some(window.accrued as f64)),
         line(data, text!("repaired"), Stroke::Dotted, |window| Some(window.paid as f64)),
     ];
-    let max_value = values(&lines).fold(0.0, f64::max);
+    let max_value = y_values(&lines).fold(0.0, f64::max);
     let plot = time_plot(data, Axis::counts(text!("stale replicas"), max_value), lines, Vec::new());
     clear_unless_started(
         plot,
@@ -251,7 +258,7 @@ fn hints(data: &ChartData<'_>) -> Plot {
         line(data, text!("bytes"), Stroke::TableOnly, |window| Some(window.hint_bytes as f64)),
     ];
     // The line "bytes" appears only in the table, so it must not stretch the axis.
-    let max_value = values(&lines[..1]).fold(0.0, f64::max);
+    let max_value = y_values(&lines[..1]).fold(0.0, f64::max);
     let plot = time_plot(data, Axis::counts(text!("hints held"), max_value), lines, Vec::new());
     clear_unless_started(plot, max_value > 0.0 || data.measured.hint_queue.most > 0)
 }
@@ -261,7 +268,7 @@ fn conflicts(data: &ChartData<'_>) -> Plot {
         line(data, text!("reads"), Stroke::Solid, |window| Some(window.conflicts as f64)),
         line(data, text!("merges"), Stroke::Dashed, |window| Some(window.conflict_merges as f64)),
     ];
-    let max_value = values(&lines).fold(0.0, f64::max);
+    let max_value = y_values(&lines).fold(0.0, f64::max);
     let plot = time_plot(
         data,
         Axis::counts(text!("with siblings, in a window"), max_value),
@@ -300,27 +307,27 @@ fn line(
 }
 
 /// Returns the y values of all points on the lines.
-fn values(lines: &[Line]) -> impl Iterator<Item = f64> {
+fn y_values(lines: &[Line]) -> impl Iterator<Item = f64> {
     lines.iter().flat_map(Line::measured_points).map(|(_, value)| value)
 }
 
 /// Finds the first SLO whose indicator (the metric that it watches) matches, and returns its thresholds as computed by
 /// `to_thresholds`. Returns an empty list if no SLO matches.
-fn slo_limits(
+fn slo_thresholds(
     data: &ChartData<'_>,
     matches_indicator: impl Fn(&Indicator) -> bool,
-    to_limits: impl Fn(&TargetStatus) -> Vec<Threshold>,
+    to_thresholds: impl Fn(&TargetStatus) -> Vec<Threshold>,
 ) -> Vec<Threshold> {
     let status = data
         .slo_status
         .objectives
         .iter()
         .find(|status| matches_indicator(&status.objective.indicator));
-    status.map(to_limits).unwrap_or_default()
+    status.map(to_thresholds).unwrap_or_default()
 }
 
 /// Returns the two alert thresholds of an SLO: the one that pages an operator, and the one that only warns.
-fn alert_limits(status: &TargetStatus, format_value: fn(f64) -> String) -> Vec<Threshold> {
+fn alert_thresholds(status: &TargetStatus, format_value: fn(f64) -> String) -> Vec<Threshold> {
     let [page, warning] =
         [&status.objective.page, &status.objective.warning].map(|rule| rule.above);
     vec![
@@ -334,18 +341,25 @@ fn alert_limits(status: &TargetStatus, format_value: fn(f64) -> String) -> Vec<T
 
 /// Builds a logarithmic axis that covers the lines and thresholds. Values below 0.1 ms, including zero, do not extend
 /// the axis downwards.
-fn log_axis(name: &str, lines: &[Line], limits: &[Threshold]) -> Axis {
-    let min_value = values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
-    let max_value = values(lines).chain(limits.iter().map(|limit| limit.value)).fold(1.0, f64::max);
+fn log_axis(name: &str, lines: &[Line], thresholds: &[Threshold]) -> Axis {
+    let min_value = y_values(lines).filter(|value| *value >= 0.1).fold(f64::INFINITY, f64::min);
+    let max_value = y_values(lines)
+        .chain(thresholds.iter().map(|threshold| threshold.value))
+        .fold(1.0, f64::max);
     Axis::decades(name, min_value.clamp(0.1, max_value), max_value)
 }
 
-fn time_plot(data: &ChartData<'_>, y_axis: Axis, lines: Vec<Line>, limits: Vec<Threshold>) -> Plot {
+fn time_plot(
+    data: &ChartData<'_>,
+    y_axis: Axis,
+    lines: Vec<Line>,
+    thresholds: Vec<Threshold>,
+) -> Plot {
     let windows = data.windows;
     let from = windows.first().map_or(0.0, |window| window.from_ms);
     let to = windows.last().map_or(1.0, |window| window.to_ms);
     let plot = Plot::of_lines(Axis::virtual_time(from, to), y_axis, lines);
-    Plot { thresholds: limits, ..plot }
+    Plot { thresholds, ..plot }
 }
 
 /// Removes a plot's values unless `has_started` is set. The chart then shows its `empty_text` instead of a line of

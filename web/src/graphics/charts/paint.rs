@@ -54,7 +54,7 @@ impl PlotPainter<'_> {
             )?;
         self.draw_grid(&mut chart)?;
         self.draw_band(&mut chart)?;
-        self.draw_limits(&mut chart)?;
+        self.draw_thresholds(&mut chart)?;
         for line in &plot.lines {
             self.draw_line(&mut chart, line)?;
         }
@@ -62,7 +62,7 @@ impl PlotPainter<'_> {
             self.draw_point(&mut chart, point)?;
         }
         self.write_axis_labels(&chart);
-        self.write_line_names(&chart);
+        self.write_threshold_and_line_names(&chart);
         self.write_point_labels(&chart);
         Ok(())
     }
@@ -118,8 +118,8 @@ impl PlotPainter<'_> {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
         let style = self.palette.rule.stroke_width(self.device_pixels(1.0));
         let grid_lines = self.plot.y_axis.ticks.iter().map(|tick| {
-            let height = self.plot.y_axis.scale.transform(tick.value);
-            PathElement::new(vec![(x_min, height), (x_max, height)], style)
+            let y = self.plot.y_axis.scale.transform(tick.value);
+            PathElement::new(vec![(x_min, y), (x_max, y)], style)
         });
         chart.draw_series(grid_lines)?;
         Ok(())
@@ -141,15 +141,15 @@ impl PlotPainter<'_> {
     }
 
     /// Draws each threshold as a dashed horizontal line, unless the threshold lies above the top of the y axis.
-    fn draw_limits(&self, chart: &mut PlottersChart<'_>) -> Painted {
+    fn draw_thresholds(&self, chart: &mut PlottersChart<'_>) -> Painted {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
         let style = self.palette.soft.stroke_width(self.device_pixels(1.25));
         let dash = self.signed_device_pixels(2.0);
         let gap = self.signed_device_pixels(4.0);
-        for limit in &self.plot.thresholds {
-            if limit.value <= self.plot.y_axis.to {
-                let height = self.chart_position(0.0, limit.value).1;
-                let line = [(x_min, height), (x_max, height)];
+        for threshold in &self.plot.thresholds {
+            if threshold.value <= self.plot.y_axis.to {
+                let y = self.chart_position(0.0, threshold.value).1;
+                let line = [(x_min, y), (x_max, y)];
                 chart.draw_series(DashedLineSeries::new(line, dash, gap, style))?;
             }
         }
@@ -157,11 +157,11 @@ impl PlotPainter<'_> {
     }
 
     /// Draws a line in segments, with gaps where values are missing.
-    fn draw_line(&self, chart: &mut PlottersChart<'_>, draw_line: &Line) -> Painted {
-        let width = if draw_line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
-        let opacity = if draw_line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
+    fn draw_line(&self, chart: &mut PlottersChart<'_>, line: &Line) -> Painted {
+        let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
+        let opacity = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
         let style = self.palette.ink.mix(opacity).stroke_width(self.device_pixels(width));
-        let positions: Vec<Option<(f64, f64)>> = draw_line
+        let positions: Vec<Option<(f64, f64)>> = line
             .values
             .iter()
             .map(|(at, value)| Some(self.chart_position(*at, (*value)?)))
@@ -170,7 +170,7 @@ impl PlotPainter<'_> {
             self.draw_segment(
                 chart,
                 segment.iter().filter_map(|position| *position),
-                draw_line.stroke,
+                line.stroke,
                 style,
             )?;
         }
@@ -204,22 +204,19 @@ impl PlotPainter<'_> {
 
     /// Draws a point with its confidence interval. A faint point, which has too little data to be reliable, is small
     /// and hollow, and has no interval. If a point lies below the axis, only its interval is drawn.
-    fn draw_point(&self, chart: &mut PlottersChart<'_>, draw_point: &Point) -> Painted {
+    fn draw_point(&self, chart: &mut PlottersChart<'_>, point: &Point) -> Painted {
         let soft_style = self.palette.soft.stroke_width(self.device_pixels(1.0));
-        if !draw_point.is_faint {
+        if !point.is_faint {
             let ends = vec![
-                self.chart_position(draw_point.at, draw_point.low),
-                self.chart_position(draw_point.at, draw_point.high),
+                self.chart_position(point.at, point.low),
+                self.chart_position(point.at, point.high),
             ];
             chart.draw_series([PathElement::new(ends, soft_style)])?;
         }
-        if draw_point.value >= self.plot.y_axis.from {
-            let (size, style) = if draw_point.is_faint {
-                (3.0, soft_style)
-            } else {
-                (4.0, self.palette.ink.filled())
-            };
-            let position = self.chart_position(draw_point.at, draw_point.value);
+        if point.value >= self.plot.y_axis.from {
+            let (size, style) =
+                if point.is_faint { (3.0, soft_style) } else { (4.0, self.palette.ink.filled()) };
+            let position = self.chart_position(point.at, point.value);
             chart.draw_series([Circle::new(position, self.device_pixels(size), style)])?;
         }
         Ok(())
@@ -278,21 +275,22 @@ impl PlotPainter<'_> {
 
     /// Writes each threshold's name above its dashed line, and each line's name at the end of the line. If a threshold
     /// lies above the y axis, its name is written at the top of the chart with an arrow.
-    fn write_line_names(&self, chart: &PlottersChart<'_>) {
+    fn write_threshold_and_line_names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;
         let x_min = plot.x_axis.transformed_ends().0;
         let y_max = plot.y_axis.transformed_ends().1;
         let mut x = 0.0;
         let mut last_y = f64::NEG_INFINITY;
-        for limit in &plot.thresholds {
-            let is_in_range = limit.value <= plot.y_axis.to;
-            let height = if is_in_range { self.chart_position(0.0, limit.value).1 } else { y_max };
-            let (left, y) = to_pixels(chart, (x_min, height));
+        for threshold in &plot.thresholds {
+            let is_in_range = threshold.value <= plot.y_axis.to;
+            let chart_y =
+                if is_in_range { self.chart_position(0.0, threshold.value).1 } else { y_max };
+            let (left, y) = to_pixels(chart, (x_min, chart_y));
             let (text, y) = if is_in_range {
-                (limit.name.clone(), y - self.text_writer.height() * 0.5)
+                (threshold.name.clone(), y - self.text_writer.height() * 0.5)
             } else {
-                (format!("\u{2191} {}", limit.name), y + self.text_writer.height() * 0.6)
+                (format!("\u{2191} {}", threshold.name), y + self.text_writer.height() * 0.6)
             };
             // If two thresholds are close together, their names go side by side.
             x = if (y - last_y).abs() < self.text_writer.height() {
@@ -304,7 +302,7 @@ impl PlotPainter<'_> {
             x += self.text_writer.width(&text);
             last_y = y;
         }
-        let mut names: Vec<(f64, f64, &Line)> = self
+        let mut line_ends: Vec<(f64, f64, &Line)> = self
             .visible_lines()
             .filter_map(|line| {
                 let (at, value) = line.measured_points().next_back()?;
@@ -312,11 +310,11 @@ impl PlotPainter<'_> {
                 Some((x, y, line))
             })
             .collect();
-        sort_by(&mut names, |(_, one, _), (_, other, _)| one.total_cmp(other));
+        sort_by(&mut line_ends, |(_, one, _), (_, other, _)| one.total_cmp(other));
         let bottom = to_pixels(chart, (x_min, plot.y_axis.transformed_ends().0)).1;
-        let heights =
-            spread_apart(names.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
-        for ((x, _, line), y) in names.iter().zip(heights) {
+        let label_ys =
+            spread_apart(line_ends.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
+        for ((x, _, line), y) in line_ends.iter().zip(label_ys) {
             self.text_writer.write(&line.name, x + gap, y, Anchor::Left);
         }
     }
@@ -334,16 +332,16 @@ fn to_pixels(chart: &PlottersChart<'_>, position: (f64, f64)) -> (f64, f64) {
 
 /// Spreads ascending y coordinates apart, so that labels of height `line_height` do not overlap and no label lies below
 /// `bottom`.
-fn spread_apart(heights: impl Iterator<Item = f64>, line_height: f64, bottom: f64) -> Vec<f64> {
+fn spread_apart(ys: impl Iterator<Item = f64>, line_height: f64, bottom: f64) -> Vec<f64> {
     let mut spread: Vec<f64> = Vec::new();
-    for height in heights {
-        let min_height = spread.last().map_or(f64::NEG_INFINITY, |last| last + line_height);
-        spread.push(height.max(min_height));
+    for y in ys {
+        let min_y = spread.last().map_or(f64::NEG_INFINITY, |last| last + line_height);
+        spread.push(y.max(min_y));
     }
-    let mut max_height = bottom;
-    for height in spread.iter_mut().rev() {
-        *height = height.min(max_height);
-        max_height = *height - line_height;
+    let mut max_y = bottom;
+    for y in spread.iter_mut().rev() {
+        *y = y.min(max_y);
+        max_y = *y - line_height;
     }
     spread
 }

@@ -79,24 +79,24 @@ struct SvgBuilder {
 
 impl SvgBuilder {
     /// Draws an element and its descendants. Hidden elements and some controls are skipped.
-    fn draw_element(&mut self, draw_element: &Element) {
-        let Some(style) = computed_style(draw_element) else { return };
-        let is_hidden = property(&style, "display") == "none"
+    fn draw_element(&mut self, element: &Element) {
+        let Some(style) = computed_style(element) else { return };
+        let is_skipped = property(&style, "display") == "none"
             || property(&style, "visibility") == "hidden"
             || property(&style, "opacity") == "0"
             // This clip path hides elements that are only for screen readers. The selector below matches the controls
             // that do not belong in a picture.
             || property(&style, "clip-path").starts_with("inset(50%")
-            || draw_element.matches("button.quiet, select, progress").unwrap_or(false);
-        if is_hidden {
+            || element.matches("button.quiet, select, progress").unwrap_or(false);
+        if is_skipped {
             return;
         }
-        match draw_element.tag_name().to_ascii_lowercase().as_str() {
-            "svg" => self.draw_svg(draw_element),
-            "canvas" => self.draw_canvas(draw_element),
+        match element.tag_name().to_ascii_lowercase().as_str() {
+            "svg" => self.draw_svg(element),
+            "canvas" => self.draw_canvas(element),
             _ => {
-                self.draw_box(draw_element, &style);
-                self.draw_children(draw_element, &style);
+                self.draw_box(element, &style);
+                self.draw_children(element, &style);
             }
         }
     }
@@ -122,9 +122,9 @@ impl SvgBuilder {
     /// Draws an element's background and border as a rectangle. The style of the top border is used for all four sides.
     fn draw_box(&mut self, element: &Element, style: &CssStyleDeclaration) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
-        let border: f64 = parse_pixels(&property(style, "border-top-width"));
+        let border_width: f64 = parse_pixels(&property(style, "border-top-width"));
         let border_style = property(style, "border-top-style");
-        let has_border = border > 0.0 && border_style != "none";
+        let has_border = border_width > 0.0 && border_style != "none";
         let background = property(style, "background-color");
         let has_background = !is_transparent(&background);
         if (!has_border && !has_background) || width <= 0.0 || height <= 0.0 {
@@ -132,19 +132,21 @@ impl SvgBuilder {
         }
         // SVG centres a stroke on the outline, but CSS draws a border inside the box. So shrink the rectangle by half
         // the border.
-        let inset = if has_border { border / 2.0 } else { 0.0 };
+        let inset = if has_border { border_width / 2.0 } else { 0.0 };
         let radius = parse_radius(&property(style, "border-top-left-radius"), width);
         let fill = if has_background { background } else { "none".to_owned() };
         let stroke = match (has_border, border_style.as_str()) {
             (false, _) => String::new(),
             (true, border_style) => {
                 let dash = match border_style {
-                    "dashed" => format!(" stroke-dasharray=\"{} {}\"", border * 2.0, border),
-                    "dotted" => format!(" stroke-dasharray=\"{border} {border}\""),
+                    "dashed" => {
+                        format!(" stroke-dasharray=\"{} {}\"", border_width * 2.0, border_width)
+                    }
+                    "dotted" => format!(" stroke-dasharray=\"{border_width} {border_width}\""),
                     _ => String::new(),
                 };
                 let colour = escaped(&property(style, "border-top-color"));
-                format!(" stroke=\"{colour}\" stroke-width=\"{border}\"{dash}")
+                format!(" stroke=\"{colour}\" stroke-width=\"{border_width}\"{dash}")
             }
         };
         // Writing to a string can't fail.
@@ -181,10 +183,10 @@ impl SvgBuilder {
         if text.starts_with(char::is_whitespace) && previous_sibling.is_some() {
             collapsed_text.insert(0, ' ');
         }
-        let size = parse_pixels(&property(style, "font-size")).max(1.0);
+        let font_size = parse_pixels(&property(style, "font-size")).max(1.0);
         // The browser wraps long text, but SVG does not. Estimate the number of lines from the height, assuming 1.5
         // times the font size per line, and wrap the text into that many lines.
-        let line_count = ((height / (size * 1.5)).round() as usize).max(1);
+        let line_count = ((height / (font_size * 1.5)).round() as usize).max(1);
         let line_height = height / line_count as f64;
         let lines = if line_count == 1 {
             vec![collapsed_text]
@@ -202,7 +204,7 @@ impl SvgBuilder {
             _ = writeln!(
                 self.markup,
                 "<text x=\"{x:.2}\" y=\"{middle:.2}\" dominant-baseline=\"central\"{length_attributes} \
-                 xml:space=\"preserve\" font-family=\"{}\" font-size=\"{size}\" font-weight=\"{}\" fill=\"{}\">{}</text>",
+                 xml:space=\"preserve\" font-family=\"{}\" font-size=\"{font_size}\" font-weight=\"{}\" fill=\"{}\">{}</text>",
                 escaped(&property(style, "font-family")),
                 escaped(&property(style, "font-weight")),
                 escaped(&property(style, "color")),

@@ -26,14 +26,14 @@ pub(super) fn read(
         match reader.peek() {
             None => break,
             Some(bracket @ ('[' | '(')) => {
-                reader.take();
+                reader.take_char();
                 open_brackets.push((closing_bracket(bracket), line));
             }
             Some(bracket @ (']' | ')')) => {
                 if open_brackets.pop().is_none_or(|(expected, _)| expected != bracket) {
                     return Err(reader.error(format!("this {bracket} has no opening bracket")));
                 }
-                reader.take();
+                reader.take_char();
             }
             // Skip a top-level tag such as `#jepsen.history.Op`, which may apply to one event or to a whole vector of
             // events. `#{`, `#:` and `##` are not tags, but begin a datum.
@@ -104,7 +104,7 @@ impl<'text> EdnReader<'text> {
     }
 
     /// Consumes and returns the next character.
-    fn take(&mut self) -> Option<char> {
+    fn take_char(&mut self) -> Option<char> {
         let character = self.peek()?;
         self.offset += character.len_utf8();
         // A line ends with a line feed, a carriage return, or both.
@@ -117,8 +117,10 @@ impl<'text> EdnReader<'text> {
     fn skip_ignored(&mut self, depth: u32) -> Result<(), ReadError> {
         loop {
             match self.peek() {
-                Some(character) if character.is_whitespace() || character == ',' => _ = self.take(),
-                Some(';') => while !matches!(self.take(), None | Some('\n' | '\r')) {},
+                Some(character) if character.is_whitespace() || character == ',' => {
+                    _ = self.take_char()
+                }
+                Some(';') => while !matches!(self.take_char(), None | Some('\n' | '\r')) {},
                 Some('#') if self.remaining_text().starts_with("#_") => {
                     self.offset += 2;
                     self.read_datum(depth + 1)?;
@@ -137,7 +139,7 @@ impl<'text> EdnReader<'text> {
 
     /// Reads a tag, starting at its `#`, and returns its name.
     fn read_tag(&mut self) -> Result<&'text str, ReadError> {
-        self.take();
+        self.take_char();
         let name = self.take_word();
         if name.starts_with(char::is_alphabetic) {
             return Ok(name);
@@ -160,7 +162,7 @@ impl<'text> EdnReader<'text> {
             Some('#') => self.read_hash_form(depth),
             Some('^') => {
                 // In `^metadata value`, discard the metadata and return the value.
-                self.take();
+                self.take_char();
                 self.read_datum(depth + 1)?;
                 self.read_datum(depth + 1)
             }
@@ -183,7 +185,7 @@ impl<'text> EdnReader<'text> {
         if rest.starts_with("#{") {
             let line = self.line;
             // Consume the `#`, so that `read_list` starts at the brace.
-            self.take();
+            self.take_char();
             let mut set = BTreeSet::new();
             for datum in self.read_list('{', depth)? {
                 if let Some(datum) = set.replace(datum) {
@@ -242,7 +244,7 @@ impl<'text> EdnReader<'text> {
     /// Reads the elements between an opening bracket and its closing bracket.
     fn read_list(&mut self, bracket: char, depth: u32) -> Result<Vec<Datum>, ReadError> {
         let line = self.line;
-        self.take();
+        self.take_char();
         let mut list = Vec::new();
         loop {
             self.skip_ignored(depth)?;
@@ -252,7 +254,7 @@ impl<'text> EdnReader<'text> {
                     return Err(ReadError { line, problem });
                 }
                 Some(character) if character == closing_bracket(bracket) => {
-                    self.take();
+                    self.take_char();
                     return Ok(list);
                 }
                 Some(_) => list.push(self.read_datum(depth + 1)?),

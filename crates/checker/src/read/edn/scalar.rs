@@ -26,12 +26,12 @@ impl EdnReader<'_> {
     pub(super) fn read_string(&mut self) -> Result<String, ReadError> {
         let line = self.line;
         let unclosed = || ReadError { line, problem: "the string here is never closed".into() };
-        self.take();
+        self.take_char();
         let mut text = String::new();
         loop {
-            let character = match self.take().ok_or_else(unclosed)? {
+            let character = match self.take_char().ok_or_else(unclosed)? {
                 '"' => return Ok(text),
-                '\\' => match self.take().ok_or_else(unclosed)? {
+                '\\' => match self.take_char().ok_or_else(unclosed)? {
                     'n' => '\n',
                     't' => '\t',
                     'r' => '\r',
@@ -62,7 +62,7 @@ impl EdnReader<'_> {
             let Some(digit) = self.peek().and_then(|character| character.to_digit(8)) else {
                 break;
             };
-            self.take();
+            self.take_char();
             code = 8 * code + digit;
         }
         char::from_u32(code).unwrap_or_default()
@@ -111,8 +111,8 @@ impl EdnReader<'_> {
     /// Reads a character literal, such as `\a`, `\newline`, `\u0061`, `\o141` or `\(`.
     pub(super) fn read_character(&mut self) -> Result<Datum, ReadError> {
         // Skip the backslash. Then take one character unconditionally, because it may be a delimiter, as in `\(`.
-        self.take();
-        let mut name: String = self.take().into_iter().collect();
+        self.take_char();
+        let mut name: String = self.take_char().into_iter().collect();
         name += self.take_word();
         let from_code =
             |digits: &str, radix| u32::from_str_radix(digits, radix).ok().and_then(char::from_u32);

@@ -23,7 +23,7 @@ use ringside_sim::{
 use ringside_store::{Event, Instant, NodeId, RequestId};
 
 use super::{Anomalies, Observer};
-use record::Bucket;
+use record::BucketComparison;
 
 /// The maximum length of each of the two lists of ended exchanges in [`Exchanges`].
 const MAX_ENDED_EXCHANGES: usize = 24;
@@ -94,12 +94,12 @@ impl Observer for Exchanges {
             EntryKind::Node { node, event } => self.observe_event(at, *node, event),
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
                 // `ends[0]` is the node that began the exchange. The exchange cannot continue without that node.
-                self.break_off(at, |record| record.begun.ends[0] == *node);
+                self.abort_exchanges(at, |record| record.start.ends[0] == *node);
             }
             EntryKind::Intervention(Intervention::Settings(settings))
                 if !settings.anti_entropy.on =>
             {
-                self.break_off(at, |_| true);
+                self.abort_exchanges(at, |_| true);
             }
             _ => {}
         }
@@ -128,7 +128,7 @@ impl Exchanges {
             Event::KeysCompared { exchange, same, differing, .. } => {
                 let same = *same;
                 let different = differing.len() as u32;
-                let bucket = Bucket { at, by: node, same, different };
+                let bucket = BucketComparison { at, by: node, same, different };
                 self.update_record(*exchange, |record| record.buckets.push(bucket));
             }
             Event::Exchanged { exchange, key, changed, .. } => {
@@ -137,31 +137,31 @@ impl Exchanges {
                 });
             }
             Event::ExchangeThrottled { exchange, left } => {
-                self.update_record(*exchange, |record| record.left += left);
+                self.update_record(*exchange, |record| record.postponed_key_count += left);
             }
             Event::ExchangeEnded { exchange, complete, .. } => {
                 let ending =
                     if *complete { ExchangeEnding::Complete } else { ExchangeEnding::GivenUp };
-                self.end(at, *exchange, ending);
+                self.end_exchange(at, *exchange, ending);
             }
             _ => {}
         }
     }
 
     /// Ends the running exchanges for which `should_end` is true. This is needed after a crash or a change of settings.
-    fn break_off(&mut self, at: Instant, should_end: impl Fn(&ExchangeRecord) -> bool) {
+    fn abort_exchanges(&mut self, at: Instant, should_end: impl Fn(&ExchangeRecord) -> bool) {
         let records = self.running.values().filter(|record| should_end(record));
         let exchanges: Vec<RequestId> = records.map(|record| record.id()).collect();
         exchanges
             .into_iter()
-            .for_each(|exchange| self.end(at, exchange, ExchangeEnding::BrokenOff));
+            .for_each(|exchange| self.end_exchange(at, exchange, ExchangeEnding::BrokenOff));
     }
 
     /// Moves a running exchange to one of the lists of ended exchanges. If that list is full, drops its oldest record.
-    fn end(&mut self, at: Instant, exchange: RequestId, ending: ExchangeEnding) {
+    fn end_exchange(&mut self, at: Instant, exchange: RequestId, ending: ExchangeEnding) {
         let Some(mut record) = self.running.remove(&exchange) else { return };
         Arc::make_mut(&mut record).ended = Some((at, ending));
-        let has_differences = record.differing > 0;
+        let has_differences = record.differing_key_count > 0;
         let ended = if has_differences {
             &mut self.ended_with_differences
         } else {
@@ -200,7 +200,7 @@ impl Exchanges {
             .chain(&self.ended_with_differences)
             .chain(&self.ended_without_differences);
         let mut all: Vec<&ExchangeRecord> = all.map(|record| &**record).collect();
-        sort_by_key(&mut all, |record| std::cmp::Reverse((record.at, record.id())));
+        sort_by_key(&mut all, |record| std::cmp::Reverse((record.began_at, record.id())));
         all
     }
 

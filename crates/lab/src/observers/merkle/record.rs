@@ -16,23 +16,23 @@ const MAX_MESSAGES: usize = 64;
 #[derive(Clone, Debug)]
 pub(crate) struct ExchangeRecord {
     /// The exchange's ID, its two nodes, and the ranges that they compare.
-    pub(crate) begun: ExchangeBegun,
+    pub(crate) start: ExchangeBegun,
     /// The time at which the exchange began.
-    pub(crate) at: Instant,
+    pub(crate) began_at: Instant,
     /// When and how the exchange ended, or `None` while it is running.
     pub(crate) ended: Option<(Instant, ExchangeEnding)>,
     pub(crate) messages: Vec<SentMessage>,
     /// The total payload size of all messages, including any that did not fit into `messages`.
     pub(crate) bytes: u64,
     pub(crate) comparisons: Vec<HashComparison>,
-    pub(crate) buckets: Vec<Bucket>,
-    pub(crate) keys: Vec<Differing>,
+    pub(crate) buckets: Vec<BucketComparison>,
+    pub(crate) keys: Vec<KeyDifference>,
     /// The number of keys that were found to differ, including any that did not fit into `keys`.
-    pub(crate) differing: u32,
+    pub(crate) differing_key_count: u32,
     /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
-    pub(crate) left: u32,
+    pub(crate) postponed_key_count: u32,
     /// The total number of hash pairs that are stored in `comparisons`.
-    pairs: usize,
+    stored_pair_count: usize,
 }
 
 /// The way in which an exchange ended.
@@ -53,7 +53,7 @@ pub(crate) struct SentMessage {
     pub(crate) kind: MessageKind,
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
-    pub(crate) sent: Instant,
+    pub(crate) sent_at: Instant,
     pub(crate) fate: Fate,
     pub(crate) payload: PayloadSize,
 }
@@ -77,14 +77,14 @@ pub(crate) struct HashComparison {
     pub(crate) by: NodeId,
     pub(crate) pairs: Vec<HashPair>,
     /// The number of compared hash pairs, including any that did not fit into `pairs`.
-    pub(crate) all: u32,
+    pub(crate) pair_count: u32,
     /// The number of compared pairs whose two hashes differed.
-    pub(crate) different: u32,
+    pub(crate) differing_pair_count: u32,
 }
 
 /// A comparison of the keys in one bucket. A bucket is the part of the ring that one leaf of a Merkle tree covers.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Bucket {
+pub(crate) struct BucketComparison {
     pub(crate) at: Instant,
     /// The node that compared the keys.
     pub(crate) by: NodeId,
@@ -96,7 +96,7 @@ pub(crate) struct Bucket {
 
 /// A key whose versions differed between the two nodes.
 #[derive(Clone, Debug)]
-pub(crate) struct Differing {
+pub(crate) struct KeyDifference {
     pub(crate) at: Instant,
     /// The node that found the difference.
     pub(crate) by: NodeId,
@@ -105,28 +105,28 @@ pub(crate) struct Differing {
     pub(crate) held: [Siblings; 2],
     /// The transfers of this key's versions. Each has the receiving node, the time, and whether that node's versions
     /// changed.
-    pub(crate) brought: Vec<(NodeId, Instant, bool)>,
+    pub(crate) transfers: Vec<(NodeId, Instant, bool)>,
 }
 
 impl ExchangeRecord {
     pub(crate) const fn new(at: Instant, begun: ExchangeBegun) -> Self {
         Self {
-            begun,
-            at,
+            start: begun,
+            began_at: at,
             ended: None,
             messages: Vec::new(),
             bytes: 0,
             comparisons: Vec::new(),
             buckets: Vec::new(),
             keys: Vec::new(),
-            differing: 0,
-            left: 0,
-            pairs: 0,
+            differing_key_count: 0,
+            postponed_key_count: 0,
+            stored_pair_count: 0,
         }
     }
 
     pub(crate) const fn id(&self) -> RequestId {
-        self.begun.exchange
+        self.start.exchange
     }
 
     pub(crate) fn add_message(
@@ -142,7 +142,7 @@ impl ExchangeRecord {
             let id = message.id;
             let kind = message.kind;
             let fate = Fate::UnderWay;
-            self.messages.push(SentMessage { id, kind, from, to, sent: at, fate, payload });
+            self.messages.push(SentMessage { id, kind, from, to, sent_at: at, fate, payload });
         }
     }
 
@@ -153,26 +153,27 @@ impl ExchangeRecord {
     }
 
     pub(crate) fn add_hash_comparison(&mut self, at: Instant, by: NodeId, hashes: &[HashPair]) {
-        let kept = hashes.len().min(MAX_PAIRS - self.pairs);
-        self.pairs += kept;
-        let different = hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
-        let pairs = hashes[..kept].to_vec();
-        let all = hashes.len() as u32;
-        self.comparisons.push(HashComparison { at, by, pairs, all, different });
+        let kept_count = hashes.len().min(MAX_PAIRS - self.stored_pair_count);
+        self.stored_pair_count += kept_count;
+        let differing_pair_count =
+            hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
+        let pairs = hashes[..kept_count].to_vec();
+        let pair_count = hashes.len() as u32;
+        self.comparisons.push(HashComparison { at, by, pairs, pair_count, differing_pair_count });
     }
 
-    pub(crate) fn add_differing_key(&mut self, at: Instant, found: DifferingKey) {
-        self.differing += 1;
+    pub(crate) fn add_differing_key(&mut self, at: Instant, differing_key: DifferingKey) {
+        self.differing_key_count += 1;
         if self.keys.len() < MAX_KEYS {
             // The first of `ends` is the node that found the difference.
-            let DifferingKey { ends: [by, _], key, held, .. } = found;
-            self.keys.push(Differing { at, by, key, held, brought: Vec::new() });
+            let DifferingKey { ends: [by, _], key, held, .. } = differing_key;
+            self.keys.push(KeyDifference { at, by, key, held, transfers: Vec::new() });
         }
     }
 
     pub(crate) fn add_key_transfer(&mut self, at: Instant, to: NodeId, key: &Key, changed: bool) {
         if let Some(differing) = self.keys.iter_mut().find(|differing| differing.key == *key) {
-            differing.brought.push((to, at, changed));
+            differing.transfers.push((to, at, changed));
         }
     }
 }

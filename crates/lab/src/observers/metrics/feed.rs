@@ -14,34 +14,38 @@ impl MetricsObserver {
         match observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
                 let version_set = self.rules.version_set(siblings);
-                self.feed(at, |oracle, at| oracle.holds(at, node, &key, &version_set));
+                self.feed_oracle(at, |oracle, at| oracle.holds(at, node, &key, &version_set));
             }
             ObservationKind::Hinted { node, key, siblings } => {
                 let version_set = self.rules.version_set(siblings);
-                self.feed(at, |oracle, at| oracle.hinted(at, node, &key, &version_set));
+                self.feed_oracle(at, |oracle, at| oracle.hinted(at, node, &key, &version_set));
             }
             ObservationKind::Named { request, key, dot } => {
-                self.feed(at, |oracle, _| oracle.named(request, &key, dot));
+                self.feed_oracle(at, |oracle, _| oracle.named(request, &key, dot));
             }
             ObservationKind::Basis { request, siblings } => {
                 let versions = self.rules.version_set(siblings);
-                self.feed(at, |oracle, _| oracle.based_on(request, &versions));
+                self.feed_oracle(at, |oracle, _| oracle.based_on(request, &versions));
             }
             ObservationKind::Told { client, key, writes } => {
                 let client = client.0.into();
-                self.feed(at, |oracle, _| oracle.told(client, &key, &|dot| writes.contains(dot)));
+                self.feed_oracle(at, |oracle, _| {
+                    oracle.told(client, &key, &|dot| writes.contains(dot))
+                });
             }
             ObservationKind::Updating { request, key, update } => {
                 self.true_values.attempt(request, key, update);
             }
-            ObservationKind::Wiped(node) => self.feed(at, |oracle, at| oracle.wiped(at, node)),
+            ObservationKind::Wiped(node) => {
+                self.feed_oracle(at, |oracle, at| oracle.wiped(at, node))
+            }
             ObservationKind::Hints { node, held, bytes, oldest, .. } => {
                 let oldest = oldest.map(Instant::as_us);
-                self.feed(at, |oracle, at| oracle.hints(at, node, held, bytes, oldest));
+                self.feed_oracle(at, |oracle, at| oracle.hints(at, node, held, bytes, oldest));
             }
             ObservationKind::Ring { ring, n } => {
                 self.n = n;
-                self.feed(at, |oracle, at| oracle.assigned(at, Replicas { ring, n }));
+                self.feed_oracle(at, |oracle, at| oracle.assigned(at, Replicas { ring, n }));
             }
             ObservationKind::ExchangeBegun(_)
             | ObservationKind::ExchangeSent(_)
@@ -56,7 +60,7 @@ impl MetricsObserver {
         match &entry.kind {
             EntryKind::Invoked { .. } | EntryKind::Returned { .. } => {
                 let rules = self.rules;
-                self.feed(at, |oracle, _| rules.pass_operation(oracle, entry));
+                self.feed_oracle(at, |oracle, _| rules.pass_operation(oracle, entry));
                 self.observe_updates(entry);
                 self.true_values.observe(&entry.kind);
             }
@@ -72,19 +76,21 @@ impl MetricsObserver {
     fn observe_event(&mut self, at: Instant, event: &Event) {
         match event {
             Event::Coordinating { request, dot, .. } => {
-                self.feed(at, |oracle, at| oracle.coordinated(at, *request, *dot));
+                self.feed_oracle(at, |oracle, at| oracle.coordinated(at, *request, *dot));
             }
             Event::QuorumMet { request, have, .. } => {
                 let n = self.n;
-                self.feed(at, |oracle, at| oracle.committed(at, *request, *have, n));
+                self.feed_oracle(at, |oracle, at| oracle.committed(at, *request, *have, n));
             }
             Event::Repaired { changed: true, .. } => {
-                self.feed(at, |oracle, _| oracle.read_repaired());
+                self.feed_oracle(at, |oracle, _| oracle.read_repaired());
             }
             Event::KeysCompared { differing, .. } => {
-                self.feed(at, |oracle, _| oracle.differing(differing.len() as u32));
+                self.feed_oracle(at, |oracle, _| oracle.differing(differing.len() as u32));
             }
-            Event::Exchanged { changed: true, .. } => self.feed(at, |oracle, _| oracle.fixed()),
+            Event::Exchanged { changed: true, .. } => {
+                self.feed_oracle(at, |oracle, _| oracle.fixed())
+            }
             _ => {}
         }
     }

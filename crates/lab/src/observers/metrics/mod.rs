@@ -113,7 +113,7 @@ impl MetricsObserver {
 
     /// Advances the monitor to `at`, lets `call` report an event to the oracle, and records the resulting findings.
     /// `call` receives the oracle and the time in microseconds.
-    fn feed(&mut self, at: Instant, call: impl FnOnce(&mut Oracle<RingsideStore>, u64)) {
+    fn feed_oracle(&mut self, at: Instant, call: impl FnOnce(&mut Oracle<RingsideStore>, u64)) {
         let Self { monitor, quorums, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
@@ -123,8 +123,8 @@ impl MetricsObserver {
                 let at = Instant::from_us(at);
                 match finding {
                     Finding::Read(read) => {
-                        let found = Anomaly::of_read(read);
-                        anomalies.extend(found.map(|anomaly| FoundAnomaly {
+                        let read_anomalies = Anomaly::of_read(read);
+                        anomalies.extend(read_anomalies.map(|anomaly| FoundAnomaly {
                             at,
                             request: None,
                             anomaly,
@@ -155,7 +155,7 @@ impl MetricsObserver {
 
     /// Advances time without an event.
     pub(crate) fn advance_to(&mut self, now: Instant) {
-        self.feed(now, |_, _| {});
+        self.feed_oracle(now, |_, _| {});
     }
 
     /// Evaluates the SLOs for each whole second that has ended by `at`. Returns whether any second has ended since the
@@ -163,7 +163,7 @@ impl MetricsObserver {
     ///
     /// Many journal entries are never passed to the oracle. Without this call, an alert would be delayed until the next
     /// entry that is passed to it.
-    pub(crate) fn close_seconds(&mut self, at: Instant) -> bool {
+    pub(crate) fn evaluate_ended_seconds(&mut self, at: Instant) -> bool {
         let is_due = at.as_us() >= self.second_end_us;
         if is_due {
             self.advance_to(at);
@@ -173,14 +173,14 @@ impl MetricsObserver {
     }
 
     /// Whether `take_alert_times` or `take_anomalies` has something new to return.
-    pub(crate) const fn has_findings(&self) -> bool {
+    pub(crate) const fn has_new_alerts_or_anomalies(&self) -> bool {
         !self.anomalies.is_empty()
             || self.monitor.alert_changes(Timescale::Compressed) != self.alert_changes_taken
     }
 
     /// Returns the times at which alerts on the compressed timescale have begun or ended since the previous call, in
     /// ascending order.
-    pub(crate) fn take_alerts(&mut self) -> Vec<Instant> {
+    pub(crate) fn take_alert_times(&mut self) -> Vec<Instant> {
         let changes = self.monitor.alert_changes(Timescale::Compressed);
         if std::mem::replace(&mut self.alert_changes_taken, changes) == changes {
             return Vec::new();

@@ -18,8 +18,8 @@ pub struct Summary {
     /// The number of journal entries.
     events: u64,
     messages: MessageCounts,
-    reads: Tally,
-    writes: Tally,
+    reads: OperationCounters,
+    writes: OperationCounters,
     /// The counters of the store's mechanisms, such as hinted handoff, read repair and anti-entropy.
     mechanisms: Mechanisms,
     /// The start time and the kind of each operation that has not ended.
@@ -28,14 +28,14 @@ pub struct Summary {
 
 /// The counters for either reads or writes.
 #[derive(Clone, Debug)]
-struct Tally {
+struct OperationCounters {
     ok: u64,
     failed: u64,
     /// The latencies of successful operations, in microseconds.
     latency_us: Histogram<u64>,
 }
 
-impl Default for Tally {
+impl Default for OperationCounters {
     fn default() -> Self {
         // Three significant digits are more than any table shows. The histogram grows as needed.
         let latency_us = Histogram::new(3).expect("three digits are possible");
@@ -66,11 +66,11 @@ impl Summary {
                 let Some((started_at, operation)) = self.in_progress.swap_remove(request) else {
                     return;
                 };
-                let tally = match operation {
+                let counters = match operation {
                     Operation::Get => &mut self.reads,
                     _ => &mut self.writes,
                 };
-                tally.record(outcome.is_ok(), entry.at.since(started_at));
+                counters.record(outcome.is_ok(), entry.at.since(started_at));
             }
             _ => {}
         }
@@ -83,14 +83,14 @@ impl Summary {
 
     /// Returns the totals that the app displays. The summary does not count stale reads, so the caller passes their
     /// number.
-    pub(crate) fn totals(&self, stale: u64) -> Totals {
+    pub(crate) fn totals(&self, stale_reads: u64) -> Totals {
         Totals {
             events: self.events,
             sent: self.messages.sent.iter().sum(),
             delivered: self.messages.delivered.iter().sum(),
             dropped: self.messages.lost.iter().sum(),
             reads: self.reads.outcomes(),
-            stale,
+            stale: stale_reads,
             writes: self.writes.outcomes(),
         }
     }
@@ -112,7 +112,7 @@ impl Summary {
     }
 }
 
-impl Tally {
+impl OperationCounters {
     fn record(&mut self, ok: bool, latency: Duration) {
         if ok {
             self.ok += 1;

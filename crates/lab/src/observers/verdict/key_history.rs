@@ -27,9 +27,9 @@ pub(crate) struct KeyHistory<'log> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HistoryEvent {
     /// The client requested the operation.
-    Asked(usize),
+    Invoked(usize),
     /// The client received the answer, or gave up.
-    Over(usize),
+    Ended(usize),
 }
 
 /// An operation as its client saw it, with the dot that the store assigned to a write.
@@ -49,7 +49,7 @@ pub(crate) struct KeyOperation<'log> {
     pub(crate) returned: Option<Instant>,
     /// The number of the journal entry in which the operation ended. Until then, the number of the entry in which it
     /// began.
-    pub(crate) entry: u64,
+    pub(crate) entry_number: u64,
     pub(crate) answer: OperationResult<'log>,
 }
 
@@ -65,7 +65,7 @@ pub(crate) enum OperationResult<'log> {
     /// The operation is a write that certainly had no effect, or a read that got no result.
     Failed,
     /// The operation is a write whose outcome the client does not know. It may take effect at any time, or never.
-    Unsure,
+    Unknown,
 }
 
 /// The versions that a read returned.
@@ -103,22 +103,26 @@ impl KeyOperation<'_> {
 impl Histories {
     /// Decodes the history of `key` and passes it to `callback`. Returns the callback's result, or `None` if the key
     /// has no history.
-    pub(crate) fn show<T>(&self, key: &Key, make: impl FnOnce(&KeyHistory) -> T) -> Option<T> {
-        let slot = *self.key_indices.get(key)?;
-        let records = self.log.of(slot);
+    pub(crate) fn with_history<T>(
+        &self,
+        key: &Key,
+        callback: impl FnOnce(&KeyHistory) -> T,
+    ) -> Option<T> {
+        let key_index = *self.key_indices.get(key)?;
+        let records = self.log.of(key_index);
         let mut history = KeyHistory {
             operations: Vec::new(),
             events: Vec::new(),
-            left_out: self.key_states[slot as usize].left_out,
-            violations: self.key_states[slot as usize].violations,
+            left_out: self.key_states[key_index as usize].left_out,
+            violations: self.key_states[key_index as usize].violations,
         };
-        let mut numbers = BTreeMap::new();
-        let mut entry = 0_u64;
+        let mut operation_indices = BTreeMap::new();
+        let mut entry_number = 0_u64;
         for record in &records {
             // A record stores only the low 32 bits of its journal entry's number. The numbers ascend, so adding the
             // wrapped difference restores the full number.
-            entry += u64::from(record.entry.wrapping_sub(entry as u32));
-            history.take(record, entry, &mut numbers);
+            entry_number += u64::from(record.entry.wrapping_sub(entry_number as u32));
+            history.add_record(record, entry_number, &mut operation_indices);
         }
         // The dot of a write in progress is not in the log yet, so take it from `open_operations`.
         for key_operation in &mut history.operations {
@@ -127,42 +131,40 @@ impl Histories {
                     self.open_operations.get(&key_operation.request).and_then(|open| open.dot);
             }
         }
-        Some(make(&history))
+        Some(callback(&history))
     }
 }
 
 impl<'log> KeyHistory<'log> {
     /// Adds a record to the history. A request starts a new operation, and any other record updates an existing
     /// operation. `operation_indices` maps each request ID to its index in `self.operations`.
-    fn take(
+    fn add_record(
         &mut self,
         record: &'log HistoryRecord,
-        entry: u64,
-        numbers: &mut BTreeMap<RequestId, usize>,
+        entry_number: u64,
+        operation_indices: &mut BTreeMap<RequestId, usize>,
     ) {
         let HistoryRecord { at, request, .. } = *record;
-        if let RecordKind::Requested { operation, value, has_ttl: lives, latest_wins } =
-            &record.kind
-        {
-            let number = self.operations.len();
-            numbers.insert(request, number);
-            self.events.push(HistoryEvent::Asked(number));
+        if let RecordKind::Requested { operation, value, has_ttl, latest_wins } = &record.kind {
+            let index = self.operations.len();
+            operation_indices.insert(request, index);
+            self.events.push(HistoryEvent::Invoked(index));
             self.operations.push(KeyOperation {
                 request,
                 operation: *operation,
                 value: value.as_ref(),
                 dot: None,
-                has_ttl: *lives,
+                has_ttl: *has_ttl,
                 latest_wins: *latest_wins,
                 invoked: at,
                 returned: None,
-                entry,
+                entry_number,
                 answer: OperationResult::Open,
             });
             return;
         }
-        let Some(&number) = numbers.get(&request) else { return };
-        let key_operation = &mut self.operations[number];
+        let Some(&index) = operation_indices.get(&request) else { return };
+        let key_operation = &mut self.operations[index];
         let answer = match &record.kind {
             RecordKind::Requested { .. } => return,
             RecordKind::TtlAdded => return key_operation.has_ttl = true,
@@ -175,10 +177,10 @@ impl<'log> KeyHistory<'log> {
                 OperationResult::Stored(version)
             }
             RecordKind::Failed => OperationResult::Failed,
-            RecordKind::Unknown => OperationResult::Unsure,
+            RecordKind::Unknown => OperationResult::Unknown,
         };
         (key_operation.answer, key_operation.returned) = (answer, Some(at));
-        key_operation.entry = entry;
-        self.events.push(HistoryEvent::Over(number));
+        key_operation.entry_number = entry_number;
+        self.events.push(HistoryEvent::Ended(index));
     }
 }

@@ -78,9 +78,9 @@ struct KeyState {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SessionViolations {
     /// The first read that missed a version that its client had read before.
-    pub(crate) went_back: Option<RequestId>,
+    pub(crate) monotonic_reads: Option<RequestId>,
     /// The first read that missed a version that its client had written before.
-    pub(crate) missed_own: Option<RequestId>,
+    pub(crate) read_your_writes: Option<RequestId>,
 }
 
 /// A recorded operation whose outcome or dot is still to come.
@@ -132,7 +132,9 @@ impl Observer for Histories {
             {
                 let request = *request;
                 let operation = *operation;
-                let Some(key_index) = self.admit(key, ClientId::of(request)) else { return };
+                let Some(key_index) = self.admit_operation(key, ClientId::of(request)) else {
+                    return;
+                };
                 self.open_operations.insert(
                     request,
                     OpenOperation { key_index, operation, dot: None, has_client_given_up: false },
@@ -190,7 +192,7 @@ impl Histories {
 
     /// Returns a number that grows whenever the key's history changes: its records plus its left-out operations. As
     /// long as this number stays the same, an earlier verdict on the key is still valid.
-    pub(crate) fn length(&self, key: &Key) -> u64 {
+    pub(crate) fn revision(&self, key: &Key) -> u64 {
         let key_state =
             self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);
         key_state.map_or(0, |key_state| u64::from(key_state.records) + key_state.left_out)
@@ -203,7 +205,7 @@ impl Histories {
 
     /// Decides whether a new operation on `key` is recorded, and counts the operation as kept or left out. Returns the
     /// key's index, or `None` if a limit excludes the operation.
-    fn admit(&mut self, key: &Key, client: ClientId) -> Option<u32> {
+    fn admit_operation(&mut self, key: &Key, client: ClientId) -> Option<u32> {
         let is_user = client.is_user();
         let is_full = self.total_size
             >= if is_user { MAX_OPERATIONS + MAX_EXTRA_USER_OPERATIONS } else { MAX_OPERATIONS };
@@ -257,7 +259,7 @@ impl Histories {
     /// Remembers a read if it is the first on its key to violate a session guarantee.
     fn record_violations(&mut self, request: RequestId, anomalies: &[Anomaly]) {
         let Some(open) = self.open_operations.get(&request) else { return };
-        let SessionViolations { went_back, missed_own } =
+        let SessionViolations { monotonic_reads: went_back, read_your_writes: missed_own } =
             &mut self.key_states[open.key_index as usize].violations;
         for anomaly in anomalies {
             match anomaly {
@@ -371,7 +373,7 @@ mod tests {
 
     /// Returns the number of kept operations of a key, and the number of those left out.
     fn kept(histories: &Histories, key: u32) -> (usize, u64) {
-        let kept = histories.show(&key_of(key), |history| {
+        let kept = histories.with_history(&key_of(key), |history| {
             assert_eq!(
                 history.events.len(),
                 2 * history.operations.len(),
@@ -388,12 +390,12 @@ mod tests {
         let most = MAX_OPERATIONS_PER_KEY as usize;
         ask(&mut histories, ClientId(1), (0..).map(|index| index % 2).take(2 * most + 14));
         assert_eq!([kept(&histories, 0), kept(&histories, 1)], [(most, 7), (most, 7)]);
-        let last = histories.show(&key_of(0), |history| {
+        let last = histories.with_history(&key_of(0), |history| {
             history.operations.last().map(|operation| operation.request)
         });
         let last = last.flatten().expect("operations are kept");
         assert_eq!(ClientId::ordinal(last), 2 * u64::from(MAX_OPERATIONS_PER_KEY) - 2);
-        assert_eq!(histories.length(&key_of(0)), 2 * u64::from(MAX_OPERATIONS_PER_KEY) + 7);
+        assert_eq!(histories.revision(&key_of(0)), 2 * u64::from(MAX_OPERATIONS_PER_KEY) + 7);
         assert!(histories.open_operations.is_empty());
     }
 
@@ -429,7 +431,7 @@ mod tests {
         ask(&mut histories, ClientId(1), (1_000_000..).take(5));
         assert!(histories.has_skipped_keys());
         assert_eq!((histories.key_indices.len(), histories.key_states.len()), (MAX_KEYS, MAX_KEYS));
-        assert!(histories.show(&key_of(1_000_000), |_| ()).is_none());
+        assert!(histories.with_history(&key_of(1_000_000), |_| ()).is_none());
         ask(&mut histories, ClientId::USER, std::iter::once(1_000_000));
         assert_eq!(kept(&histories, 1_000_000), (1, 0));
     }

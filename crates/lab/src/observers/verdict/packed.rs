@@ -30,7 +30,7 @@ impl PackedRecords {
         let mut sorted: Vec<&HistoryRecord> = records.iter().collect();
         // The sort is stable: the records of one key stay in order.
         sort_by_key(&mut sorted, |record| record.key_index);
-        let mut ends = Vec::new();
+        let mut key_ends = Vec::new();
         let mut bytes = Vec::new();
         let mut codec = DeltaCodec::default();
         for key_records in sorted.chunk_by(|previous, next| previous.key_index == next.key_index) {
@@ -41,9 +41,9 @@ impl PackedRecords {
                 result.expect("a record has a binary form");
                 codec.remember(record);
             }
-            ends.push((key_records[0].key_index, bytes.len() as u32));
+            key_ends.push((key_records[0].key_index, bytes.len() as u32));
         }
-        Self { key_ends: ends.into(), bytes: bytes.into() }
+        Self { key_ends: key_ends.into(), bytes: bytes.into() }
     }
 
     /// Appends the records of a key to `records`, oldest first.
@@ -175,9 +175,9 @@ enum PackedValue<'text> {
 #[derive(Default)]
 struct DeltaCodec {
     /// The time of the previous record.
-    at: Instant,
+    previous_at: Instant,
     /// The journal entry number of the previous record.
-    entry: u32,
+    previous_entry: u32,
     /// The requests so far, oldest first, each with the value that it writes.
     requests: Vec<(RequestId, Option<Value>)>,
     /// The versions so far, oldest first. A version is not added again while it is among the recent versions.
@@ -187,7 +187,7 @@ struct DeltaCodec {
 impl DeltaCodec {
     /// Resets the codec for the next key, and keeps its allocations.
     fn clear(&mut self) {
-        (self.at, self.entry) = (Instant::ZERO, 0);
+        (self.previous_at, self.previous_entry) = (Instant::ZERO, 0);
         self.requests.clear();
         self.versions.clear();
     }
@@ -195,7 +195,7 @@ impl DeltaCodec {
     /// Remembers a record so that later records can refer to it. The encoder and the decoder both call this after each
     /// record, which keeps their states equal.
     fn remember(&mut self, record: &HistoryRecord) {
-        (self.at, self.entry) = (record.at, record.entry);
+        (self.previous_at, self.previous_entry) = (record.at, record.entry);
         match &record.kind {
             RecordKind::Requested { value, .. } => {
                 self.requests.push((record.request, value.clone()));
@@ -224,7 +224,7 @@ impl DeltaCodec {
     }
 
     fn encode<'record>(&self, record: &'record HistoryRecord) -> PackedRecord<'record> {
-        let delta_us = record.at.as_us().wrapping_sub(self.at.as_us());
+        let delta_us = record.at.as_us().wrapping_sub(self.previous_at.as_us());
         let client = ClientId::of(record.request).0;
         let ordinal = ClientId::ordinal(record.request);
         let mut requests = self.requests.iter().rev().zip(0..);
@@ -261,11 +261,15 @@ impl DeltaCodec {
             RecordKind::Failed => PackedKind::Failed(operation_ref),
             RecordKind::Unknown => PackedKind::Unknown(operation_ref),
         };
-        PackedRecord { delta_us, delta_entries: record.entry.wrapping_sub(self.entry), kind }
+        PackedRecord {
+            delta_us,
+            delta_entries: record.entry.wrapping_sub(self.previous_entry),
+            kind,
+        }
     }
 
     fn decode(&self, key_index: u32, packed: PackedRecord) -> HistoryRecord {
-        let at = Instant::from_us(self.at.as_us().wrapping_add(packed.delta_us));
+        let at = Instant::from_us(self.previous_at.as_us().wrapping_add(packed.delta_us));
         let resolve = |operation_ref: OperationRef| match operation_ref {
             OperationRef::Recent(distance) => {
                 let (request, value) = &self.requests[self.requests.len() - 1 - distance as usize];
@@ -312,7 +316,7 @@ impl DeltaCodec {
             at,
             request,
             key_index,
-            entry: self.entry.wrapping_add(packed.delta_entries),
+            entry: self.previous_entry.wrapping_add(packed.delta_entries),
             kind,
         }
     }
@@ -379,18 +383,18 @@ impl DeltaCodec {
         })
     }
 
-    fn encode_context(&self, encode_context: &Context) -> PackedContext {
+    fn encode_context(&self, new_context: &Context) -> PackedContext {
         let latest = self.versions.last().map(|version| &version.past);
         // Deltas can describe only a vector, so the context must have no single dots in addition (`beyond`).
         let base = latest.filter(|latest| {
-            let [base_actors, actors] = [latest, encode_context]
+            let [base_actors, actors] = [latest, new_context]
                 .map(|context| context.vector().iter().map(|(actor, _)| actor));
-            encode_context.beyond().is_empty() && base_actors.eq(actors)
+            new_context.beyond().is_empty() && base_actors.eq(actors)
         });
         base.map_or_else(
-            || PackedContext::Other(encode_context.clone()),
+            || PackedContext::Other(new_context.clone()),
             |latest| {
-                let counter_pairs = encode_context.vector().iter().zip(latest.vector().iter());
+                let counter_pairs = new_context.vector().iter().zip(latest.vector().iter());
                 PackedContext::Deltas(
                     counter_pairs.map(|((_, to), (_, from))| signed_difference(to, from)).collect(),
                 )

@@ -13,21 +13,21 @@ use super::{Attention, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
 
 /// The lower limit of `Follower::spacing`, once the first highlight has been shown.
-const FIRST_PAUSE: Duration = Duration::from_ms(1_000);
+const MIN_SPACING: Duration = Duration::from_ms(1_000);
 /// The upper limit of `Follower::spacing`.
-const LONGEST_PAUSE: Duration = Duration::from_ms(8_000);
+const MAX_SPACING: Duration = Duration::from_ms(8_000);
 /// The real time in which the run fast-forwards from one highlight to the next, in milliseconds.
 const GAP_MS: f64 = 1_200.0;
 /// The real time for which the result of an ordinary operation is shown, in milliseconds.
-const RESULT_MS: f64 = 1_000.0;
+const ORDINARY_RESULT_MS: f64 = 1_000.0;
 /// The real time for which the result of a notable event is shown, in milliseconds.
-const EVENT_MS: f64 = 2_400.0;
+const NOTABLE_RESULT_MS: f64 = 2_400.0;
 
 /// The number of times that each kind of notable event has been shown, by the kind's name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Shown(SortedMap<&'static str, u32>);
+pub(super) struct ShownCounts(SortedMap<&'static str, u32>);
 
-impl Shown {
+impl ShownCounts {
     pub(super) fn count(&self, kind: &'static str) -> u32 {
         self.0.get(kind).copied().unwrap_or_default()
     }
@@ -35,7 +35,7 @@ impl Shown {
 
 /// The follower's instruction to the code that plays the run.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Course {
+pub enum FollowerCue {
     /// Find the next highlight with [`Follower::preview`], pass the finished preview to [`Follower::follow`], and ask
     /// again.
     Search,
@@ -54,135 +54,140 @@ pub enum Selection {
     /// The user has made a selection, so highlights are played faster. The request, if any, is the user's selected
     /// operation or a repair of the selected key. While that request is in progress, it is played instead of the
     /// highlights.
-    Held(Option<RequestId>),
+    ByUser(Option<RequestId>),
 }
 
 /// Tracks the current highlight, and decides what happens next.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Follower {
     /// The highlight that is being played or comes next, or `None` if a preview has to find it first.
-    next: Option<Highlight>,
+    highlight: Option<Highlight>,
     /// If a preview found no highlight, the time up to which it searched. The run plays at real-time speed until then.
-    quiet: Option<Instant>,
+    quiet_until: Option<Instant>,
     /// The virtual time that must pass before another ordinary operation becomes a highlight. It doubles after each
     /// highlight, so that an uneventful run speeds up. A new kind of notable event resets it.
-    pause: Duration,
-    shown: Shown,
+    spacing: Duration,
+    shown_counts: ShownCounts,
     /// Whether [`FollowerCue::Select`] has been returned for the current highlight.
     is_selected: bool,
     /// The virtual time at which the run began to fast-forward to the highlight, or `None` if it has not begun.
-    gap: Option<Instant>,
+    gap_start: Option<Instant>,
     /// The real time for which the highlight's result has been shown, in milliseconds.
-    since_ms: f64,
+    result_shown_ms: f64,
 }
 
 impl Default for Follower {
     fn default() -> Self {
         Self {
-            next: None,
-            quiet: None,
+            highlight: None,
+            quiet_until: None,
             // No spacing at first, so that the very first operation becomes a highlight.
-            pause: Duration::ZERO,
-            shown: Shown::default(),
+            spacing: Duration::ZERO,
+            shown_counts: ShownCounts::default(),
             is_selected: false,
-            gap: None,
-            since_ms: 0.0,
+            gap_start: None,
+            result_shown_ms: 0.0,
         }
     }
 }
 
 impl Follower {
     /// Forgets the upcoming highlight, but keeps the counts of shown events. Call this after a command or a seek.
-    pub fn turn(&mut self) {
-        let shown = std::mem::take(&mut self.shown);
-        *self = Self { shown, ..Self::default() };
+    pub fn reset(&mut self) {
+        let shown_counts = std::mem::take(&mut self.shown_counts);
+        *self = Self { shown_counts, ..Self::default() };
     }
 
     /// Begins the search for the next highlight. `lab_clone` is a clone of the run at the present time.
-    pub fn preview(&self, copy: Lab) -> Preview {
-        Preview::new(copy, self.pause, self.shown.clone())
+    pub fn preview(&self, lab_clone: Lab) -> Preview {
+        Preview::new(lab_clone, self.spacing, self.shown_counts.clone())
     }
 
     /// Takes the result of a finished preview as the next highlight.
     pub fn follow(&mut self, preview: Preview) {
-        (self.is_selected, self.gap, self.since_ms) = (false, None, 0.0);
+        (self.is_selected, self.gap_start, self.result_shown_ms) = (false, None, 0.0);
         match preview.result() {
-            Ok(highlight) => self.next = Some(highlight),
-            Err(quiet) => self.quiet = Some(quiet),
+            Ok(highlight) => self.highlight = Some(highlight),
+            Err(quiet_until) => self.quiet_until = Some(quiet_until),
         }
     }
 
     /// Adds real time that has passed, in milliseconds. The caller scales it if the user has changed the playback
     /// speed.
-    pub fn pass(&mut self, real_ms: f64) {
-        self.since_ms += real_ms;
+    pub fn add_elapsed(&mut self, real_ms: f64) {
+        self.result_shown_ms += real_ms;
     }
 
     /// Returns the instruction for the current state of the run. After [`FollowerCue::Run`], call
     /// [`Follower::add_elapsed`] with the real time that has passed, and then call this again.
-    pub fn course(&mut self, lab: &Lab, selection: Selection) -> Course {
+    pub fn cue(&mut self, lab: &Lab, selection: Selection) -> FollowerCue {
         let now = lab.now();
-        if let Selection::Held(Some(own)) = selection
-            && lab.is_under_way(own)
+        if let Selection::ByUser(Some(user_request)) = selection
+            && lab.is_under_way(user_request)
         {
-            return Course::Run(lab.pace(Attention::Operation(own)));
+            return FollowerCue::Run(lab.pace(Attention::Operation(user_request)));
         }
-        let Some(next) = &self.next else {
-            return match self.quiet.filter(|quiet| now < *quiet) {
-                Some(until) => {
-                    Course::Run(Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false })
-                }
-                None => Course::Search,
+        let Some(highlight) = &self.highlight else {
+            return match self.quiet_until.filter(|quiet_until| now < *quiet_until) {
+                Some(until) => FollowerCue::Run(Stretch {
+                    until,
+                    us_per_ms: REAL_TIME_US_PER_MS,
+                    skips: false,
+                }),
+                None => FollowerCue::Search,
             };
         };
-        if now < next.from {
-            let from = next.from;
-            return Course::Run(self.pass_gap(now, from));
+        if now < highlight.from {
+            let from = highlight.from;
+            return FollowerCue::Run(self.fast_forward(now, from));
         }
-        if let (Some(request), Some(key), false) = (next.request, &next.key, self.is_selected) {
+        if let (Some(request), Some(key), false) =
+            (highlight.request, &highlight.key, self.is_selected)
+        {
             self.is_selected = true;
-            return Course::Select(request, key.clone());
+            return FollowerCue::Select(request, key.clone());
         }
         // Only a client's operation has a key. Background tasks are played at the faster, secondary speed.
-        let is_close = selection == Selection::Following && next.key.is_some();
-        if let Some(request) = next.request.filter(|request| lab.is_under_way(*request)) {
-            self.since_ms = 0.0;
-            let attention = if is_close {
+        let is_main_operation = selection == Selection::Following && highlight.key.is_some();
+        if let Some(request) = highlight.request.filter(|request| lab.is_under_way(*request)) {
+            self.result_shown_ms = 0.0;
+            let attention = if is_main_operation {
                 Attention::Operation(request)
             } else {
                 Attention::Secondary(request)
             };
-            return Course::Run(lab.pace(attention));
+            return FollowerCue::Run(lab.pace(attention));
         }
         // Only a notable event has a `kind`.
-        let result_ms = if next.kind.is_some() { EVENT_MS } else { RESULT_MS };
-        if self.since_ms < result_ms {
+        let result_ms =
+            if highlight.kind.is_some() { NOTABLE_RESULT_MS } else { ORDINARY_RESULT_MS };
+        if self.result_shown_ms < result_ms {
             let stretch = lab.pace(Attention::Messages);
             // `skips` means that no message is moving. Pause in that case, instead of skipping ahead during the result.
-            return Course::Run(if stretch.skips { Stretch::paused(now) } else { stretch });
+            return FollowerCue::Run(if stretch.skips { Stretch::paused(now) } else { stretch });
         }
-        self.finish();
-        Course::Search
+        self.finish_highlight();
+        FollowerCue::Search
     }
 
     /// Ends the current highlight: counts it as shown, and adjusts the spacing before the next highlight.
-    fn finish(&mut self) {
-        let kind = self.next.take().and_then(|next| next.kind);
-        let is_new = kind.is_some_and(|kind| self.shown.count(kind) == 0);
+    fn finish_highlight(&mut self) {
+        let kind = self.highlight.take().and_then(|highlight| highlight.kind);
+        let is_new_kind = kind.is_some_and(|kind| self.shown_counts.count(kind) == 0);
         if let Some(kind) = kind {
-            *self.shown.0.entry(kind).or_default() += 1;
+            *self.shown_counts.0.entry(kind).or_default() += 1;
         }
-        self.pause = if is_new {
-            FIRST_PAUSE
+        self.spacing = if is_new_kind {
+            MIN_SPACING
         } else {
-            Duration::from_us(2 * self.pause.as_us()).clamp(FIRST_PAUSE, LONGEST_PAUSE)
+            Duration::from_us(2 * self.spacing.as_us()).clamp(MIN_SPACING, MAX_SPACING)
         };
     }
 
     /// Returns the speed at which the whole gap up to `until` takes `GAP_MS` of real time.
-    fn pass_gap(&mut self, now: Instant, until: Instant) -> Stretch {
-        let gap = *self.gap.get_or_insert(now);
-        let us_per_ms = until.since(gap).as_us().max(1) as f64 / GAP_MS;
+    fn fast_forward(&mut self, now: Instant, until: Instant) -> Stretch {
+        let gap_start = *self.gap_start.get_or_insert(now);
+        let us_per_ms = until.since(gap_start).as_us().max(1) as f64 / GAP_MS;
         Stretch { until, us_per_ms, skips: true }
     }
 }

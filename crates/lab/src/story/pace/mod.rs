@@ -10,7 +10,7 @@ mod preview;
 mod watcher;
 
 pub use exchanges::ExchangeWatcher;
-pub use follower::{Course, Follower, Selection};
+pub use follower::{Follower, FollowerCue, Selection};
 pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;
 
@@ -127,7 +127,7 @@ impl Lab {
             Attention::Messages => self.pace_of_any_messages(),
             Attention::Operation(request) => {
                 let real_ms = |message: &InFlight| {
-                    let is_client = |end| matches!(end, Endpoint::Client(_));
+                    let is_client = |endpoint| matches!(endpoint, Endpoint::Client(_));
                     let involves_client = is_client(message.from) || is_client(message.to);
                     if involves_client { CLIENT_MESSAGE_MS } else { FOLLOWED_MESSAGE_MS }
                 };

@@ -5,7 +5,7 @@ use ringside_sorted::SortedMap;
 use ringside_sim::{ClientId, Entry, EntryKind};
 use ringside_store::{Duration, Event, Instant, RequestId};
 
-use super::follower::Shown;
+use super::follower::ShownCounts;
 use crate::lab::Lab;
 use crate::observers::{Mark, MarkKind};
 
@@ -42,7 +42,7 @@ pub struct Preview {
     /// The end of the pause, from which ordinary operations are worth following.
     rest: Instant,
     stop: u64,
-    shown: Shown,
+    shown: ShownCounts,
     /// The beginning of each operation and background task since then, with the key of a client's operation.
     begun: SortedMap<RequestId, (Instant, Option<String>)>,
     /// The first ordinary operation after the pause, and the first background task.
@@ -53,7 +53,7 @@ pub struct Preview {
 
 impl Preview {
     /// Begins the search in a copy of the run at the present moment.
-    pub(super) fn new(lab: Lab, pause: Duration, shown: Shown) -> Self {
+    pub(super) fn new(lab: Lab, pause: Duration, shown: ShownCounts) -> Self {
         let now = lab.now();
         let stop = lab.entries_written().saturating_add(MAX_PREVIEW_ENTRIES);
         let ordinary = None;

@@ -39,7 +39,7 @@ impl Explanation {
                         "{who} had read {name} by {at}, before this read began. The answer contains neither that version nor a newer one."
                     )
                 };
-                self.add(text, &[entry], &[]);
+                self.add_sentence(text, &[entry], &[]);
             }
         }
     }
@@ -56,7 +56,7 @@ impl Explanation {
             "Client {number} had read the same version, and replaced it without having seen {name}. A key has only one version here, so one of the two updates is lost.",
             name = version_name(version)
         );
-        self.add(text, &[], &[]);
+        self.add_sentence(text, &[], &[]);
     }
 
     /// Adds how an acknowledged write was lost.
@@ -77,6 +77,6 @@ impl Explanation {
             text +=
                 text!("The write with the latest timestamp wins, whatever its writer had read.");
         }
-        self.add(text, &[], &[]);
+        self.add_sentence(text, &[], &[]);
     }
 }

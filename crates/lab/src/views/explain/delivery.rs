@@ -75,17 +75,18 @@ pub(super) fn why_missing<'lab>(
     let write_name = version_name(version);
     // Find the entry in which the write's message was last delivered or lost. Without one, use the message's first
     // entry.
-    let mut last_message: Option<&Entry> = None;
+    let mut message_entry: Option<&Entry> = None;
     for entry in evidence.messages_to(write, &WRITE_KINDS, node) {
-        let is_end = matches!(entry.kind, EntryKind::Delivered { .. } | EntryKind::Lost { .. });
-        if is_end || last_message.is_none() {
-            last_message = Some(entry);
+        let is_delivered_or_lost =
+            matches!(entry.kind, EntryKind::Delivered { .. } | EntryKind::Lost { .. });
+        if is_delivered_or_lost || message_entry.is_none() {
+            message_entry = Some(entry);
         }
     }
     if let Some(entry) = stored_entry(evidence, node, write).filter(|entry| entry.number < before) {
         return why_missing_after_storing(evidence, node, &write_name, entry);
     }
-    match last_message {
+    match message_entry {
         Some(entry) => why_undelivered(evidence, node, &write_name, entry),
         None => why_unsent(evidence, node, &write_name, write),
     }
@@ -108,12 +109,12 @@ fn why_missing_after_storing<'lab>(
     stored: &'lab Entry,
 ) -> Cause<'lab> {
     // An intervention is the journal's record of a command or a random fault. `u64::MAX` searches all of them.
-    let wiped = evidence.find_intervention(
+    let wipe_entry = evidence.find_intervention(
         u64::MAX,
         |intervention| matches!(intervention, Intervention::Wipe(wiped_node) if *wiped_node == node),
     );
     let at = moment(stored.at);
-    match wiped.filter(|entry| entry.number > stored.number) {
+    match wipe_entry.filter(|entry| entry.number > stored.number) {
         Some(wipe) => (
             text!(
                 "{node} had stored {what} at {at}, and lost its disk at {lost}.",
@@ -179,11 +180,11 @@ fn why_unsent<'lab>(
     write_name: &str,
     write: RequestId,
 ) -> Cause<'lab> {
-    let hinted = evidence.find_event(
+    let hint_entry = evidence.find_event(
         write,
         |_, event| matches!(event, Event::Hinting { target, .. } if *target == node),
     );
-    if let Some(entry) = hinted
+    if let Some(entry) = hint_entry
         && let EntryKind::Node { node: coordinator, event: Event::Hinting { holder, .. } } =
             &entry.kind
     {
@@ -194,9 +195,9 @@ fn why_unsent<'lab>(
         );
         return (text, vec![entry]);
     }
-    let coordinated =
+    let coordinating_entry =
         evidence.find_event(write, |_, event| matches!(event, Event::Coordinating { .. }));
-    match coordinated {
+    match coordinating_entry {
         Some(entry) if !was_asked(entry, node) => (
             text!("{node} was not among the replicas that {what} was sent to.", what = write_name),
             vec![entry],
@@ -320,27 +321,24 @@ fn why_lost<'lab>(
             let Endpoint::Node(to) = to else {
                 return (text!("because its receiver had stopped").to_owned(), Vec::new());
             };
-            let stopped = evidence.find_intervention(
+            let stop_entry = evidence.find_intervention(
                 before,
                 |intervention| matches!(intervention, Intervention::Crash(stopped_node) | Intervention::Wipe(stopped_node) if *stopped_node == to),
             );
-            let text = match stopped {
-                Some(intervention) => {
-                    text!(
-                        "because {to} had been stopped since {since}",
-                        since = moment(intervention.at)
-                    )
+            let text = match stop_entry {
+                Some(entry) => {
+                    text!("because {to} had been stopped since {since}", since = moment(entry.at))
                 }
                 None => text!("because {to} was stopped"),
             };
-            (text, stopped.into_iter().collect())
+            (text, stop_entry.into_iter().collect())
         }
         Loss::Chance => {
-            let lossy = evidence.find_intervention(before, |intervention| {
+            let lossy_link_entry = evidence.find_intervention(before, |intervention| {
                 matches!(intervention, Intervention::LossyLink { from: sender, to: receiver, .. }
                     if (Endpoint::Node(*sender), Endpoint::Node(*receiver)) == (from, to))
             });
-            match lossy.map(|entry| (entry, &entry.kind)) {
+            match lossy_link_entry.map(|entry| (entry, &entry.kind)) {
                 Some((
                     entry,
                     EntryKind::Intervention(Intervention::LossyLink { share: Some(share), .. }),

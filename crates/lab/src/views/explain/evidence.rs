@@ -30,8 +30,8 @@ impl<'lab> OperationEvidence<'lab> {
         let request_entries =
             || journal.iter().copied().filter(|entry| entry.kind.request() == Some(request));
         // An observer keeps the entries of the user's own operations for longer than the journal does, so prefer those.
-        let recorded = lab.observers.user_operations.get(request);
-        let own_entries: Vec<&Entry> = recorded
+        let user_entries = lab.observers.user_operations.get(request);
+        let own_entries: Vec<&Entry> = user_entries
             .map_or_else(|| request_entries().collect(), |entries| entries.iter().collect());
         let has_invocation = matches!(own_entries.first()?.kind, EntryKind::Invoked { .. });
         let interventions = lab.observers.interventions.iter().collect();
@@ -75,26 +75,27 @@ impl<'lab> OperationEvidence<'lab> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
         let before = self.invoked().number;
         let mut requests_on_key = SortedSet::new();
-        let mut newest = None;
+        let mut newest_write = None;
         for entry in self.journal.iter().take_while(|entry| entry.number < before) {
             match &entry.kind {
-                EntryKind::Invoked { request, key: other, .. } if other == key => {
+                EntryKind::Invoked { request, key: entry_key, .. } if entry_key == key => {
                     requests_on_key.insert(*request);
                 }
                 // The journal may have dropped a request's `Invoked` entry, but this later entry names the key too.
                 EntryKind::Node {
-                    event: Event::Coordinating { request, key: other, .. }, ..
-                } if other == key => {
+                    event: Event::Coordinating { request, key: entry_key, .. },
+                    ..
+                } if entry_key == key => {
                     requests_on_key.insert(*request);
                 }
                 EntryKind::Returned {
                     request,
                     outcome: Outcome::Answered(Response::Stored { version }),
-                } if requests_on_key.contains(request) => newest = Some((*entry, &**version)),
+                } if requests_on_key.contains(request) => newest_write = Some((*entry, &**version)),
                 _ => {}
             }
         }
-        newest
+        newest_write
     }
 
     /// Lists the versions of the key that the operation's client had already read or written, oldest first.
@@ -103,11 +104,11 @@ impl<'lab> OperationEvidence<'lab> {
         let before = self.invoked().number;
         let client = ClientId::of(self.request);
         let mut requests_on_key = SortedSet::new();
-        let mut seen = Vec::new();
+        let mut seen_versions = Vec::new();
         for &entry in self.journal.iter().take_while(|entry| entry.number < before) {
             match &entry.kind {
-                EntryKind::Invoked { request, key: other, .. }
-                    if other == key && ClientId::of(*request) == client =>
+                EntryKind::Invoked { request, key: entry_key, .. }
+                    if entry_key == key && ClientId::of(*request) == client =>
                 {
                     requests_on_key.insert(*request);
                 }
@@ -116,14 +117,14 @@ impl<'lab> OperationEvidence<'lab> {
                 {
                     match response {
                         Response::Found { siblings, .. } => {
-                            seen.extend(siblings.iter().map(|version| SeenVersion {
+                            seen_versions.extend(siblings.iter().map(|version| SeenVersion {
                                 entry,
                                 version,
                                 is_own_write: false,
                             }));
                         }
                         Response::Stored { version } => {
-                            seen.push(SeenVersion { entry, version, is_own_write: true });
+                            seen_versions.push(SeenVersion { entry, version, is_own_write: true });
                         }
                         Response::Unavailable { .. } => {}
                     }
@@ -131,7 +132,7 @@ impl<'lab> OperationEvidence<'lab> {
                 _ => {}
             }
         }
-        seen
+        seen_versions
     }
 
     /// Finds the write to the operation's key that has the dot `wanted_dot`. Returns the entry in which its coordinator
@@ -141,8 +142,8 @@ impl<'lab> OperationEvidence<'lab> {
         self.journal.iter().find_map(|entry| match &entry.kind {
             EntryKind::Node {
                 node,
-                event: Event::Coordinating { key: other, dot: Some(dot), .. },
-            } if other == key && *dot == wanted_dot => Some((*entry, *node)),
+                event: Event::Coordinating { key: entry_key, dot: Some(dot), .. },
+            } if entry_key == key && *dot == wanted_dot => Some((*entry, *node)),
             _ => None,
         })
     }

@@ -55,7 +55,7 @@ impl Lab {
         // The frame summarises the operation: its coordinator, the replicas that were asked, and their answers.
         let frame = operation_frame(evidence.own_entries())?;
         let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
-        explanation.add_opening(&evidence, &frame);
+        explanation.add_introduction(&evidence, &frame);
         match evidence.returned().map(|(entry, outcome)| (entry, outcome.clone())) {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
                 let anomalies = self.checker.anomalies.for_request(request);
@@ -86,30 +86,34 @@ impl Lab {
 
 impl Explanation {
     /// Appends a sentence, with the journal entries that support it and the nodes that it is about.
-    fn add(&mut self, text: String, entries: &[&Entry], nodes: &[NodeId]) {
+    fn add_sentence(&mut self, text: String, entries: &[&Entry], nodes: &[NodeId]) {
         let times = entries.iter().map(|entry| entry.at).collect();
         let entries = entries.iter().map(|entry| entry.number).collect();
         self.sentences.push(ExplanationSentence { text, entries, times, nodes: nodes.to_vec() });
     }
 
     /// Adds the first sentence, which names the request, its coordinator and the replicas that were asked.
-    fn add_opening(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
+    fn add_introduction(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
         let who = capitalised(&client_name(frame.client));
         let operation = operation_name(frame.operation);
         let key = &frame.key;
         let at = moment(frame.invoked);
-        let asked = text!("{who} began the {operation} of {key} at {at}.");
+        let request_sentence = text!("{who} began the {operation} of {key} at {at}.");
         let Some((entry, coordinator)) = evidence.coordinating().zip(frame.coordinator) else {
-            self.add(asked, &[evidence.invoked()], &[]);
+            self.add_sentence(request_sentence, &[evidence.invoked()], &[]);
             return;
         };
         let replicas: Vec<NodeId> = frame.replicas.iter().map(|replica| replica.node).collect();
-        let coordinated = text!(
+        let coordinator_sentence = text!(
             "{coordinator} coordinated it: it asked {replicas}, and needed {answers}.",
             replicas = joined(&replicas),
             answers = describe_answer_count(frame.needed)
         );
-        self.add(format!("{asked} {coordinated}"), &[evidence.invoked(), entry], &replicas);
+        self.add_sentence(
+            format!("{request_sentence} {coordinator_sentence}"),
+            &[evidence.invoked(), entry],
+            &replicas,
+        );
     }
 
     /// Explains a successful read: which replicas answered, and whether the answer was fresh or stale. `returned_entry`
@@ -118,7 +122,7 @@ impl Explanation {
         &mut self,
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
-        entry: &Entry,
+        returned_entry: &Entry,
         answer: &Siblings,
         anomalies: &[Anomaly],
     ) {
@@ -127,10 +131,10 @@ impl Explanation {
         let text = text!(
             "The answer from {nodes} completed the quorum at {at}: {result}.",
             nodes = joined(&voters),
-            at = frame.decided.map_or_else(|| moment(entry.at), moment),
+            at = frame.decided.map_or_else(|| moment(returned_entry.at), moment),
             result = read_result(answer)
         );
-        self.add(text, &[entry], &voters);
+        self.add_sentence(text, &[returned_entry], &voters);
         for version in answer.iter() {
             if let Some(failure) = evidence.failure_of(version.dot) {
                 let text = text!(
@@ -138,50 +142,62 @@ impl Explanation {
                     name = version_name(version),
                     at = moment(failure.at)
                 );
-                self.add(text, &[failure], &[]);
+                self.add_sentence(text, &[failure], &[]);
             }
         }
-        let Some((acknowledged, newest)) = evidence.last_acknowledged_write() else {
+        let Some((ack_entry, newest_version)) = evidence.last_acknowledged_write() else {
             self.explain_no_earlier_write(is_stale);
             return;
         };
-        let write = text!(
+        let write_description = text!(
             "{name}, acknowledged to {client} at {at}, {ago} before this read began",
-            name = version_name(newest),
-            client = client_name(ClientId::of(evidence.request_of(acknowledged))),
-            at = moment(acknowledged.at),
-            ago = measured_duration(evidence.invoked().at.since(acknowledged.at))
+            name = version_name(newest_version),
+            client = client_name(ClientId::of(evidence.request_of(ack_entry))),
+            at = moment(ack_entry.at),
+            ago = measured_duration(evidence.invoked().at.since(ack_entry.at))
         );
         if is_stale {
             self.title = STALE_TITLE.text();
-            self.add(text!("It missed {write}."), &[acknowledged], &[]);
-            let write = evidence.request_of(acknowledged);
+            self.add_sentence(
+                text!("It missed {write}.", write = write_description),
+                &[ack_entry],
+                &[],
+            );
+            let write_request = evidence.request_of(ack_entry);
             for node in voters {
                 let (text, entries) = delivery::why_missing(
                     evidence,
                     node,
-                    newest,
-                    write,
+                    newest_version,
+                    write_request,
                     delivery::answer_entry_number(evidence, node),
                 );
-                self.add(text, &entries, &[node]);
+                self.add_sentence(text, &entries, &[node]);
             }
         } else {
             self.title = text!("this read was fresh");
-            let text = if answer.iter().any(|held| held.dot == newest.dot) {
-                text!("It returned the latest acknowledged write: {write}.")
-            } else if includes_write(answer, newest) {
-                text!("It returned a version that replaces the latest acknowledged write: {write}.")
+            let text = if answer.iter().any(|version| version.dot == newest_version.dot) {
+                text!(
+                    "It returned the latest acknowledged write: {write}.",
+                    write = write_description
+                )
+            } else if includes_write(answer, newest_version) {
+                text!(
+                    "It returned a version that replaces the latest acknowledged write: {write}.",
+                    write = write_description
+                )
             } else if answer.values().next().is_none() {
                 text!(
-                    "The latest acknowledged write may have been deleted or have expired by then: {write}."
+                    "The latest acknowledged write may have been deleted or have expired by then: {write}.",
+                    write = write_description
                 )
             } else {
                 text!(
-                    "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time."
+                    "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time.",
+                    write = write_description
                 )
             };
-            self.add(text, &[acknowledged], &[]);
+            self.add_sentence(text, &[ack_entry], &[]);
         }
         if answer.values().count() > 1 {
             self.explain_siblings(evidence, answer);
@@ -199,7 +215,7 @@ impl Explanation {
                 "The journal has no write to this key that was acknowledged before this read began."
             )
         };
-        self.add(text.to_owned(), &[], &[]);
+        self.add_sentence(text.to_owned(), &[], &[]);
     }
 
     /// Adds who wrote each sibling, and why each writer had not read the previous sibling.
@@ -207,7 +223,7 @@ impl Explanation {
         let text = text!(
             "The versions are siblings: no writer had read the other versions, so none replaces another."
         );
-        self.add(text.to_owned(), &[], &[]);
+        self.add_sentence(text.to_owned(), &[], &[]);
         let live = answer.iter().filter(|version| version.value.is_some());
         let mut writes: Vec<_> = live
             .filter_map(|version| Some((&**version, evidence.dot_assignment(version.dot)?)))
@@ -218,14 +234,14 @@ impl Explanation {
             let name = version_name(version);
             let at = moment(entry.at);
             let text = text!("{name} was written by {who}, through {node} at {at}.");
-            self.add(text, &[*entry], &[*node]);
+            self.add_sentence(text, &[*entry], &[*node]);
         }
         for pair in writes.windows(2) {
             let [(earlier, (earlier_entry, _)), (later, (entry, node))] = pair else { continue };
-            let write = evidence.request_of(earlier_entry);
+            let earlier_request = evidence.request_of(earlier_entry);
             let (text, entries) =
-                delivery::why_unseen(evidence, *node, earlier, write, later, entry);
-            self.add(text, &entries, &[*node]);
+                delivery::why_unseen(evidence, *node, earlier, earlier_request, later, entry);
+            self.add_sentence(text, &entries, &[*node]);
         }
     }
 
@@ -234,7 +250,7 @@ impl Explanation {
         &mut self,
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
-        entry: &Entry,
+        returned_entry: &Entry,
         version: &Version,
     ) {
         self.title = text!("this write was acknowledged");
@@ -242,11 +258,11 @@ impl Explanation {
         let text = text!(
             "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
             nodes = joined(&voters),
-            at = moment(entry.at),
+            at = moment(returned_entry.at),
             lit = voters.len(),
             asked = frame.replicas.len()
         );
-        self.add(text, &[entry], &voters);
+        self.add_sentence(text, &[returned_entry], &voters);
         for replica in &frame.replicas {
             if !voters.contains(&replica.node) {
                 let node = replica.node;
@@ -257,7 +273,7 @@ impl Explanation {
                     // `u64::MAX` asks why the replica still lacks the write now, and not at some earlier journal entry.
                     delivery::why_missing(evidence, node, version, request, u64::MAX)
                 };
-                self.add(text, &entries, &[node]);
+                self.add_sentence(text, &entries, &[node]);
             }
         }
     }
@@ -267,7 +283,7 @@ impl Explanation {
         &mut self,
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
-        entry: &Entry,
+        returned_entry: &Entry,
         outcome: &Outcome,
     ) {
         self.title = match outcome {
@@ -276,9 +292,9 @@ impl Explanation {
             Outcome::Answered(_) => text!("this operation did not reach its quorum"),
         };
         let description = frame.outcome.as_ref().map_or("", |outcome| outcome.description.as_str());
-        self.add(
-            text!("At {at}: {words}.", at = moment(entry.at), words = description),
-            &[entry],
+        self.add_sentence(
+            text!("At {at}: {words}.", at = moment(returned_entry.at), words = description),
+            &[returned_entry],
             &[],
         );
         self.explain_missing_votes(evidence, frame);
@@ -294,7 +310,7 @@ impl Explanation {
         for replica in &frame.replicas {
             if !matches!(replica.vote, Vote::Counted(_)) {
                 let (text, entries) = why_not_counted(evidence, frame, replica);
-                self.add(text, &entries, &[replica.node]);
+                self.add_sentence(text, &entries, &[replica.node]);
             }
         }
     }
@@ -324,7 +340,7 @@ const STALE_TITLE: Label = label!("this read was stale");
 
 /// Whether a read's answer contains the version `write`, or a version that replaces it.
 fn includes_write(answer: &Siblings, write: &Version) -> bool {
-    answer.iter().any(|held| held.dot == write.dot || held.past.contains(write.dot))
+    answer.iter().any(|version| version.dot == write.dot || version.past.contains(write.dot))
 }
 
 /// Names a write by its value and its dot.

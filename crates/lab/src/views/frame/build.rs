@@ -33,7 +33,7 @@ impl Lab {
     /// Returns the frame of the present moment.
     pub fn frame(&self, focus: &Focus) -> Frame {
         let cluster = &self.run.cluster;
-        let links = |links: &SortedSet<(NodeId, NodeId)>| links.iter().copied().collect();
+        let to_vec = |to_vec: &SortedSet<(NodeId, NodeId)>| to_vec.iter().copied().collect();
         let quorum = cluster.quorum();
         Frame {
             now: self.now(),
@@ -53,14 +53,14 @@ impl Lab {
             service: self.run.service.clone(),
             coordinator: cluster.coordinator(),
             chaos: cluster.chaos(),
-            chaos_gap: cluster.chaos_gap(),
-            chaos_faults: cluster.chaos_faults(),
+            mean_fault_interval: cluster.chaos_gap(),
+            active_random_faults: cluster.chaos_faults(),
             settings: cluster.settings().clone(),
             balance: self.shares.balance,
             nodes: cluster.nodes().map(|node| self.node_frame(&node)).collect(),
-            cuts: links(cluster.cuts()),
+            cuts: to_vec(cluster.cuts()),
             // A clogged link holds its messages until it is unclogged.
-            clogs: links(cluster.clogs()),
+            clogs: to_vec(cluster.clogs()),
             impairments: cluster
                 .impairments()
                 .iter()
@@ -70,7 +70,7 @@ impl Lab {
             plans: self.plans(),
             plan_count: self.run.schedule.iter().len(),
             key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
-            operation: self.operation_frame(focus.operation),
+            operation: self.build_operation_frame(focus.operation),
             totals: self.checker.summary.totals(self.checker.metrics.stale_reads()),
             mechanisms: self.checker.summary.mechanisms().clone(),
         }
@@ -94,9 +94,14 @@ impl Lab {
 
     /// Returns the indices in `Scenario::events` of the events that have not been executed yet.
     pub fn events_ahead(&self) -> Vec<u32> {
-        let events = self.run.scenario.events.len() as u32;
+        let event_count = self.run.scenario.events.len() as u32;
         // The schedule numbers the scenario's events first. Higher numbers belong to commands that the user planned.
-        self.run.schedule.iter().map(|due| due.number).filter(|number| *number < events).collect()
+        self.run
+            .schedule
+            .iter()
+            .map(|due| due.number)
+            .filter(|number| *number < event_count)
+            .collect()
     }
 
     /// Whether the run changes without the user: it has a workload, scheduled commands or random faults.
@@ -114,11 +119,11 @@ impl Lab {
     }
 
     fn plans(&self) -> Vec<PlanFrame> {
-        let plan = |due: &Due| {
+        let to_plan_frame = |due: &Due| {
             let Due { number, at, command } = due;
             PlanFrame { number: *number, at: *at, description: command.describe() }
         };
-        self.run.schedule.iter().take(MAX_PLANS).map(plan).collect()
+        self.run.schedule.iter().take(MAX_PLANS).map(to_plan_frame).collect()
     }
 
     fn node_frame(&self, view: &NodeView<'_>) -> NodeFrame {
@@ -175,7 +180,7 @@ impl Lab {
     }
 
     /// Builds the frame of an operation, by default the user's last operation. Returns `None` if its entries are gone.
-    fn operation_frame(&self, request: Option<RequestId>) -> Option<OperationFrame> {
+    fn build_operation_frame(&self, request: Option<RequestId>) -> Option<OperationFrame> {
         let request = request.or_else(|| self.observers.user_operations.last())?;
         // An observer keeps the entries of the user's own operations for longer than the journal does, so prefer those.
         let mut frame = if let Some(entries) = self.observers.user_operations.get(request) {
@@ -197,11 +202,11 @@ impl Lab {
     /// Returns the next timeout of an operation in progress, which is either the coordinator's or the client's.
     fn time_limit(&self, request: RequestId) -> Option<TimeLimit> {
         let (waiter, at) = self.run.cluster.deadline(request)?;
-        let span = match waiter {
+        let timeout = match waiter {
             Endpoint::Node(_) => self.run.scenario.cluster.request_timeout,
             Endpoint::Client(_) => self.run.scenario.network.client_timeout,
         };
-        Some(TimeLimit { waiter, at, span })
+        Some(TimeLimit { waiter, at, timeout })
     }
 
     /// Returns the operations just before and just after `request`, to which the user can navigate. For one of the

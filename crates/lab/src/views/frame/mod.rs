@@ -66,9 +66,9 @@ pub struct Frame {
     /// The rate of random faults, from 0 (none) to 1 (one fault a second).
     pub chaos: f64,
     /// The average time between two random faults, or `None` if there are none.
-    pub chaos_gap: Option<Duration>,
+    pub mean_fault_interval: Option<Duration>,
     /// The number of random faults that are active now.
-    pub chaos_faults: usize,
+    pub active_random_faults: usize,
     /// The settings of the store.
     pub settings: Settings,
     /// How evenly the ring is divided: the nodes' mean share divided by the largest share. 1 means equal shares.
@@ -233,7 +233,7 @@ pub struct TimeLimit {
     /// The time of the deadline.
     pub at: Instant,
     /// The total length of the timeout.
-    pub span: Duration,
+    pub timeout: Duration,
 }
 
 /// A hint that an operation caused.

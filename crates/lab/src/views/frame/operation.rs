@@ -172,7 +172,7 @@ impl OperationFrame {
     }
 
     /// Records an event that concerns a hint or a read repair, and ignores any other event.
-    fn observe_side_effect(&mut self, at: Instant, node: NodeId, event: &Event) {
+    fn observe_hint_or_repair(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::Hinting { target, holder, why, .. } => {
                 let why = match why {
@@ -254,7 +254,7 @@ impl OperationFrame {
             }
             Event::Hinting { holder, .. } => {
                 self.add_replica(node, *holder, ReplicaRequest::Hint);
-                self.observe_side_effect(at, node, event);
+                self.observe_hint_or_repair(at, node, event);
             }
             Event::Answered { from, siblings, counts, .. } => {
                 self.record_answer(at, *from, *counts);
@@ -270,7 +270,7 @@ impl OperationFrame {
                 }
             }),
             // The remaining events matter only if they concern a hint or a repair.
-            _ => self.observe_side_effect(at, node, event),
+            _ => self.observe_hint_or_repair(at, node, event),
         }
     }
 
@@ -288,12 +288,12 @@ impl OperationFrame {
         if is_undecided && counts && self.counted_votes.len() < usize::from(self.needed) {
             self.counted_votes.push(CountedVote { node: from, at });
         }
-        let state = match (is_undecided, counts) {
+        let new_vote = match (is_undecided, counts) {
             (true, true) => Vote::Counted(at),
             (true, false) => Vote::NotNeeded(at),
             (false, _) => Vote::Late(at),
         };
-        self.update_vote(from, |vote| *vote = state);
+        self.update_vote(from, |vote| *vote = new_vote);
     }
 
     fn update_vote(&mut self, node: NodeId, change: impl FnOnce(&mut Vote)) {

@@ -223,8 +223,8 @@ impl Lab {
     /// keys.
     pub fn guarantee_under(&self, quorum: Quorum) -> ReadGuarantee {
         // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
-        let nodes = self.run.cluster.ring().nodes().len() as u16;
-        let shared = quorum.overlap() + i32::from(quorum.n().saturating_sub(nodes));
+        let node_count = self.run.cluster.ring().nodes().len() as u16;
+        let shared = quorum.overlap() + i32::from(quorum.n().saturating_sub(node_count));
         self.guarantee_for_overlap(shared, quorum, &[Needed::Any(quorum.r())])
     }
 

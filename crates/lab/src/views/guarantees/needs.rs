@@ -59,7 +59,7 @@ enum SettingFix {
 
 impl UnmetDependency {
     /// Returns the command that applies the fix to `settings` or `quorum`, and changes nothing else.
-    pub fn command(&self, settings: &Settings, quorum: Quorum) -> Command {
+    pub fn fix_command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut changed = settings.clone();
         match self.fix {
             SettingFix::Fallbacks => {
@@ -154,8 +154,8 @@ fn check_digests(settings: &Settings, quorum: Quorum) -> Option<UnmetDependency>
 
 /// Checks that speculative reads have a replica left to ask.
 fn check_speculation(settings: &Settings) -> Option<UnmetDependency> {
-    let rules = &settings.quorum;
-    (rules.speculation.is_some() && rules.ask == Ask::All).then_some(UnmetDependency {
+    let quorum_settings = &settings.quorum;
+    (quorum_settings.speculation.is_some() && quorum_settings.ask == Ask::All).then_some(UnmetDependency {
         setting: DependentSetting::Speculation,
         reason: text!(
             "It has no effect while a read asks all N replicas, because there is no other replica \
@@ -172,11 +172,11 @@ fn check_register(
     quorum: Quorum,
     centres: Option<CentresGuarantee>,
 ) -> Option<UnmetDependency> {
-    let rules = &settings.quorum;
+    let quorum_settings = &settings.quorum;
     // The minimum number of replicas that a read and a write share, or `None` without data centres.
     let shared = centres.map(|guarantee| guarantee.shared());
     let (reason, remedy, fix) = match () {
-        () if !rules.register => return None,
+        () if !quorum_settings.register => return None,
         () if shared.is_some_and(|shared| shared <= 0) => (
             text!("Keys are not linearizable: a read can miss the last write of a data centre."),
             text!("Set R and W to a majority"),
@@ -189,7 +189,7 @@ fn check_register(
             text!("Set R and W to a majority"),
             SettingFix::Majorities,
         ),
-        () if rules.sloppy && settings.gossip.on => (
+        () if quorum_settings.sloppy && settings.gossip.on => (
             text!(
                 "Keys are not linearizable with a sloppy quorum: fallback nodes may not have the \
                  last write."

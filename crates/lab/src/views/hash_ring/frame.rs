@@ -113,13 +113,13 @@ impl Lab {
         let mut disagreeing = 0;
         // For each node, the size of its backlog and the number of overdue keys in that backlog.
         let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
-        let mut keys = Vec::new();
+        let mut candidates = Vec::new();
         for status in self.checker.metrics.key_statuses() {
             // `debtors` lists the replicas that have this key in their backlog.
-            for (node, since) in status.debtors() {
+            for (node, since_us) in status.debtors() {
                 let backlog = backlogs.entry(node).or_default();
                 backlog.0 += 1;
-                backlog.1 += u32::from(self.is_overdue(since));
+                backlog.1 += u32::from(self.is_overdue(since_us));
             }
             if !status.is_held() {
                 continue;
@@ -129,28 +129,28 @@ impl Lab {
             key_count += 1;
             disagreeing += u64::from(!is_agreed);
             // `asked` is the number of requests for the key.
-            keys.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
+            candidates.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
         }
         // Keys whose replicas disagree rank first, then the most requested keys. The ring position breaks ties.
         let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
             (candidate.0, candidate.1, candidate.2)
         };
-        if max_keys < keys.len() {
-            keys.select_nth_unstable_by_key(max_keys, rank);
-            keys.truncate(max_keys);
+        if max_keys < candidates.len() {
+            candidates.select_nth_unstable_by_key(max_keys, rank);
+            candidates.truncate(max_keys);
         }
         // Sort the remaining keys by ring position.
-        sort_by_key(&mut keys, |candidate| candidate.2);
-        let node = |id: NodeId| {
+        sort_by_key(&mut candidates, |candidate| candidate.2);
+        let hash_ring_node = |id: NodeId| {
             let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
             let [primary, share] = self.shares.of_node(id);
             HashRingNode { id, primary, share, backlog, overdue }
         };
         HashRingData {
-            keys: keys.iter().map(|candidate| key_point(&candidate.3)).collect(),
+            keys: candidates.iter().map(|candidate| key_point(&candidate.3)).collect(),
             key_count,
             disagreeing,
-            nodes: self.run.cluster.nodes().map(|view| node(view.id)).collect(),
+            nodes: self.run.cluster.nodes().map(|view| hash_ring_node(view.id)).collect(),
             fetches: self.fetches(),
         }
     }

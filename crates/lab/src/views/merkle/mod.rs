@@ -149,11 +149,11 @@ impl Lab {
     /// or else the range with the most keys.
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
-        let begun = &record.begun;
+        let begun = &record.start;
         // The sizes are not recorded when an exchange begins if that would cost too much. In that case, measure them
         // now.
         let (bucket_sizes, measured_at) = match &begun.bucket_sizes {
-            Some(bucket_sizes) => (bucket_sizes.clone(), record.at),
+            Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
             None => (self.bucket_sizes(begun.ends, &begun.ranges, begun.depth), self.now()),
         };
         let keys = differing_keys(self, record);
@@ -166,9 +166,15 @@ impl Lab {
         let selected = select_range(&ranges, range);
         let trees = selected.map(|index| {
             let compared = record.compared(begun.ranges[index]);
-            let held = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
-            let now = self.trees_at(begun.ends, begun.ranges[index], begun.depth);
-            TreesFrame::new(index, begun.depth, &compared, held, [&now[0], &now[1]])
+            let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
+            let current_trees = self.trees_at(begun.ends, begun.ranges[index], begun.depth);
+            TreesFrame::new(
+                index,
+                begun.depth,
+                &compared,
+                selected_bucket_sizes,
+                [&current_trees[0], &current_trees[1]],
+            )
         });
         Some(ExchangeFrame {
             exchange: Some(exchange_summary(record)),
@@ -176,10 +182,10 @@ impl Lab {
             depth: begun.depth,
             trees,
             ranges,
-            messages: messages(record),
+            messages: exchange_messages(record),
             keys,
             bytes: bytes_frame(record.bytes, &bucket_sizes, measured_at),
-            deferred_keys: record.left,
+            deferred_keys: record.postponed_key_count,
         })
     }
 
@@ -196,13 +202,17 @@ impl Lab {
 fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
     ExchangeSummary {
         exchange: record.id(),
-        ends: record.begun.ends,
-        began: record.at,
+        ends: record.start.ends,
+        began: record.began_at,
         ended: record.ended,
-        ranges: record.begun.ranges.len() as u32,
-        differing: record.differing,
+        ranges: record.start.ranges.len() as u32,
+        differing: record.differing_key_count,
         // `brought` lists the deliveries of a key's versions, each with whether it changed the receiver's versions.
-        has_repaired: record.keys.iter().flat_map(|key| &key.brought).any(|(.., changed)| *changed),
+        has_repaired: record
+            .keys
+            .iter()
+            .flat_map(|key| &key.transfers)
+            .any(|(.., changed)| *changed),
         bytes: record.bytes,
     }
 }
@@ -245,7 +255,7 @@ fn bytes_frame(moved: u64, bucket_sizes: &BucketSizesByNode, measured_at: Instan
 }
 
 fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
-    let begun = &record.begun;
+    let begun = &record.start;
     let keys = record.keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
         let range = begun.ranges.iter().position(|range| range.contains(position))?;
@@ -262,18 +272,18 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
             at: differing_key.at,
             held,
             held_now: lab.held_at(begun.ends, &differing_key.key),
-            deliveries: differing_key.brought.clone(),
+            deliveries: differing_key.transfers.clone(),
         })
     });
     keys.collect()
 }
 
 /// Describes the messages of an exchange, in the order in which they were sent.
-fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
+fn exchange_messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     // Each message with hashes descends one level of the trees, so counting those messages gives the level.
     let mut level = 0;
     let messages = record.messages.iter().map(|message| {
-        let SentMessage { kind, from, to, sent, fate, payload, .. } = *message;
+        let SentMessage { kind, from, to, sent_at: sent, fate, payload, .. } = *message;
         let has_hashes = kind == MessageKind::TreeHashes && payload.hashes > 0;
         let message_level = has_hashes.then_some(level);
         level += u8::from(has_hashes);
@@ -297,28 +307,33 @@ fn messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
 
 /// Returns [`ExchangeMessage::match_counts`] for a message that arrived at `arrived_at`. The record does not link
 /// results to messages, so this counts the results that the message's receiver produced at that instant.
-fn match_counts(record: &ExchangeRecord, message: &SentMessage, at: Instant) -> [u32; 2] {
+fn match_counts(record: &ExchangeRecord, message: &SentMessage, arrived_at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {
             let comparisons = record
                 .comparisons
                 .iter()
-                .filter(|comparison| (comparison.at, comparison.by) == (at, message.to));
+                .filter(|comparison| (comparison.at, comparison.by) == (arrived_at, message.to));
             comparisons.fold([0, 0], |[same, differs], comparison| {
-                [same + comparison.all - comparison.different, differs + comparison.different]
+                [
+                    same + comparison.pair_count - comparison.differing_pair_count,
+                    differs + comparison.differing_pair_count,
+                ]
             })
         }
         MessageKind::TreeKeys => {
-            let buckets =
-                record.buckets.iter().filter(|bucket| (bucket.at, bucket.by) == (at, message.to));
+            let buckets = record
+                .buckets
+                .iter()
+                .filter(|bucket| (bucket.at, bucket.by) == (arrived_at, message.to));
             buckets.fold([0, 0], |[same, differs], bucket| {
                 [same + bucket.same, differs + bucket.different]
             })
         }
         _ => {
-            let deliveries = record.keys.iter().flat_map(|key| &key.brought);
+            let deliveries = record.keys.iter().flat_map(|key| &key.transfers);
             let by_this_message =
-                deliveries.filter(|(to, when, _)| (*to, *when) == (message.to, at));
+                deliveries.filter(|(to, when, _)| (*to, *when) == (message.to, arrived_at));
             by_this_message.fold([0, 0], |[same, changed], (_, _, has_changed)| {
                 if *has_changed { [same, changed + 1] } else { [same + 1, changed] }
             })

@@ -66,10 +66,10 @@ impl Lab {
     }
 
     fn is_repairing(&self, record: &ExchangeRecord) -> bool {
-        let [one, other] = record.begun.ends;
+        let [one, other] = record.start.ends;
         let root = |node, range| Some(self.node_view(node).node?.tree(range)?.root());
         let differs =
-            record.begun.ranges.iter().any(|range| root(one, *range) != root(other, *range));
+            record.start.ranges.iter().any(|range| root(one, *range) != root(other, *range));
         // An exchange whose message was lost only waits for its timeout.
         let goes_on = self.in_flight().any(|flight| flight.request == record.id());
         if !differs || !goes_on || !self.can_arrive(one, other) || !self.can_arrive(other, one) {

@@ -92,7 +92,7 @@ impl ExchangeRecord {
     pub(super) fn compared(&self, range: Range) -> Compared {
         let mut compared = Compared::new();
         for comparison in &self.comparisons {
-            let is_first = comparison.by == self.begun.ends[0];
+            let is_first = comparison.by == self.start.ends[0];
             for pair in comparison.pairs.iter().filter(|pair| pair.range == range) {
                 let HashPair { node, mine, theirs, .. } = *pair;
                 let hashes = if is_first { [mine, theirs] } else { [theirs, mine] };

@@ -58,7 +58,8 @@ impl RequestContext<'_> {
             asked: operation.replicas.len(),
         };
         let missed = self.missed_write();
-        let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
+        let parent =
+            self.earlier_operations.parent.as_ref().and_then(|parent| parent.value.as_ref());
         AnswerFrame {
             request: operation.request,
             coordinator: operation.coordinator.filter(|node| node.person().is_none()),

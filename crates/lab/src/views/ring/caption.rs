@@ -108,7 +108,7 @@ impl Lab {
     /// that operation. A repair that another client's operation caused does not displace the selected operation.
     pub(super) fn choose_subject<'run>(
         &'run self,
-        holdings: &ReplicaVersions,
+        replica_versions: &ReplicaVersions,
         operation: Option<&'run OperationFrame>,
         narration: Narration,
     ) -> CaptionSubject<'run> {
@@ -121,10 +121,10 @@ impl Lab {
         };
         let change = self.last_change(ended_at);
         // A later change to the cluster displaces the operation.
-        let latest_operation = operation.filter(|_| change.is_none());
+        let undisplaced_operation = operation.filter(|_| change.is_none());
         let repair = if narration == Narration::Everything {
             // `task` is the ID of the client request or of the background task that caused the repair.
-            let is_relevant = |repair: &Repair| match latest_operation {
+            let is_relevant = |repair: &Repair| match undisplaced_operation {
                 Some(operation) => {
                     repair.task == operation.request || ClientId::of(repair.task).is_background()
                 }
@@ -137,13 +137,14 @@ impl Lab {
                 (None, Some(operation)) => entry.at >= operation.invoked,
                 (None, None) => true,
             };
-            let under_way =
-                self.repairs_under_way(holdings, operation).into_iter().find(is_relevant);
-            under_way.or_else(|| self.last_repair(&holdings.key, &is_recent, &is_relevant))
+            let repair_in_flight =
+                self.repairs_under_way(replica_versions, operation).into_iter().find(is_relevant);
+            repair_in_flight
+                .or_else(|| self.last_repair(&replica_versions.key, &is_recent, &is_relevant))
         } else {
             None
         };
-        match (latest_operation, repair, change) {
+        match (undisplaced_operation, repair, change) {
             (Some(operation), _, _)
                 if repair.is_none_or(|repair| repair.task == operation.request) =>
             {
@@ -173,16 +174,18 @@ impl Lab {
     pub(super) fn cluster_caption(
         &self,
         frame: &Frame,
-        holdings: &ReplicaVersions,
+        replica_versions: &ReplicaVersions,
         subject: &CaptionSubject<'_>,
     ) -> Caption {
         match subject {
-            CaptionSubject::Repair(repair) => repair.caption(self, &holdings.key),
+            CaptionSubject::Repair(repair) => repair.caption(self, &replica_versions.key),
             CaptionSubject::Join(join) => join.caption(frame.settings.streaming.on),
             CaptionSubject::Change(entry, change) => {
-                self.change_caption(frame, holdings, entry, change)
+                self.change_caption(frame, replica_versions, entry, change)
             }
-            CaptionSubject::Idle | CaptionSubject::Request(..) => self.idle_caption(holdings),
+            CaptionSubject::Idle | CaptionSubject::Request(..) => {
+                self.idle_caption(replica_versions)
+            }
         }
     }
 }

@@ -34,11 +34,11 @@ impl Lab {
     pub(super) fn change_caption(
         &self,
         frame: &Frame,
-        holdings: &ReplicaVersions,
+        replica_versions: &ReplicaVersions,
         entry: &Entry,
         change: &Intervention,
     ) -> Caption {
-        let quorum_warning = || quorum_warning(frame, holdings);
+        let quorum_warning = || quorum_warning(frame, replica_versions);
         match change {
             Intervention::Quorum(_) => Caption::new(
                 text!(
@@ -53,38 +53,40 @@ impl Lab {
                 text!("{node} is down. Its disk stays."),
                 quorum_warning()
                     .or_else(|| self.describe_suspicion(*node))
-                    .unwrap_or_else(|| holdings.describe_agreement()),
+                    .unwrap_or_else(|| replica_versions.describe_agreement()),
             ),
             Intervention::Wipe(node) => Caption::new(
                 text!("{node} is down, and its disk is empty."),
-                quorum_warning().unwrap_or_else(|| holdings.describe_agreement()),
+                quorum_warning().unwrap_or_else(|| replica_versions.describe_agreement()),
             ),
             Intervention::Restart(node) => {
-                Caption::new(text!("{node} is back."), holdings.describe_agreement())
+                Caption::new(text!("{node} is back."), replica_versions.describe_agreement())
             }
-            Intervention::Cut(_) if !frame.cuts.is_empty() => self.partition_caption(holdings),
+            Intervention::Cut(_) if !frame.cuts.is_empty() => {
+                self.partition_caption(replica_versions)
+            }
             Intervention::Heal => {
-                Caption::new(text!("The network is healed."), holdings.describe_agreement())
+                Caption::new(text!("The network is healed."), replica_versions.describe_agreement())
             }
             Intervention::Settings(settings)
                 if let Some(caption) = self.settings_caption(entry, settings) =>
             {
                 caption
             }
-            _ => self.idle_caption(holdings),
+            _ => self.idle_caption(replica_versions),
         }
     }
 
     /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
-    pub(super) fn idle_caption(&self, holdings: &ReplicaVersions) -> Caption {
+    pub(super) fn idle_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
         let nodes = self.members().len();
-        let key = shorten(holdings.key.name());
+        let key = shorten(replica_versions.key.name());
         let headline = count!(
-            holdings.replicas.len() as u64,
+            replica_versions.replicas.len() as u64,
             "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
             "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}."
         );
-        Caption::new(headline, holdings.describe_agreement())
+        Caption::new(headline, replica_versions.describe_agreement())
     }
 
     /// Describes whether the other nodes suspect a crashed node. Returns `None` if gossip is off, because nodes then
@@ -102,35 +104,38 @@ impl Lab {
     }
 
     /// Returns the caption for cut links. If they split the cluster, it says how many replicas each side has.
-    fn partition_caption(&self, holdings: &ReplicaVersions) -> Caption {
+    fn partition_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
         let sides = self.sides();
         let [first, second, ..] = sides.as_slice() else {
-            return Caption::new(text!("Some links are cut."), holdings.describe_agreement());
+            return Caption::new(
+                text!("Some links are cut."),
+                replica_versions.describe_agreement(),
+            );
         };
-        let replicas_on = |side: &[NodeId]| {
-            holdings.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
+        let count_replicas_on = |side: &[NodeId]| {
+            replica_versions.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
         };
-        let all = holdings.replicas.len();
+        let all = replica_versions.replicas.len();
         // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
         // that names its own people can put them on either side, so the caption then names nobody.
         let headline = if self.scenario().names.people.is_empty() {
             text!(
                 "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
-                first = replicas_on(first),
-                second = replicas_on(second)
+                first = count_replicas_on(first),
+                second = count_replicas_on(second)
             )
         } else {
             text!(
                 "A partition: one side has {first} of {all} replicas, and another {second}.",
-                first = replicas_on(first),
-                second = replicas_on(second)
+                first = count_replicas_on(first),
+                second = count_replicas_on(second)
             )
         };
         let cluster = self.cluster();
         // Whether a person has read all the newest versions of the key.
-        let has_read = |person: Person| {
-            let seen = cluster.client_context(&holdings.key, person.client());
-            holdings.newest.iter().all(|version| seen.contains(version.dot))
+        let has_read_newest = |person: Person| {
+            let seen = cluster.client_context(&replica_versions.key, person.client());
+            replica_versions.newest.iter().all(|version| seen.contains(version.dot))
         };
         // Below, `Person::PLAYED` is Ann and Ben, and `is_live` means that the key has a value.
         let detail = if self.is_fault_unnoticed() {
@@ -138,12 +143,12 @@ impl Lab {
         } else if self.does_every_node_watch_all_others() {
             text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
         } else if self.scenario().names.people.is_empty()
-            && holdings.newest.is_live()
-            && Person::PLAYED.into_iter().all(has_read)
+            && replica_versions.newest.is_live()
+            && Person::PLAYED.into_iter().all(has_read_newest)
         {
-            text!("Both have read {value}.", value = list_sibling_values(&holdings.newest))
+            text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
         } else {
-            holdings.describe_agreement()
+            replica_versions.describe_agreement()
         };
         Caption::new(headline, detail)
     }
@@ -200,17 +205,17 @@ impl Lab {
 }
 
 /// Returns a warning if too few replicas are up for a strict quorum.
-fn quorum_warning(frame: &Frame, holdings: &ReplicaVersions) -> Option<String> {
+fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
     // Fallback nodes, or the new owners of a moving range, can answer too, so counting the replicas is not enough.
     if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
         return None;
     }
-    let replicas = holdings.replicas.iter().map(|(node, _)| *node);
+    let replicas = replica_versions.replicas.iter().map(|(node, _)| *node);
     let down: Vec<NodeId> = replicas.filter(|node| !frame.nodes[node.index()].up).collect();
     if down.is_empty() {
         return None;
     }
-    let up_count = holdings.replicas.len() - down.len();
+    let up_count = replica_versions.replicas.len() - down.len();
     let nodes = list_nodes(&down);
     match (up_count < usize::from(frame.quorum.w()), up_count < usize::from(frame.quorum.r())) {
         (true, true) => Some(text!("Without {nodes}, no write and no read can reach its quorum.")),

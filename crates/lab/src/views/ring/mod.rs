@@ -6,7 +6,7 @@
 mod answer;
 mod caption;
 mod changes;
-mod history;
+mod earlier_operations;
 mod holdings;
 mod join;
 mod messages;
@@ -27,7 +27,7 @@ use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, version_frames
 use super::guarantees::Strength;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
-use history::EarlierOperations;
+use earlier_operations::EarlierOperations;
 use holdings::ReplicaVersions;
 use requests::RequestContext;
 
@@ -81,7 +81,7 @@ impl Lab {
             let caption = Caption::new(text!("No key is selected."), "");
             return RingFrame { is_forecast: true, caption, ..RingFrame::default() };
         };
-        let holdings = self.replica_versions(&self.key(&key.key));
+        let replica_versions = self.replica_versions(&self.key(&key.key));
         // The marks and the caption come from the journal, which keeps only the latest entries. So ignore the selected
         // operation if some of its entries may have been dropped.
         let oldest_entry = self.journal(0..u64::MAX).next();
@@ -90,26 +90,30 @@ impl Lab {
                 .is_some_and(|oldest| oldest.number == 0 || oldest.at < operation.invoked);
             is_in_journal && operation.key == key.key
         });
-        let subject = self.choose_subject(&holdings, operation, narration);
+        let subject = self.choose_subject(&replica_versions, operation, narration);
 
         let mut holders = self.key_holders(key);
         let (answer, caption) = if let Some(operation) = subject.operation() {
             // The earlier operations on the key explain this operation, for example by naming the write that a read
             // missed.
-            let history = self.history(operation, &holdings.key);
-            self.mark_operation(operation, &history, &mut holders);
-            let request = RequestContext { operation, history: &history, holders: &holders };
+            let earlier_operations = self.history(operation, &replica_versions.key);
+            self.mark_operation(operation, &earlier_operations, &mut holders);
+            let request = RequestContext {
+                operation,
+                earlier_operations: &earlier_operations,
+                holders: &holders,
+            };
             (Some(request.answer(self)), request.caption(self, subject.repair().as_ref()))
         } else {
-            Self::mark_worst_case(frame, &holdings, &mut holders);
-            (None, self.cluster_caption(frame, &holdings, &subject))
+            Self::mark_worst_case(frame, &replica_versions, &mut holders);
+            (None, self.cluster_caption(frame, &replica_versions, &subject))
         };
         RingFrame {
             holders,
             is_forecast: answer.is_none(),
             answer,
-            stale: holdings.stale(),
-            has_conflict: holdings.newest.len() > 1,
+            stale: replica_versions.stale(),
+            has_conflict: replica_versions.newest.len() > 1,
             topic: subject.topic(self),
             caption,
         }
@@ -117,7 +121,7 @@ impl Lab {
 
     /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
     fn key_holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
-        let name = self.key(&key.key);
+        let store_key = self.key(&key.key);
         let mut replicas = Vec::new();
         let mut fallbacks = Vec::new();
         for view in self.run.cluster.nodes() {
@@ -130,7 +134,8 @@ impl Lab {
             };
             if let Some(replica) = key.replicas.iter().find(|replica| replica.node == view.id) {
                 replicas.push(new_holder(replica.versions.clone(), None));
-            } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&name).next() {
+            } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&store_key).next()
+            {
                 fallbacks.push(new_holder(version_frames(siblings), Some(target)));
             }
         }
@@ -140,27 +145,32 @@ impl Lab {
 
     /// Marks the worst case among the running replicas: W replicas have the write, R replicas answer the read, and the
     /// two groups overlap as little as possible.
-    fn mark_worst_case(frame: &Frame, holdings: &ReplicaVersions, holders: &mut [HolderFrame]) {
+    fn mark_worst_case(
+        frame: &Frame,
+        replica_versions: &ReplicaVersions,
+        holders: &mut [HolderFrame],
+    ) {
         // Consistency levels count answers per data centre, which R and W alone cannot express. So mark nothing.
         if frame.guarantee.has_levels && frame.placement.is_some() {
             return;
         }
-        let stale = holdings.stale();
+        let stale = replica_versions.stale();
         // Rank the running replicas, with the up-to-date replicas before the stale ones. The write gets the first W of
         // them, and the read gets the last R.
-        let (stale_indices, mut ranked): (Vec<usize>, Vec<usize>) =
-            (0..holdings.replicas.len()).partition(|index| stale.contains(&holders[*index].node));
+        let (stale_indices, mut ranked_indices): (Vec<usize>, Vec<usize>) =
+            (0..replica_versions.replicas.len())
+                .partition(|index| stale.contains(&holders[*index].node));
         let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
-        ranked.retain(is_up);
+        ranked_indices.retain(is_up);
         let mut written_count = usize::from(frame.quorum.w());
         if frame.guarantee.strength() == Strength::Broken {
             // The quorums are large enough to overlap, but reads can still be stale, for example because W was raised
             // after the last write. So mark only the up-to-date replicas as having the write.
-            written_count = written_count.min(ranked.len());
+            written_count = written_count.min(ranked_indices.len());
         }
-        ranked.extend(stale_indices.into_iter().filter(is_up));
-        let running_count = ranked.len();
-        for (rank, index) in ranked.into_iter().enumerate() {
+        ranked_indices.extend(stale_indices.into_iter().filter(is_up));
+        let running_count = ranked_indices.len();
+        for (rank, index) in ranked_indices.into_iter().enumerate() {
             holders[index].is_written = rank < written_count;
             holders[index].is_read = rank + usize::from(frame.quorum.r()) >= running_count;
         }
@@ -170,16 +180,17 @@ impl Lab {
     fn mark_operation(
         &self,
         operation: &OperationFrame,
-        history: &EarlierOperations,
+        earlier_operations: &EarlierOperations,
         holders: &mut [HolderFrame],
     ) {
         if operation.operation == Operation::Get {
-            return self.mark_read(operation, history, holders);
+            return self.mark_read(operation, earlier_operations, holders);
         }
-        let stored = self.nodes_that_stored(operation.request, operation.invoked, self.now());
+        let nodes_with_write =
+            self.nodes_that_stored(operation.request, operation.invoked, self.now());
         for holder in holders {
             holder.is_written =
-                stored.contains(&holder.node) || has_counted_vote(operation, holder.node);
+                nodes_with_write.contains(&holder.node) || has_counted_vote(operation, holder.node);
         }
     }
 
@@ -188,10 +199,10 @@ impl Lab {
     fn mark_read(
         &self,
         read: &OperationFrame,
-        history: &EarlierOperations,
+        earlier_operations: &EarlierOperations,
         holders: &mut [HolderFrame],
     ) {
-        let stored = match history.last_write {
+        let nodes_with_write = match earlier_operations.last_write {
             Some((write, invoked)) => self.nodes_that_stored(write, invoked, read.invoked),
             None => Vec::new(),
         };
@@ -205,7 +216,7 @@ impl Lab {
                 replica.versions.iter().any(|version| returned.contains(version))
             });
             holder.is_written = !(is_stale && holder.is_read)
-                && (has_returned_version || stored.contains(&holder.node));
+                && (has_returned_version || nodes_with_write.contains(&holder.node));
         }
     }
 

@@ -66,18 +66,18 @@ impl Lab {
     /// Whether a running node will repair a stale replica of a key in the background, with a hint or by anti-entropy.
     pub fn is_repair_expected(&self, key: &str) -> bool {
         let cluster = self.cluster();
-        let holdings = self.replica_versions(&self.key(key));
-        let can_deliver = || {
+        let replica_versions = self.replica_versions(&self.key(key));
+        let can_deliver_hint = || {
             // Hints can also be on the hidden nodes that coordinate people's own requests.
             cluster.nodes_and_people().any(|view| {
-                let mut hints = view.disk.hints().of_key(&holdings.key);
+                let mut hints = view.disk.hints().of_key(&replica_versions.key);
                 view.up && hints.any(|(target, ..)| self.can_arrive(view.id, target))
             })
         };
-        let can_reconcile = || {
-            holdings.stale().into_iter().any(|stale| {
-                holdings.replicas.iter().any(|(other, _)| {
-                    holdings.lacks(stale, *other)
+        let can_run_anti_entropy = || {
+            replica_versions.stale().into_iter().any(|stale| {
+                replica_versions.replicas.iter().any(|(other, _)| {
+                    replica_versions.lacks(stale, *other)
                         && self.can_arrive(*other, stale)
                         && self.can_arrive(stale, *other)
                 })
@@ -85,8 +85,8 @@ impl Lab {
         };
         let settings = cluster.settings();
         // `holds_hints` means that hints are delivered only when the user asks for it.
-        (settings.hints.on && !cluster.holds_hints() && can_deliver())
-            || (settings.anti_entropy.on && can_reconcile())
+        (settings.hints.on && !cluster.holds_hints() && can_deliver_hint())
+            || (settings.anti_entropy.on && can_run_anti_entropy())
     }
 
     /// Whether a message would arrive: its link is not cut, and its receiver is running.
@@ -103,13 +103,14 @@ impl Lab {
     /// value to a coordinator that is itself a stale replica.
     pub(super) fn repairs_under_way(
         &self,
-        holdings: &ReplicaVersions,
+        replica_versions: &ReplicaVersions,
         read: Option<&OperationFrame>,
     ) -> Vec<Repair> {
         let cluster = self.cluster();
-        let repairs_reads = cluster.settings().read_repair != ReadRepair::Off;
+        let has_read_repair = cluster.settings().read_repair != ReadRepair::Off;
         let mut repairs = Vec::new();
-        for (flight, contents, key) in cluster.in_flight_with_contents(Some(&holdings.key)) {
+        for (flight, contents, key) in cluster.in_flight_with_contents(Some(&replica_versions.key))
+        {
             // Skip messages to or from clients, and messages that are held back.
             let InFlight {
                 from: Endpoint::Node(from),
@@ -122,28 +123,30 @@ impl Lab {
                 continue;
             };
             // `lacks(a, b)`, used below, means that replica `a` lacks a version that replica `b` has.
-            let has_key = key == Some(&holdings.key);
+            let is_about_key = key == Some(&replica_versions.key);
             let kind = match flight.kind {
-                MessageKind::Repair if has_key => RepairKind::ReadRepairSent,
+                MessageKind::Repair if is_about_key => RepairKind::ReadRepairSent,
                 MessageKind::ReadAnswer
-                    if repairs_reads
+                    if has_read_repair
                         && read.is_some_and(|read| read.request == task)
-                        && holdings.lacks(to, from)
-                        && holdings.carries_new_value(to, &contents) =>
+                        && replica_versions.lacks(to, from)
+                        && replica_versions.carries_new_value(to, &contents) =>
                 {
                     RepairKind::ReadRepairSent
                 }
-                MessageKind::Hint if has_key => RepairKind::HintSent,
+                MessageKind::Hint if is_about_key => RepairKind::HintSent,
                 // A `HandOff` message can also move a key to a new owner, which is not a repair. So check that the
                 // sender really has a hint.
-                MessageKind::HandOff if has_key && self.keeps_hint(from, to, &holdings.key) => {
+                MessageKind::HandOff
+                    if is_about_key && self.keeps_hint(from, to, &replica_versions.key) =>
+                {
                     RepairKind::HandoffSent
                 }
-                MessageKind::TreeVersions if has_key && holdings.lacks(to, from) => {
+                MessageKind::TreeVersions if is_about_key && replica_versions.lacks(to, from) => {
                     RepairKind::VersionsSent
                 }
                 MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions
-                    if holdings.lacks(to, from) || holdings.lacks(from, to) =>
+                    if replica_versions.lacks(to, from) || replica_versions.lacks(from, to) =>
                 {
                     RepairKind::TreesCompared
                 }

@@ -11,7 +11,7 @@ use ringside_store::{NodeId, Operation};
 
 use super::HolderFrame;
 use super::caption::{Caption, list_nodes, list_sibling_values, list_values, shorten};
-use super::history::EarlierOperations;
+use super::earlier_operations::EarlierOperations;
 use super::repairs::Repair;
 use crate::format::{Person, capitalised, update_clause};
 use crate::lab::Lab;
@@ -22,7 +22,7 @@ use crate::views::frame::{OperationFrame, OutcomeFrame, ReplicaRequest, Vote};
 pub(super) struct RequestContext<'run> {
     pub(super) operation: &'run OperationFrame,
     /// What the earlier operations on the key explain about this operation, such as the writes that a read missed.
-    pub(super) history: &'run EarlierOperations,
+    pub(super) earlier_operations: &'run EarlierOperations,
     /// The nodes that hold the key: its replicas, and the fallbacks that keep a hint.
     pub(super) holders: &'run [HolderFrame],
 }
@@ -36,7 +36,7 @@ impl RequestContext<'_> {
     /// Returns an acknowledged write that the read missed: a newer version, or a sibling of the returned versions.
     pub(super) fn missed_write(&self) -> Option<&Arc<Version>> {
         let returned = &self.operation.outcome.as_ref()?.versions;
-        let missed = &self.history.missed;
+        let missed = &self.earlier_operations.missed;
         // Only the versions of a counter or a set have a state.
         if missed.state().is_some() {
             // That state merges many updates, so there is no single missed write to name.
@@ -66,7 +66,7 @@ impl RequestContext<'_> {
         // If a fallback's vote counted, the second line already says so. That is more useful than a description of the
         // fallback's hint, so keep it.
         if let Some(repair) = repair
-            && self.voters(|ask| ask == ReplicaRequest::Hint).is_empty()
+            && self.voters(|request_kind| request_kind == ReplicaRequest::Hint).is_empty()
         {
             caption.detail = repair.describe(lab, &lab.key(&self.operation.key));
         }
@@ -168,9 +168,12 @@ impl RequestContext<'_> {
             );
         }
         // Only the versions of a counter or a set have a state.
-        let state = self.history.written.as_ref().filter(|version| version.state.is_some());
+        let crdt_version =
+            self.earlier_operations.written.as_ref().filter(|version| version.state.is_some());
         let headline = match Person::of(operation.client).map(Person::name) {
-            _ if let Some(Version { dot, value: Some(value), .. }) = state.map(Arc::as_ref) => {
+            _ if let Some(Version { dot, value: Some(value), .. }) =
+                crdt_version.map(Arc::as_ref) =>
+            {
                 text!(
                     "{node} has applied the update, and its new state is {value}.",
                     node = dot.actor.node,
@@ -180,7 +183,7 @@ impl RequestContext<'_> {
             Some(who) => text!("{who}\u{2019}s write succeeds."),
             None => text!("The write succeeds.").to_owned(),
         };
-        let fallbacks = self.voters(|ask| ask == ReplicaRequest::Hint);
+        let fallbacks = self.voters(|request_kind| request_kind == ReplicaRequest::Hint);
         let siblings = self.siblings_of_write();
         let detail = if !fallbacks.is_empty() {
             let nodes = list_nodes(&fallbacks);
@@ -193,10 +196,10 @@ impl RequestContext<'_> {
             let value = list_values(siblings.into_iter());
             text!("Its writer had not seen {value}, so they are siblings.")
         // The client's previous operation read several siblings, so this write replaces them.
-        } else if self.history.last_read.values().count() > 1 {
+        } else if self.earlier_operations.last_read.values().count() > 1 {
             text!(
                 "One version replaces the siblings {value}.",
-                value = list_sibling_values(&self.history.last_read)
+                value = list_sibling_values(&self.earlier_operations.last_read)
             )
         } else {
             self.describe_write_votes()
@@ -206,7 +209,7 @@ impl RequestContext<'_> {
 
     /// Lists the values that are siblings of the written version, at the first node that has such siblings.
     fn siblings_of_write(&self) -> Vec<&str> {
-        let Some(written) = &self.history.written else { return Vec::new() };
+        let Some(written) = &self.earlier_operations.written else { return Vec::new() };
         let dot = written.dot.to_string();
         let mut version_lists = self.holders.iter().map(|holder| &holder.versions);
         let sibling_set = version_lists.find(|versions| {
@@ -252,7 +255,7 @@ impl RequestContext<'_> {
         }
         let missed = self.missed_write().and_then(|version| version.value.as_ref());
         match missed.map(|missed| shorten(missed.as_str())) {
-            Some(missed) if self.history.misses_sibling && value_count > 0 => {
+            Some(missed) if self.earlier_operations.misses_sibling && value_count > 0 => {
                 return Caption::new(
                     text!("The read gets {value}, and misses its sibling {missed}."),
                     text!("The answer came from {nodes}."),
@@ -265,7 +268,8 @@ impl RequestContext<'_> {
         }
         if value_count > 1 {
             // The parent is the latest acknowledged version that all the siblings replace.
-            let parent = self.history.parent.as_ref().and_then(|parent| parent.value.as_ref());
+            let parent =
+                self.earlier_operations.parent.as_ref().and_then(|parent| parent.value.as_ref());
             let detail = match parent.map(|parent| shorten(parent.as_str())) {
                 Some(parent) => {
                     text!("Each writer replaced {parent} without seeing the other write.")
@@ -276,7 +280,7 @@ impl RequestContext<'_> {
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
         // The read returned a value whose write had failed.
-        if self.history.failed.is_live() {
+        if self.earlier_operations.failed.is_live() {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
                 text!("A failed write is not undone where it was stored."),
@@ -324,7 +328,7 @@ impl RequestContext<'_> {
         lab: &Lab,
         value: &str,
         value_count: usize,
-        missed: Option<String>,
+        missed_value: Option<String>,
     ) -> Caption {
         let headline = match value_count {
             1 => text!("The read gets {value}, a stale value."),
@@ -332,13 +336,13 @@ impl RequestContext<'_> {
         };
         let voters = self.voters(|_| true);
         let nodes = list_nodes(&voters);
-        let is_write_in_flight = self.history.last_write.is_some_and(|(write, _)| {
+        let is_write_in_flight = self.earlier_operations.last_write.is_some_and(|(write, _)| {
             voters.iter().all(|node| {
                 lab.in_flight()
                     .any(|flight| flight.request == write && flight.to == Endpoint::Node(*node))
             })
         });
-        let detail = match missed {
+        let detail = match missed_value {
             Some(value) if is_write_in_flight => {
                 text!("Nothing is lost: {value} is still on its way to {nodes}.")
             }

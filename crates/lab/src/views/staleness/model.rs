@@ -69,23 +69,26 @@ impl Lab {
     pub fn model(&self, quorum: Quorum) -> Result<Wars, ModelError> {
         let levels = self.run.cluster.levels();
         // The model has its own type for consistency levels, with the same names, so convert a level through its name.
-        let level = |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
+        let to_model_level =
+            |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
         let reads_to = match self.run.cluster.settings().quorum.ask {
             Ask::All => ReadsTo::All,
             Ask::Quorum => ReadsTo::Quorum,
         };
-        let nodes = self.run.cluster.ring().nodes().len() as u16;
+        let node_count = self.run.cluster.ring().nodes().len() as u16;
         let coordinator = match self.run.cluster.coordinator() {
             // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
-            CoordinatorChoice::Apart if nodes > quorum.n() => Coordinator::Apart,
+            CoordinatorChoice::Apart if node_count > quorum.n() => Coordinator::Apart,
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
                 Coordinator::Replica
             }
-            CoordinatorChoice::Any | CoordinatorChoice::Fixed => Coordinator::Any { nodes },
+            CoordinatorChoice::Any | CoordinatorChoice::Fixed => {
+                Coordinator::Any { nodes: node_count }
+            }
         };
         let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, self.legs());
         let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
-        Ok(wars.with_levels(level(levels.read), level(levels.write)))
+        Ok(wars.with_levels(to_model_level(levels.read), to_model_level(levels.write)))
     }
 
     /// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.
@@ -95,12 +98,12 @@ impl Lab {
             |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
         let ringside_sim::Legs { w, a, r, s } = &channels.legs;
         let levels = self.run.cluster.levels();
-        let has_centres =
+        let levels_count_by_region =
             [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
         // Regions matter only if a consistency level counts answers by region, or if messages between regions take
         // longer (by `apart`).
         let are_relevant = |regions: &Regions| {
-            regions.count > 1 && (has_centres || regions.apart > Duration::ZERO)
+            regions.count > 1 && (levels_count_by_region || regions.apart > Duration::ZERO)
         };
         let regions = channels.regions.filter(are_relevant);
         let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
@@ -117,8 +120,8 @@ impl Lab {
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
         for (weight, nodes) in self.weighted_preference_lists() {
             let mut node_regions: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
-            if let Some(unordered) = node_regions.get_mut(ordered_count..) {
-                ringside_sorted::sort_few(unordered);
+            if let Some(remaining_nodes) = node_regions.get_mut(ordered_count..) {
+                ringside_sorted::sort_few(remaining_nodes);
             }
             *weights.entry(node_regions).or_default() += weight;
         }
@@ -133,14 +136,14 @@ impl Lab {
     fn weighted_preference_lists(&self) -> Vec<(f64, PreferenceList)> {
         let ring = self.run.cluster.ring();
         let workload = &self.run.workload;
-        let nodes = ring.nodes().len() as u16;
+        let node_count = ring.nodes().len() as u16;
         if workload.on && workload.keys <= MAX_RANKED_KEYS {
             let preference_list =
-                |number| ring.preference_list(SimWorkload::key(number).position(), nodes);
+                |number| ring.preference_list(SimWorkload::key(number).position(), node_count);
             return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
         }
         let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
-        ring.arcs(nodes).into_iter().map(|(range, list)| (length(range), list)).collect()
+        ring.arcs(node_count).into_iter().map(|(range, list)| (length(range), list)).collect()
     }
 
     /// Returns the caveats for client behaviour that the model ignores.
@@ -186,7 +189,7 @@ impl Lab {
     fn fault_caveats(&self) -> Vec<String> {
         let cluster = &self.run.cluster;
         let mut caveats = Vec::new();
-        let mut add = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
+        let mut add_caveat = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
             if !nodes.is_empty() {
                 caveats.push(describe(joined(&nodes)));
             }
@@ -195,24 +198,24 @@ impl Lab {
             cluster.nodes().filter(|view| predicate(view)).map(|view| view.id).collect::<Vec<_>>()
         };
         let is_member = |view: &NodeView<'_>| !view.disk.status().is_gone();
-        add(nodes_where(&|view| is_member(view) && !view.up), |nodes| {
+        add_caveat(nodes_where(&|view| is_member(view) && !view.up), |nodes| {
             text!("Nodes are down: {nodes}.")
         });
-        add(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
-        add(nodes_where(&|view| view.slow_by > Duration::ZERO), |nodes| {
+        add_caveat(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
+        add_caveat(nodes_where(&|view| view.slow_by > Duration::ZERO), |nodes| {
             text!("Nodes are slow: {nodes}.")
         });
         let is_moving_ranges = |view: &NodeView<'_>| {
             let fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
             is_member(view) && (view.disk.status() != Status::Normal || fetching)
         };
-        add(nodes_where(&is_moving_ranges), |nodes| {
+        add_caveat(nodes_where(&is_moving_ranges), |nodes| {
             text!("Ranges are moving to or from these nodes: {nodes}.")
         });
         let has_wrong_clock =
             |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
         if cluster.settings().versions.order == Order::LastWriteWins {
-            add(nodes_where(&has_wrong_clock), |nodes| {
+            add_caveat(nodes_where(&has_wrong_clock), |nodes| {
                 text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
             });
         }
@@ -247,14 +250,16 @@ impl Lab {
 /// Returns the caveats for network behaviour that the model ignores.
 fn network_caveats(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
-    let mut add = |share: f64, describe: fn(f64) -> String| {
+    let mut add_caveat = |share: f64, describe: fn(f64) -> String| {
         if share > 0.0 {
             caveats.push(describe(share * 100.0));
         }
     };
-    add(channels.loss, |share| text!("{share:.1}% of messages between nodes are lost."));
-    add(channels.duplication, |share| text!("{share:.1}% of messages between nodes arrive twice."));
-    add(channels.reordering, |share| {
+    add_caveat(channels.loss, |share| text!("{share:.1}% of messages between nodes are lost."));
+    add_caveat(channels.duplication, |share| {
+        text!("{share:.1}% of messages between nodes arrive twice.")
+    });
+    add_caveat(channels.reordering, |share| {
         text!("{share:.1}% of messages between nodes are delayed a second time.")
     });
     let has_own_settings =
@@ -305,12 +310,12 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
 /// Returns the share of a workload's operations that goes to each key, most popular first, for at most
 /// [`MAX_RANKED_KEYS`] keys. A Zipf distribution over more keys is cut off there, which makes its shares too high.
 fn key_shares(workload: &Workload) -> Vec<f64> {
-    let keys = workload.keys.clamp(1, MAX_RANKED_KEYS);
+    let ranked_key_count = workload.keys.clamp(1, MAX_RANKED_KEYS);
     let popularity = match workload.distribution {
         Distribution::Uniform => Popularity::uniform(workload.keys.max(1)),
         // With `Latest`, the most popular key keeps changing, but the shares by rank stay the same.
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => {
-            Popularity::zipf(keys, exponent)
+            Popularity::zipf(ranked_key_count, exponent)
         }
         Distribution::Hotspot { keys: hot, operations } => {
             Popularity::hotspot(workload.keys.max(1), hot, operations)
@@ -318,7 +323,7 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
     };
     popularity.map_or_else(
         |_| Vec::new(),
-        |popularity| (0..keys).map(|key| popularity.share(key)).collect(),
+        |popularity| (0..ranked_key_count).map(|key| popularity.share(key)).collect(),
     )
 }
 
@@ -329,6 +334,10 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
 /// far above the usual delays, because a slow round trip is then almost always due to one slow leg.
 fn round_trip_chance_above(legs: &Legs, time: Duration) -> f64 {
     let remaining_ms = time.as_ms() - 2.0 * legs.remote_ms;
-    let above = |delay: &Delay| delay.chance_above(remaining_ms);
-    f64::max(above(&legs.w) + above(&legs.a), above(&legs.r) + above(&legs.s)).min(1.0)
+    let chance_too_slow = |delay: &Delay| delay.chance_above(remaining_ms);
+    f64::max(
+        chance_too_slow(&legs.w) + chance_too_slow(&legs.a),
+        chance_too_slow(&legs.r) + chance_too_slow(&legs.s),
+    )
+    .min(1.0)
 }

@@ -92,18 +92,18 @@ fn network(frame: &Frame) -> String {
 
 fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
     // `debt.pairs` is the number of stale pairs.
-    let pairs = measured.debt.pairs;
+    let stale_pairs = measured.debt.pairs;
     let anti_entropy = frame.settings.anti_entropy;
     if !anti_entropy.on {
         return count!(
-            pairs,
+            stale_pairs,
             "# replica to repair, and anti-entropy is off",
             "# replicas to repair, and anti-entropy is off"
         );
     }
     let counters = &frame.mechanisms.anti_entropy;
     count!(
-        pairs,
+        stale_pairs,
         "# replica to repair; an exchange every {period}, {completed} of {begun} completed",
         "# replicas to repair; an exchange every {period}, {completed} of {begun} completed",
         period = configured_duration(anti_entropy.period),
@@ -121,8 +121,8 @@ fn load(frame: &Frame) -> String {
     };
     let waiting: u64 = frame.nodes.iter().map(|node| u64::from(node.queued_messages)).sum();
     let waiting = count!(waiting, "# message is queued at nodes", "# messages are queued at nodes");
-    let longest = frame.nodes.iter().max_by_key(|node| node.queued_messages);
-    match longest.filter(|node| node.queued_messages > 0) {
+    let busiest_node = frame.nodes.iter().max_by_key(|node| node.queued_messages);
+    match busiest_node.filter(|node| node.queued_messages > 0) {
         Some(node) => {
             let longest_queue =
                 text!("{most} of them at {node}", most = node.queued_messages, node = node.id);
@@ -133,11 +133,11 @@ fn load(frame: &Frame) -> String {
 }
 
 fn nodes_down(frame: &Frame) -> String {
-    let down = |node: &&NodeFrame| !node.up && !node.status.is_gone();
-    let paused = |node: &&NodeFrame| node.up && node.paused;
-    let down = count_and_name(frame.nodes.iter().filter(down))
+    let is_down = |node: &&NodeFrame| !node.up && !node.status.is_gone();
+    let is_paused = |node: &&NodeFrame| node.up && node.paused;
+    let down = count_and_name(frame.nodes.iter().filter(is_down))
         .map(|(number, nodes)| count!(number, "{nodes} is down", "{nodes} are down"));
-    let paused = count_and_name(frame.nodes.iter().filter(paused))
+    let paused = count_and_name(frame.nodes.iter().filter(is_paused))
         .map(|(number, nodes)| count!(number, "{nodes} is paused", "{nodes} are paused"));
     let parts: Vec<String> = down.into_iter().chain(paused).collect();
     if parts.is_empty() { text!("no node is down").to_owned() } else { parts.join("; ") }
@@ -193,10 +193,13 @@ fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
 
 /// Describes the rate limits of anti-entropy and hinted handoff, and whether repairs keep up.
 fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
-    let exchanges = frame.settings.anti_entropy;
+    let anti_entropy = frame.settings.anti_entropy;
     let hints = &frame.settings.hints;
-    let exchanges = if exchanges.on {
-        text!("anti-entropy is limited to {rate} keys a second", rate = exchanges.keys_per_second)
+    let exchanges = if anti_entropy.on {
+        text!(
+            "anti-entropy is limited to {rate} keys a second",
+            rate = anti_entropy.keys_per_second
+        )
     } else {
         text!("anti-entropy is off").to_owned()
     };
@@ -229,11 +232,11 @@ fn partitions(frame: &Frame) -> String {
 
 /// Names the nodes that are down, paused, slow or cut off.
 fn stuck_replica(frame: &Frame) -> String {
-    let suspects = frame.nodes.iter().filter(|node| {
+    let impaired_nodes = frame.nodes.iter().filter(|node| {
         !node.status.is_gone()
             && (!node.up || node.paused || node.slow_by > Duration::ZERO || is_cut_off(frame, node))
     });
-    match count_and_name(suspects) {
+    match count_and_name(impaired_nodes) {
         Some((number, nodes)) => {
             count!(number, "{nodes} is not working normally", "{nodes} are not working normally")
         }
@@ -244,9 +247,10 @@ fn stuck_replica(frame: &Frame) -> String {
 /// Whether more than half of a node's links are cut. Each direction counts as one link, so a node has two links for
 /// every other node.
 fn is_cut_off(frame: &Frame, node: &NodeFrame) -> bool {
-    let others = frame.nodes.iter().filter(|other| !other.status.is_gone()).count() - 1;
-    let cut = frame.cuts.iter().filter(|(from, to)| [from, to].contains(&&node.id)).count();
-    cut > others
+    let other_node_count = frame.nodes.iter().filter(|other| !other.status.is_gone()).count() - 1;
+    let cut_link_count =
+        frame.cuts.iter().filter(|(from, to)| [from, to].contains(&&node.id)).count();
+    cut_link_count > other_node_count
 }
 
 /// Returns the number of nodes and a text that names them, such as `(2, "C and D")`. For more than [`MAX_LISTED`]

@@ -51,11 +51,13 @@ pub struct Verdict {
     /// The number of operations that were checked.
     pub operations: u64,
     /// The number of later operations that were not checked, because there were too many to keep.
-    pub left_out: u64,
+    #[serde(rename = "left_out")]
+    pub unchecked_operations: u64,
     /// Whether the key was a linearizable register, or `None` if this is unknown.
     pub linearizable: Option<bool>,
     /// The reason why linearizability is unknown, or `None` if it is known.
-    pub unknown: Option<String>,
+    #[serde(rename = "unknown")]
+    pub unknown_reason: Option<String>,
     /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
     /// The answer that first made the history non-linearizable, or `None` if no violation was found.
@@ -64,9 +66,11 @@ pub struct Verdict {
     pub sessions: Vec<SessionVerdict>,
     /// A note for the user, if the user's requests went through several nodes and so count as several clients.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub clients: Option<&'static str>,
+    #[serde(rename = "clients")]
+    pub clients_note: Option<&'static str>,
     /// The first read that returned siblings which were not concurrent, or `None` if there was no such read.
-    pub related: Option<FalseSiblings>,
+    #[serde(rename = "related")]
+    pub false_siblings: Option<FalseSiblings>,
 }
 
 /// A read that returned two siblings, although the writer of one sibling had seen the other.
@@ -131,8 +135,10 @@ impl Lab {
             return Some(unknown_verdict(key, why));
         }
         // `show` decodes the key's history and passes it to the closure. It returns `None` if there is no history.
-        let verdict =
-            self.observers.histories.show(&self.key(key), |history| check_history(key, history));
+        let verdict = self
+            .observers
+            .histories
+            .with_history(&self.key(key), |history| check_history(key, history));
         let why = || text!("there were too many keys to record the history of each").to_owned();
         verdict.or_else(|| {
             self.observers.histories.has_skipped_keys().then(|| unknown_verdict(key, why()))
@@ -152,7 +158,7 @@ impl Lab {
     /// It counts the stored records, of which an operation has several, plus the operations that were too many to keep.
     /// It is zero for an unknown key.
     pub fn history_length(&self, key: &str) -> u64 {
-        self.observers.histories.length(&self.key(key))
+        self.observers.histories.revision(&self.key(key))
     }
 }
 
@@ -161,14 +167,14 @@ fn check_history(key: &str, history: &KeyHistory) -> Verdict {
     Verdict {
         key: key.to_owned(),
         operations: history.operations.len() as u64,
-        left_out: history.left_out,
+        unchecked_operations: history.left_out,
         linearizable: register_verdict.linearizable,
-        unknown: register_verdict.unknown,
+        unknown_reason: register_verdict.unknown_reason,
         witness: register_verdict.witness,
         broken_by,
         sessions: sessions::check(history, register_verdict.linearizable, broken_by),
-        clients: session_note(history),
-        related: siblings::find_false_siblings(history),
+        clients_note: session_note(history),
+        false_siblings: siblings::find_false_siblings(history),
     }
 }
 
@@ -188,26 +194,28 @@ fn unknown_verdict(key: &str, why: String) -> Verdict {
     Verdict {
         key: key.to_owned(),
         operations: 0,
-        left_out: 0,
+        unchecked_operations: 0,
         linearizable: None,
-        unknown: Some(why),
+        unknown_reason: Some(why),
         witness: None,
         broken_by: None,
         sessions: Vec::new(),
-        clients: None,
-        related: None,
+        clients_note: None,
+        false_siblings: None,
     }
 }
 
 /// Builds a witness with the explanation `why`. `operation_indices` are indices into `history.operations`.
-fn witness_frame(history: &KeyHistory, numbers: &[usize], why: &str) -> WitnessFrame {
+fn witness_frame(history: &KeyHistory, operation_indices: &[usize], why: &str) -> WitnessFrame {
     let to_witness_operation = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,
         description: descriptions::name(key_operation),
         invoked: key_operation.invoked,
         returned: key_operation.returned,
     };
-    let operations =
-        numbers.iter().map(|&number| to_witness_operation(&history.operations[number])).collect();
+    let operations = operation_indices
+        .iter()
+        .map(|&index| to_witness_operation(&history.operations[index]))
+        .collect();
     WitnessFrame { why: descriptions::sentence(why), operations }
 }

@@ -6,7 +6,7 @@
 use std::fmt;
 
 use ringside_checker::register::{Contradiction, SearchLimits, Verdict};
-use ringside_checker::{Call, History as Register, OperationId, register};
+use ringside_checker::{Call, History as RegisterHistory, OperationId, register};
 use ringside_language::text;
 use ringside_store::version::{Dot, Version};
 use ringside_store::{Operation, RequestId};
@@ -30,7 +30,7 @@ pub(super) struct RegisterVerdict {
     /// Whether the key was linearizable, or `None` if the search reached its limits.
     pub(super) linearizable: Option<bool>,
     /// The reason why `linearizable` is `None`.
-    pub(super) unknown: Option<String>,
+    pub(super) unknown_reason: Option<String>,
     pub(super) witness: Option<WitnessFrame>,
 }
 
@@ -94,7 +94,7 @@ enum OperationSource {
 
 /// A key's history as the history of a register, up to the first read that returned siblings.
 struct Translation<'log> {
-    register: Register<(), Value<'log>>,
+    register: RegisterHistory<(), Value<'log>>,
     /// The source of each operation in `register`, indexed by `OperationId`.
     sources: Vec<OperationSource>,
     /// The index of the client's read that returned siblings, if there is one.
@@ -105,34 +105,35 @@ struct Translation<'log> {
 ///
 /// A read that returns siblings is a violation by itself. It is reported only if the earlier operations show no
 /// violation.
-pub(super) fn check(history: &KeyHistory, until: usize) -> RegisterVerdict {
-    let translation = translate(history, until);
+pub(super) fn check(history: &KeyHistory, event_count: usize) -> RegisterVerdict {
+    let translation = translate(history, event_count);
     let report = register::check(&translation.register, &Value::Nothing, LIMITS);
     match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings_read) {
         (Some(Verdict::Violated(witness)), _) => {
             let explainer = WitnessExplainer { history, translation: &translation };
             let why = explainer.explain(&witness.contradiction, witness.operations.len());
-            let operations = witness.operations.iter().map(|id| explainer.operation(*id)).collect();
+            let operations =
+                witness.operations.iter().map(|id| explainer.witness_operation(*id)).collect();
             violated(WitnessFrame { why: descriptions::sentence(&why), operations })
         }
-        (_, Some(read)) => violated(siblings_witness(history, read)),
+        (_, Some(read_index)) => violated(siblings_witness(history, read_index)),
         (Some(Verdict::Unknown(exhausted)), None) => {
-            let unknown = Some(exhausted.reason());
-            RegisterVerdict { linearizable: None, unknown, witness: None }
+            let unknown_reason = Some(exhausted.reason());
+            RegisterVerdict { linearizable: None, unknown_reason, witness: None }
         }
         (Some(Verdict::Linearizable) | None, None) => {
-            RegisterVerdict { linearizable: Some(true), unknown: None, witness: None }
+            RegisterVerdict { linearizable: Some(true), unknown_reason: None, witness: None }
         }
     }
 }
 
 const fn violated(witness: WitnessFrame) -> RegisterVerdict {
-    RegisterVerdict { linearizable: Some(false), unknown: None, witness: Some(witness) }
+    RegisterVerdict { linearizable: Some(false), unknown_reason: None, witness: Some(witness) }
 }
 
 /// Builds the witness for the read at `read_index`, which returned siblings.
-fn siblings_witness(history: &KeyHistory, read: usize) -> WitnessFrame {
-    let key_operation = &history.operations[read];
+fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
+    let key_operation = &history.operations[read_index];
     let count = match key_operation.answer {
         OperationResult::Found(versions) => versions.live().count(),
         _ => 0,
@@ -142,40 +143,40 @@ fn siblings_witness(history: &KeyHistory, read: usize) -> WitnessFrame {
         name = descriptions::name(key_operation),
         count = descriptions::number(count)
     );
-    super::witness_frame(history, &[read], &why)
+    super::witness_frame(history, &[read_index], &why)
 }
 
 /// Translates the first `event_count` events of a history into operations on a register.
-fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log> {
-    let mut register = Register::new();
+fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translation<'log> {
+    let mut register = RegisterHistory::new();
     let mut sources = Vec::new();
     // For each client operation, its ID in `register`, and the ID of the write that expires its value, if there is one.
     // `OperationId(0)` is a placeholder until the operation is invoked.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
     let mut siblings_read = None;
-    for event in &history.events[..until] {
+    for event in &history.events[..event_count] {
         match *event {
-            HistoryEvent::Asked(number) => {
-                let key_operation = &history.operations[number];
+            HistoryEvent::Invoked(index) => {
+                let key_operation = &history.operations[index];
                 let call = match key_operation.operation {
                     Operation::Get => Call::Read(None),
                     _ => Call::Write(Value::from_write(key_operation)),
                 };
                 let id = register.invoke(u64::from(key_operation.client().0), (), call);
-                sources.push(OperationSource::Client(number));
+                sources.push(OperationSource::Client(index));
                 // The expiry is a write that never ends, so it may take effect at any later time, or never.
                 let expiry = key_operation.has_ttl.then(|| {
-                    sources.push(OperationSource::Expiry(number));
+                    sources.push(OperationSource::Expiry(index));
                     register.invoke(EXPIRY_PROCESS, (), Call::Write(Value::Nothing))
                 });
-                ids[number] = (id, expiry);
+                ids[index] = (id, expiry);
             }
-            HistoryEvent::Over(number) => {
-                let (id, expiry) = ids[number];
-                match history.operations[number].answer {
+            HistoryEvent::Ended(index) => {
+                let (id, expiry) = ids[index];
+                match history.operations[index].answer {
                     OperationResult::Found(versions) => {
                         let Some(value) = Value::from_read(versions) else {
-                            siblings_read = Some(number);
+                            siblings_read = Some(index);
                             break;
                         };
                         register.ok_read(id, value);
@@ -186,7 +187,7 @@ fn translate<'log>(history: &KeyHistory<'log>, until: usize) -> Translation<'log
                         expiry.into_iter().for_each(|expiry| register.fail(expiry));
                     }
                     // `info` records that the operation may take effect at any time, or never.
-                    OperationResult::Unsure | OperationResult::Open => register.info(id),
+                    OperationResult::Unknown | OperationResult::Open => register.info(id),
                 }
             }
         }
@@ -202,10 +203,10 @@ struct WitnessExplainer<'checked, 'log> {
 
 impl WitnessExplainer<'_, '_> {
     /// Describes one operation of a witness.
-    fn operation(&self, id: OperationId) -> WitnessOperation {
+    fn witness_operation(&self, id: OperationId) -> WitnessOperation {
         let source = self.translation.sources[id.0 as usize];
-        let (OperationSource::Client(number) | OperationSource::Expiry(number)) = source;
-        let key_operation = &self.history.operations[number];
+        let (OperationSource::Client(index) | OperationSource::Expiry(index)) = source;
+        let key_operation = &self.history.operations[index];
         let returned = match source {
             OperationSource::Client(_) => key_operation.returned,
             OperationSource::Expiry(_) => None,
@@ -218,9 +219,9 @@ impl WitnessExplainer<'_, '_> {
     /// Names an operation for use in a sentence.
     fn name(&self, id: OperationId) -> String {
         match self.translation.sources[id.0 as usize] {
-            OperationSource::Client(number) => descriptions::name(&self.history.operations[number]),
-            OperationSource::Expiry(number) => {
-                let value = descriptions::written(&self.history.operations[number]);
+            OperationSource::Client(index) => descriptions::name(&self.history.operations[index]),
+            OperationSource::Expiry(index) => {
+                let value = descriptions::written(&self.history.operations[index]);
                 text!("the expiry of {value}")
             }
         }

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use ringside_checker::sessions::{Guarantee, GuaranteeVerdict, check_with_version_order};
-use ringside_checker::{Call, History as Sessions, OperationId};
+use ringside_checker::{Call, History as SessionHistory, OperationId};
 use ringside_language::{label, text};
 use ringside_store::version::Version;
 use ringside_store::{Operation, RequestId};
@@ -23,7 +23,7 @@ struct OperationVersions<'log> {
     /// The rank of the latest of these versions, in the total order that last write wins uses.
     latest_rank: Option<Standing>,
     /// Whether last write wins was in use for the operation.
-    latest_wins: bool,
+    is_last_write_wins: bool,
 }
 
 impl fmt::Display for OperationVersions<'_> {
@@ -33,10 +33,14 @@ impl fmt::Display for OperationVersions<'_> {
 }
 
 impl<'log> OperationVersions<'log> {
-    fn new(versions: Option<Versions<'log>>, latest_wins: bool, seen: &SeenVersions) -> Self {
+    fn new(
+        versions: Option<Versions<'log>>,
+        is_last_write_wins: bool,
+        seen_versions: &SeenVersions,
+    ) -> Self {
         let all = versions.into_iter().flat_map(Versions::iter);
-        let latest_rank = all.map(|version| seen.standing(version)).max();
-        Self { versions, latest_rank, latest_wins }
+        let latest_rank = all.map(|version| seen_versions.standing(version)).max();
+        Self { versions, latest_rank, is_last_write_wins }
     }
 
     fn iter(self) -> impl Iterator<Item = &'log Version> {
@@ -44,12 +48,14 @@ impl<'log> OperationVersions<'log> {
     }
 
     /// Whether each version of `other` is included in one of the versions of `self`.
-    fn includes(self, other: Self, seen: &SeenVersions) -> bool {
-        if self.latest_wins || other.latest_wins {
+    fn includes(self, other: Self, seen_versions: &SeenVersions) -> bool {
+        if self.is_last_write_wins || other.is_last_write_wins {
             return self.latest_rank >= other.latest_rank;
         }
         // `false` selects the comparison by vector clocks instead of by timestamps.
-        other.iter().all(|older| self.iter().any(|newer| seen.includes(newer, older, false)))
+        other
+            .iter()
+            .all(|older| self.iter().any(|newer| seen_versions.includes(newer, older, false)))
     }
 }
 
@@ -64,34 +70,39 @@ pub(super) fn check(
     linearizable: Option<bool>,
     register_breach: Option<Breach>,
 ) -> Vec<SessionVerdict> {
-    let seen = SeenVersions::new(history);
-    let sessions = translate(history, &seen);
-    let report = check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen));
-    let to_session_verdict = |(guarantee, checked)| {
+    let seen_versions = SeenVersions::new(history);
+    let sessions = translate(history, &seen_versions);
+    let report =
+        check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen_versions));
+    let to_session_verdict = |(guarantee, checker_verdict)| {
         // The outer `Option` is `Some` for the two guarantees for reads. The inner `Option` is the first read that
         // broke the guarantee, if any.
-        let first_violation = match guarantee {
-            Guarantee::ReadYourWrites => Some(history.violations.missed_own),
-            Guarantee::MonotonicReads => Some(history.violations.went_back),
+        let recorded_violation = match guarantee {
+            Guarantee::ReadYourWrites => Some(history.violations.read_your_writes),
+            Guarantee::MonotonicReads => Some(history.violations.monotonic_reads),
             Guarantee::MonotonicWrites | Guarantee::WritesFollowReads => None,
         };
-        if let Some(read) = first_violation {
-            return read_guarantee_verdict(history, &seen, guarantee, read);
+        if let Some(violating_read) = recorded_violation {
+            return read_guarantee_verdict(history, &seen_versions, guarantee, violating_read);
         }
-        let witness = match checked {
+        let witness = match checker_verdict {
             GuaranteeVerdict::Broken(witness) if linearizable != Some(true) => witness,
             _ => {
                 let guarantee = guarantee_name(guarantee);
                 return SessionVerdict { guarantee, holds: true, witness: None, broken_by: None };
             }
         };
-        let numbers: Vec<usize> = witness.operations.iter().map(|id| id.0 as usize).collect();
-        let why = explain_violation(history, guarantee, &numbers);
+        let operation_indices: Vec<usize> =
+            witness.operations.iter().map(|id| id.0 as usize).collect();
+        let why = explain_violation(history, guarantee, &operation_indices);
         // The violation shows once a client has seen the result of the witness's last operation, but it counts no
         // earlier than `register_breach`.
-        let proof = numbers.last().and_then(|later| first_answer_showing(history, *later, &seen));
-        let broken_by = proof.into_iter().chain(register_breach).max_by_key(|breach| breach.entry);
-        let witness = Some(super::witness_frame(history, &numbers, &why));
+        let revealing_answer = operation_indices
+            .last()
+            .and_then(|last_index| first_answer_showing(history, *last_index, &seen_versions));
+        let broken_by =
+            revealing_answer.into_iter().chain(register_breach).max_by_key(|breach| breach.entry);
+        let witness = Some(super::witness_frame(history, &operation_indices, &why));
         SessionVerdict { guarantee: guarantee_name(guarantee), holds: false, witness, broken_by }
     };
     report.judgements.into_iter().map(to_session_verdict).collect()
@@ -101,20 +112,25 @@ pub(super) fn check(
 /// held.
 fn read_guarantee_verdict(
     history: &KeyHistory,
-    seen: &SeenVersions,
+    seen_versions: &SeenVersions,
     guarantee: Guarantee,
-    read: Option<RequestId>,
+    violating_read: Option<RequestId>,
 ) -> SessionVerdict {
-    let later = history.operations.iter().position(|operation| Some(operation.request) == read);
-    let witness = later.map(|later| {
-        let earlier = missed_operation(history, seen, guarantee, later);
-        let numbers: Vec<usize> = earlier.into_iter().chain([later]).collect();
-        super::witness_frame(history, &numbers, &explain_violation(history, guarantee, &numbers))
+    let read_index =
+        history.operations.iter().position(|operation| Some(operation.request) == violating_read);
+    let witness = read_index.map(|read_index| {
+        let missed_index = missed_operation(history, seen_versions, guarantee, read_index);
+        let operation_indices: Vec<usize> = missed_index.into_iter().chain([read_index]).collect();
+        super::witness_frame(
+            history,
+            &operation_indices,
+            &explain_violation(history, guarantee, &operation_indices),
+        )
     });
-    let broken_by = later.and_then(|later| Breach::of(&history.operations[later]));
+    let broken_by = read_index.and_then(|read_index| Breach::of(&history.operations[read_index]));
     SessionVerdict {
         guarantee: guarantee_name(guarantee),
-        holds: later.is_none(),
+        holds: read_index.is_none(),
         witness,
         broken_by,
     }
@@ -125,30 +141,31 @@ fn read_guarantee_verdict(
 /// write (for read your writes) or read (for monotonic reads).
 fn missed_operation(
     history: &KeyHistory,
-    seen: &SeenVersions,
+    seen_versions: &SeenVersions,
     guarantee: Guarantee,
-    later: usize,
+    read_index: usize,
 ) -> Option<usize> {
-    let read = &history.operations[later];
+    let read = &history.operations[read_index];
     let OperationResult::Found(found) = read.answer else { return None };
-    let lacks =
-        |older: &Version| !found.iter().any(|newer| seen.includes(newer, older, read.latest_wins));
-    let is_earlier = |number: &usize| {
-        let operation = &history.operations[*number];
+    let read_lacks = |older: &Version| {
+        !found.iter().any(|newer| seen_versions.includes(newer, older, read.latest_wins))
+    };
+    let is_earlier = |index: &usize| {
+        let operation = &history.operations[*index];
         operation.client() == read.client()
             && operation.returned.is_some_and(|at| at <= read.invoked)
     };
-    let is_relevant = |number: &usize| match history.operations[*number].answer {
+    let is_relevant = |index: &usize| match history.operations[*index].answer {
         OperationResult::Found(_) => guarantee == Guarantee::MonotonicReads,
         OperationResult::Stored(_) => guarantee == Guarantee::ReadYourWrites,
-        OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => false,
+        OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => false,
     };
-    let is_missed = |number: &usize| match history.operations[*number].answer {
-        OperationResult::Found(versions) => versions.iter().any(lacks),
-        OperationResult::Stored(version) => lacks(version),
-        OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => false,
+    let is_missed = |index: &usize| match history.operations[*index].answer {
+        OperationResult::Found(versions) => versions.iter().any(read_lacks),
+        OperationResult::Stored(version) => read_lacks(version),
+        OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => false,
     };
-    let candidates = || (0..later).rev().filter(is_earlier).filter(is_relevant);
+    let candidates = || (0..read_index).rev().filter(is_earlier).filter(is_relevant);
     candidates().find(is_missed).or_else(|| candidates().next())
 }
 
@@ -167,30 +184,34 @@ const fn guarantee_name(guarantee: Guarantee) -> &'static str {
 /// operation's own answer, or the answer of a read that includes the version which the operation wrote.
 fn first_answer_showing<'log>(
     history: &KeyHistory<'log>,
-    later: usize,
-    seen: &SeenVersions<'log>,
+    operation_index: usize,
+    seen_versions: &SeenVersions<'log>,
 ) -> Option<Breach> {
-    let written = seen.written(&history.operations[later]);
-    let shows_result = |number: usize| match history.operations[number].answer {
-        OperationResult::Found(_) | OperationResult::Stored(_) if number == later => true,
+    let written = seen_versions.written(&history.operations[operation_index]);
+    let shows_result = |index: usize| match history.operations[index].answer {
+        OperationResult::Found(_) | OperationResult::Stored(_) if index == operation_index => true,
         OperationResult::Found(versions) => written.is_some_and(|written| {
-            let latest_wins = history.operations[number].latest_wins;
-            versions.iter().any(|version| seen.includes(version, written, latest_wins))
+            let latest_wins = history.operations[index].latest_wins;
+            versions.iter().any(|version| seen_versions.includes(version, written, latest_wins))
         }),
         _ => false,
     };
     history.events.iter().find_map(|event| match event {
-        HistoryEvent::Over(number) if shows_result(*number) => {
-            Breach::of(&history.operations[*number])
+        HistoryEvent::Ended(index) if shows_result(*index) => {
+            Breach::of(&history.operations[*index])
         }
         _ => None,
     })
 }
 
 /// Explains how the first and the last operation in `operation_indices` violate a guarantee.
-fn explain_violation(history: &KeyHistory, guarantee: Guarantee, numbers: &[usize]) -> String {
-    let name = |number: Option<&usize>| {
-        number.map_or_else(String::new, |number| descriptions::name(&history.operations[*number]))
+fn explain_violation(
+    history: &KeyHistory,
+    guarantee: Guarantee,
+    operation_indices: &[usize],
+) -> String {
+    let name = |index: Option<&usize>| {
+        index.map_or_else(String::new, |index| descriptions::name(&history.operations[*index]))
     };
     let fault = match guarantee {
         Guarantee::ReadYourWrites => {
@@ -206,53 +227,60 @@ fn explain_violation(history: &KeyHistory, guarantee: Guarantee, numbers: &[usiz
     };
     text!(
         "{earlier} ended before {later} began, {fault}",
-        earlier = name(numbers.first()),
-        later = name(numbers.last())
+        earlier = name(operation_indices.first()),
+        later = name(operation_indices.last())
     )
 }
 
 /// Translates a history for the session checker. The `OperationId` of each operation equals its index in the history.
 fn translate<'log>(
     history: &KeyHistory<'log>,
-    seen: &SeenVersions<'log>,
-) -> Sessions<(), OperationVersions<'log>> {
-    let mut sessions = Sessions::new();
+    seen_versions: &SeenVersions<'log>,
+) -> SessionHistory<(), OperationVersions<'log>> {
+    let mut sessions = SessionHistory::new();
     for event in &history.events {
         match *event {
-            HistoryEvent::Asked(number) => {
-                let key_operation = &history.operations[number];
+            HistoryEvent::Invoked(index) => {
+                let key_operation = &history.operations[index];
                 let call = if key_operation.operation == Operation::Get {
                     Call::Read(None)
                 } else {
-                    let versions = seen.written(key_operation).map(Versions::One);
-                    Call::Write(OperationVersions::new(versions, key_operation.latest_wins, seen))
+                    let versions = seen_versions.written(key_operation).map(Versions::One);
+                    Call::Write(OperationVersions::new(
+                        versions,
+                        key_operation.latest_wins,
+                        seen_versions,
+                    ))
                 };
                 let id = sessions.invoke(u64::from(key_operation.client().0), (), call);
                 debug_assert_eq!(
-                    id.0 as usize, number,
+                    id.0 as usize, index,
                     "operations are numbered in the order of their requests"
                 );
                 if key_operation.operation != Operation::Get
-                    && seen.written(key_operation).is_none()
+                    && seen_versions.written(key_operation).is_none()
                 {
                     // No client has seen the version of this write, so it cannot show a violation. Marking the write as
                     // failed makes the checker ignore it.
                     sessions.fail(id);
                 }
             }
-            HistoryEvent::Over(number) => {
-                let key_operation = &history.operations[number];
-                let id = OperationId(number as u32);
+            HistoryEvent::Ended(index) => {
+                let key_operation = &history.operations[index];
+                let id = OperationId(index as u32);
                 match key_operation.answer {
                     OperationResult::Found(versions) => {
-                        let returned =
-                            OperationVersions::new(Some(versions), key_operation.latest_wins, seen);
+                        let returned = OperationVersions::new(
+                            Some(versions),
+                            key_operation.latest_wins,
+                            seen_versions,
+                        );
                         sessions.ok_read(id, returned);
                     }
                     OperationResult::Stored(_) => sessions.ok(id),
                     OperationResult::Failed => sessions.fail(id),
                     // `info` records that the operation may take effect at any time, or never.
-                    OperationResult::Open | OperationResult::Unsure => sessions.info(id),
+                    OperationResult::Open | OperationResult::Unknown => sessions.info(id),
                 }
             }
         }

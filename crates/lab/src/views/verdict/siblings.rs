@@ -31,11 +31,11 @@ impl Received {
 pub(super) fn find_false_siblings(history: &KeyHistory) -> Option<FalseSiblings> {
     let mut received = Received::default();
     for (position, event) in history.events.iter().enumerate() {
-        let (HistoryEvent::Asked(number) | HistoryEvent::Over(number)) = *event;
+        let (HistoryEvent::Invoked(number) | HistoryEvent::Ended(number)) = *event;
         let operation = &history.operations[number];
         let client = operation.client();
         match (event, operation.answer) {
-            (HistoryEvent::Asked(_), _) => {
+            (HistoryEvent::Invoked(_), _) => {
                 if let (true, Some(dot)) = (operation.operation != Operation::Get, operation.dot) {
                     received.writers.insert(dot, (client, position));
                 }

@@ -37,7 +37,7 @@ impl<'log> SeenVersions<'log> {
                     }
                 }
                 OperationResult::Stored(version) => _ = seen.versions.insert(version.dot, version),
-                OperationResult::Open | OperationResult::Failed | OperationResult::Unsure => {}
+                OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => {}
             }
         }
         if history.operations.iter().any(|key_operation| key_operation.latest_wins) {

@@ -46,7 +46,7 @@ pub(super) struct VersionFacts {
 pub(super) struct VersionCatalog {
     pub(super) facts: BTreeMap<Dot, VersionFacts>,
     /// The dot that each write request was given.
-    requests: BTreeMap<RequestId, Dot>,
+    dots_by_request: BTreeMap<RequestId, Dot>,
     /// The sets of versions that were siblings at some time.
     pub(super) sibling_sets: BTreeSet<Vec<Dot>>,
 }
@@ -80,7 +80,7 @@ impl VersionCatalog {
                 let client = ClientId::of(*request);
                 let at = event.at;
                 let writer = VersionWriter { request: *request, client, node: *node, at };
-                self.requests.insert(*request, *dot);
+                self.dots_by_request.insert(*request, *dot);
                 let facts = self.facts_mut(*dot);
                 facts.writer.get_or_insert(writer);
                 facts.value = value.as_ref().map(|value| value.as_str().to_owned());
@@ -98,7 +98,7 @@ impl VersionCatalog {
                 facts.value = version.value.as_ref().map(|value| value.as_str().to_owned());
             }
             VersionEvent::Failed(request) => {
-                if let Some(&dot) = self.requests.get(request) {
+                if let Some(&dot) = self.dots_by_request.get(request) {
                     self.facts_mut(dot).ending = WriteEnding::Failed;
                 }
             }
@@ -119,7 +119,7 @@ struct NodeKeyState<'lab> {
 }
 
 /// Lists the nodes of a key's preference list, followed by the other nodes that store the key or a hint for it.
-fn holders<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab>> {
+fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab>> {
     let preference_list = lab.run.cluster.preference_list(key);
     let views = lab.run.cluster.nodes();
     let mut holders: Vec<NodeKeyState<'lab>> = views
@@ -145,7 +145,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let (since, events) = lab.observers.lineages.history_of(key);
     let mut catalog = VersionCatalog::default();
     events.iter().for_each(|event| catalog.record_event(event));
-    let node_states = holders(lab, key);
+    let node_states = collect_node_states(lab, key);
     let mut merged = Siblings::new();
     for holder in &node_states {
         let hinted = holder.hints.iter().map(|(_, siblings, _)| *siblings);
@@ -159,7 +159,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     }
     // Work out which writes last write wins drops, or would drop.
     let last_write_wins = LatestWins::new(&catalog, &events, order);
-    let (mut dots, left_out) = select_versions(&catalog);
+    let (mut dots, omitted_count) = select_versions(&catalog);
     let (graph, generations) = sort_by_generation(&catalog, &mut dots);
     let index_of = |dot: Dot| dots.iter().position(|other| *other == dot);
     let indices_of = |siblings: &Siblings| -> Vec<usize> {
@@ -167,16 +167,17 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     };
     let actors = actors(&catalog, &dots);
     // The writes that the client has seen itself, or could have learned of from the user's other clients.
-    let seen = lab.run.cluster.informed_context(key, client);
+    let seen_writes = lab.run.cluster.informed_context(key, client);
     let current = indices_of(&merged);
-    let unseen = current.iter().copied().filter(|index| !seen.contains(dots[*index])).collect();
+    let unseen =
+        current.iter().copied().filter(|index| !seen_writes.contains(dots[*index])).collect();
     let stored: Vec<usize> =
         (0..dots.len()).filter(|index| catalog.facts[&dots[*index]].is_stored).collect();
     let holders = node_states.iter().map(|holder| Holder {
         node: holder.node,
         rank: holder.rank,
         up: holder.up,
-        count: holder.versions.len(),
+        version_count: holder.versions.len(),
         holds: indices_of(&holder.versions),
         hints: holder
             .hints
@@ -193,7 +194,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         key: key.name().to_owned(),
         order,
         since,
-        left_out,
+        omitted_count,
         actors: actors.iter().map(ToString::to_string).collect(),
         versions: versions
             .map(|(dot, &generation)| {
@@ -204,7 +205,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         holders: holders.collect(),
         current,
         heads: graph.heads(&stored),
-        seen: seen.to_string(),
+        seen: seen_writes.to_string(),
         unseen,
         last_write_wins,
         graph,
@@ -217,10 +218,10 @@ fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
     let mut dots: Vec<(&Dot, &VersionFacts)> = catalog.facts.iter().collect();
     // Stored versions sort first, and within each group the newest sort first.
     sort_by_key(&mut dots, |(_, facts)| (!facts.is_stored, usize::MAX - facts.ordinal));
-    let left_out = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
+    let omitted_count = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
     dots.truncate(MAX_LISTED_VERSIONS);
     sort_by_key(&mut dots, |(_, facts)| facts.ordinal);
-    (dots.into_iter().map(|(dot, _)| *dot).collect(), left_out)
+    (dots.into_iter().map(|(dot, _)| *dot).collect(), omitted_count)
 }
 
 /// Sorts `dots` by generation. Returns the graph of the versions and the generation of each, both indexed like the
@@ -238,17 +239,21 @@ fn sort_by_generation(catalog: &VersionCatalog, dots: &mut Vec<Dot>) -> (Graph, 
 /// Returns the input for a [`Graph`]: one vertex for each version in `dots`.
 fn graph_nodes(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<graph::Node> {
     // For each version, a bit mask of the indices of the versions that were ever in a sibling set with it.
-    let mut siblings = vec![0; dots.len()];
+    let mut sibling_masks = vec![0; dots.len()];
     for set in &catalog.sibling_sets {
         let indices = || set.iter().filter_map(|dot| dots.iter().position(|other| other == dot));
         let mask = indices().fold(0, |mask, index| mask | bit(index));
-        indices().for_each(|index| siblings[index] |= mask);
+        indices().for_each(|index| sibling_masks[index] |= mask);
     }
-    let node = |(dot, siblings): (&Dot, u64)| {
+    let node = |(dot, sibling_mask): (&Dot, u64)| {
         let version = catalog.facts[dot].version.as_ref();
-        graph::Node { dot: *dot, past: version.map(|version| version.past.clone()), siblings }
+        graph::Node {
+            dot: *dot,
+            past: version.map(|version| version.past.clone()),
+            siblings: sibling_mask,
+        }
     };
-    dots.iter().zip(siblings).map(node).collect()
+    dots.iter().zip(sibling_masks).map(node).collect()
 }
 
 /// Lists the actors that appear in the clocks of the versions, in sorted order.

@@ -35,7 +35,7 @@ pub struct Lineage {
     /// The time from which all events of the key are still on record, or `None` if no event has been dropped.
     pub since: Option<Instant>,
     /// The number of known versions that are not listed because there are too many.
-    pub left_out: usize,
+    pub omitted_count: usize,
     /// The actors that appear in the versions' clocks. The view shows the clocks as a table with one column per actor.
     pub actors: Vec<String>,
     /// The versions, sorted by [`LineageVersion::generation`] and then by the order in which they became known.
@@ -126,7 +126,7 @@ pub struct Holder {
     /// Whether the node is up.
     pub up: bool,
     /// The number of versions that the node holds, including versions that are left out of [`Lineage::versions`].
-    pub count: usize,
+    pub version_count: usize,
     /// The versions that the node holds, as indices into [`Lineage::versions`].
     pub holds: Vec<usize>,
     /// The hints that the node keeps for other nodes.

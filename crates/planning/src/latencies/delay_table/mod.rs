@@ -44,19 +44,19 @@ pub(super) fn is_header(names: &[String]) -> bool {
 /// Fails at the first invalid line, and gives its number. If something is missing, such as the delays of one leg, the
 /// error gives the number of the last line.
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, LatencyFileError> {
-    let (mut columns, header_rows) = columns(sheet)?;
-    let body = || sheet.rows().skip(header_rows);
+    let (mut columns, header_rows) = detect_columns(sheet)?;
+    let data_rows = || sheet.rows().skip(header_rows);
     // A column is `left_out` if its name is not that of a leg. Its cells are then ignored.
     let is_used =
         |column: usize| columns.get(column).is_none_or(|column| column.left_out.is_none());
-    let mark = sheet::decimal_mark(body(), is_used)?;
+    let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_used)?;
     // `parse_log` records the units and the ignored columns, for the summary that the user sees.
     let mut parse_log = ParseLog::default();
-    let mut count = 0;
-    for row in body() {
+    let mut delay_count = 0;
+    for row in data_rows() {
         for (index, cell) in row.non_empty_cells() {
-            let Some(column) =
-                column(&mut columns, index, cell).map_err(|problem| problem.at_line(row.line))?
+            let Some(column) = column_for_cell(&mut columns, index, cell)
+                .map_err(|problem| problem.at_line(row.line))?
             else {
                 continue;
             };
@@ -69,12 +69,12 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
             parse_log.lacks_unit |= source == UnitSource::Assumed;
             column.values_ms.push(row.time_ms(
                 cell,
-                mark,
+                decimal_mark,
                 Some(parse_log.record_unit(unit, source, options)),
             )?);
-            count += 1;
+            delay_count += 1;
         }
-        if count > DELAYS_MAX {
+        if delay_count > DELAYS_MAX {
             return Err(LatencyProblem::TooManyDelays { max: DELAYS_MAX }.at_line(row.line));
         }
     }
@@ -99,26 +99,26 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
         notes.push(Note::about(Setting::Format, message));
     }
     if header_rows == 0 && columns.len() == 4 {
-        notes.extend(decimal_comma_warning(sheet, mark));
+        notes.extend(decimal_comma_warning(sheet, decimal_mark));
     }
     let leg_columns = (1..).zip(&columns).filter(|(_, column)| !column.legs.is_empty());
-    let uses = leg_columns.map(|(number, column): (usize, _)| {
+    let column_descriptions = leg_columns.map(|(number, column): (usize, _)| {
         text!("{legs} from column {number}", legs = joined(column.legs).to_uppercase())
     });
-    let found = parse_log.summary(Format::Delays.name(), uses.collect());
-    let legs = legs(columns).map_err(|problem| problem.at_line(sheet.last_line))?;
-    Ok(Latencies::from_legs(found, legs, notes))
+    let summary = parse_log.summary(Format::Delays.name(), column_descriptions.collect());
+    let legs = build_legs(columns).map_err(|problem| problem.at_line(sheet.last_line))?;
+    Ok(Latencies::from_legs(summary, legs, notes))
 }
 
 /// Returns a warning if a table of four comma-separated columns has only integers. A row such as `1,5,2,25` is read as
 /// four delays, but it could also mean the two numbers 1.5 and 2.25, written with decimal commas.
-fn decimal_comma_warning(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
+fn decimal_comma_warning(sheet: &Sheet, decimal_mark: DecimalMark) -> Option<Note> {
     let has_only_integers =
         |row: SheetRow| row.non_empty_cells().all(|(_, cell)| !cell.contains('.'));
-    let is_unclear = sheet.separator == b','
-        && mark == DecimalMark::Point
+    let is_ambiguous = sheet.separator == b','
+        && decimal_mark == DecimalMark::Point
         && sheet.rows().all(has_only_integers);
-    let first = sheet.rows().next().filter(|_| is_unclear)?;
+    let first = sheet.rows().next().filter(|_| is_ambiguous)?;
     let cells: Vec<&str> = first.non_empty_cells().map(|(_, cell)| cell).collect();
     let message = text!(
         "{cells} are read as the delays of w, a, r and s; if they are two numbers with a decimal comma, \
@@ -131,7 +131,7 @@ fn decimal_comma_warning(sheet: &Sheet, mark: DecimalMark) -> Option<Note> {
 
 /// Determines the columns from the table's header, or from its first row if there is no header. Also returns the number
 /// of rows that come before the first row of delays.
-fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
+fn detect_columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
     let Some(first) = sheet.rows().next() else {
         return Err(LatencyProblem::NoDelays.into());
     };
@@ -148,7 +148,7 @@ fn columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
 
 /// Returns the column at `index`, to which the non-empty `cell` belongs, or `None` if that column is ignored. Fails if
 /// there is no such column, or if the column has no name.
-fn column<'a>(
+fn column_for_cell<'a>(
     columns: &'a mut [Column],
     index: usize,
     cell: &str,
@@ -169,7 +169,7 @@ fn column<'a>(
 }
 
 /// Builds the four legs from the delays in the columns.
-fn legs(columns: Vec<Column>) -> Result<Legs, LatencyProblem> {
+fn build_legs(columns: Vec<Column>) -> Result<Legs, LatencyProblem> {
     let mut delays_by_leg = LEGS.map(|_| Vec::new());
     for column in columns {
         for leg in column.legs {

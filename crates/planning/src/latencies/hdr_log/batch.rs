@@ -4,7 +4,7 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread::{self, ScopedJoinHandle};
 
-use crate::latencies::hdr_histogram::{Counts, Decoder, merge_sums};
+use crate::latencies::hdr_histogram::{BucketCounts, Decoder, merge_sums};
 use crate::latencies::problem::LatencyProblem;
 
 const MAX_BATCHES_PER_TAG: usize = 16;
@@ -24,7 +24,7 @@ pub(super) struct Batch<'text> {
 pub(super) struct Decoded {
     tag: usize,
     /// The sums, or the number of the first invalid line with the reason.
-    sums: Result<Vec<Counts>, (u32, LatencyProblem)>,
+    sums: Result<Vec<BucketCounts>, (u32, LatencyProblem)>,
 }
 
 impl Batch<'_> {
@@ -73,8 +73,8 @@ pub(super) fn decode(batches: &[Batch<'_>]) -> Vec<Decoded> {
 pub(super) fn sums(
     tag_count: usize,
     decoded: Vec<Decoded>,
-) -> Result<Vec<Vec<Counts>>, (u32, LatencyProblem)> {
-    let mut sums: Vec<Vec<Counts>> = (0..tag_count).map(|_| Vec::new()).collect();
+) -> Result<Vec<Vec<BucketCounts>>, (u32, LatencyProblem)> {
+    let mut sums: Vec<Vec<BucketCounts>> = (0..tag_count).map(|_| Vec::new()).collect();
     let mut first_error: Option<(u32, LatencyProblem)> = None;
     for Decoded { tag, sums: batch_sums } in decoded {
         match batch_sums {

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use ringside_language::{count, text};
 
 use super::distribution::Distribution;
-use super::hdr_histogram::Counts;
+use super::hdr_histogram::BucketCounts;
 use super::parse_log::{ParseLog, UnitSource};
 use super::problem::LatencyProblem;
 use super::selection::Selection;
@@ -50,10 +50,10 @@ pub(super) fn is_log_line(line: &str) -> bool {
         JHICCUP_COMMENT,
     ];
     let is_known = |comment: &str| known_comments.iter().any(|prefix| comment.starts_with(prefix));
-    let is_legend = line.trim_start_matches('"').starts_with("StartTimestamp");
+    let is_column_header = line.trim_start_matches('"').starts_with("StartTimestamp");
     let is_interval =
-        Interval::read(line).is_some_and(|interval| interval.histogram.contains("HIST"));
-    strip_comment_mark(line).is_some_and(is_known) || is_legend || is_interval
+        Interval::parse(line).is_some_and(|interval| interval.histogram.contains("HIST"));
+    strip_comment_mark(line).is_some_and(is_known) || is_column_header || is_interval
 }
 
 /// Returns the text after the `#` of a comment line, or `None` if the line is not a comment.
@@ -77,11 +77,12 @@ struct Interval<'text> {
 }
 
 impl<'text> Interval<'text> {
-    fn read(line: &'text str) -> Option<Self> {
+    fn parse(line: &'text str) -> Option<Self> {
         let mut rest = line.trim().trim_end_matches(SEPARATORS);
         // If the line uses semicolons or tabs, its commas are decimal marks, so split only at the semicolons or tabs.
-        let head = rest.find("HIST").map_or(rest, |end| &rest[..end]);
-        let separator = [';', '\t'].into_iter().find(|separator| head.contains(*separator));
+        let before_histogram = rest.find("HIST").map_or(rest, |end| &rest[..end]);
+        let separator =
+            [';', '\t'].into_iter().find(|separator| before_histogram.contains(*separator));
         let mut next_field = || {
             let (field, remaining) = match separator {
                 Some(separator) => rest.split_once(separator),
@@ -106,17 +107,17 @@ impl<'text> Interval<'text> {
 
 /// Reads a log, and sums the histograms of its intervals for each tag.
 pub(super) fn read(
-    name: &str,
+    file_name: &str,
     text: &str,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
-    let tags = text.lines().filter_map(Interval::read).map(|interval| interval.tag);
+    let tags = text.lines().filter_map(Interval::parse).map(|interval| interval.tag);
     let operations = text.lines().filter_map(strip_comment_mark).filter_map(ycsb_operation);
     // `selection` has the tags and YCSB operations that match the tag which the user asked for.
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
     let mut log = Log::new(options, selection);
     for (line_number, line) in (1..).zip(text.lines()) {
-        log.read(line_number, line).map_err(|problem| problem.at_line(line_number))?;
+        log.read_line(line_number, line).map_err(|problem| problem.at_line(line_number))?;
     }
     // Redundant tags are left out of the result, so pass an empty list for them and save the work of decoding.
     let histograms = log
@@ -125,7 +126,7 @@ pub(super) fn read(
         .map(|tagged| if log.is_redundant(tagged.tag) { &[][..] } else { &tagged.histograms[..] });
     let decoded = batch::decode(&batch::batches(histograms));
     let sums = batch::sums(log.by_tag.len(), decoded);
-    log.latencies(name, &sums.map_err(|(line, problem)| problem.at_line(line))?)
+    log.into_latencies(file_name, &sums.map_err(|(line, problem)| problem.at_line(line))?)
 }
 
 /// The state of reading a log: the intervals so far, and what the log's comment lines have said about them.
@@ -174,12 +175,12 @@ impl<'text> Log<'text> {
     }
 
     /// Parses one line. If the line is an interval that the user has selected, its histogram is stored, still encoded.
-    fn read(&mut self, line_number: u32, line: &'text str) -> Result<(), LatencyProblem> {
+    fn read_line(&mut self, line_number: u32, line: &'text str) -> Result<(), LatencyProblem> {
         if let Some(comment) = strip_comment_mark(line) {
             self.read_comment(comment);
             return Ok(());
         }
-        let Some(Interval { tag, time_s, length_s, histogram }) = Interval::read(line) else {
+        let Some(Interval { tag, time_s, length_s, histogram }) = Interval::parse(line) else {
             // A log may be surrounded by other text, so skip the line, unless it looks like a damaged interval.
             let start = line.trim_start_matches([' ', '"']);
             let looks_like_interval = start.starts_with("Tag=")
@@ -190,7 +191,7 @@ impl<'text> Log<'text> {
             return Err(LatencyProblem::NotAnInterval);
         };
         let name = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
-        if !self.is_in_time_range(time_s, length_s)
+        if !self.record_and_filter_time(time_s, length_s)
             || !(self.selection.contains(tag) || self.selection.contains(name))
         {
             return Ok(());
@@ -224,10 +225,10 @@ impl<'text> Log<'text> {
 
     /// Updates `start_s`, `base_s` and `end_s` with an interval's timestamp and length. Returns whether the interval
     /// begins in the time range that the user selected.
-    fn is_in_time_range(&mut self, time_s: f64, length_s: f64) -> bool {
+    fn record_and_filter_time(&mut self, time_s: f64, length_s: f64) -> bool {
         let start_s = *self.start_s.get_or_insert(time_s);
-        let is_offset = time_s < start_s - YEAR_S;
-        let base_s = *self.base_s.get_or_insert(if is_offset { start_s } else { 0.0 });
+        let counts_from_start = time_s < start_s - YEAR_S;
+        let base_s = *self.base_s.get_or_insert(if counts_from_start { start_s } else { 0.0 });
         // Round to the log's resolution of milliseconds, because adding such large numbers loses precision.
         let offset_s = ((time_s + base_s - start_s) * 1e3).round() / 1e3;
         self.end_s = self.end_s.max(offset_s + length_s);
@@ -236,8 +237,13 @@ impl<'text> Log<'text> {
 
     /// Builds the result, with one series of latencies for each tag. `sums[i]` has the summed histograms of
     /// `by_tag[i]`.
-    fn latencies(self, file: &str, sums: &[Vec<Counts>]) -> Result<Latencies, LatencyFileError> {
-        let Some(intervals) = self.by_tag.iter().map(|tagged| tagged.histograms.len() as u64).max()
+    fn into_latencies(
+        self,
+        file_name: &str,
+        sums: &[Vec<BucketCounts>],
+    ) -> Result<Latencies, LatencyFileError> {
+        let Some(interval_count) =
+            self.by_tag.iter().map(|tagged| tagged.histograms.len() as u64).max()
         else {
             let end_s = self.end_s;
             let problem = if end_s > 0.0 {
@@ -284,14 +290,14 @@ impl<'text> Log<'text> {
         let summary_parts = [
             Some(Format::Hdr.name().to_owned()),
             (tag_count > 0).then(|| count!(tag_count, "# tag", "# tags")),
-            Some(count!(intervals, "# interval", "# intervals")),
+            Some(count!(interval_count, "# interval", "# intervals")),
         ];
         let summary = summary_parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
-        series::check_names(&series)?;
+        series::check_names_are_clear(&series)?;
         let is_cassandra = self.program == Some(STRESS_COMMENT);
         Ok(Latencies {
             is_cassandra,
-            ..parse_log.into_latencies(&summary, file, series, self.options)?
+            ..parse_log.into_latencies(&summary, file_name, series, self.options)?
         })
     }
 

@@ -5,7 +5,7 @@ use hdrhistogram::serialization::V2DeflateSerializer;
 use hdrhistogram::serialization::interval_log::{IntervalLogWriterBuilder, Tag};
 
 use super::*;
-use crate::latencies::hdr_histogram::Counts;
+use crate::latencies::hdr_histogram::BucketCounts;
 use crate::latencies::hdr_log::batch::Batch;
 use crate::latencies::{Bucket, LatencyData, Setting};
 
@@ -178,7 +178,7 @@ fn the_parts_of_a_long_log_may_be_decoded_in_any_order() {
     assert!(parts.len() > 2, "there are several");
     let sums = |decoded| batch::sums(1, decoded).expect("they are whole");
     let backwards = parts.iter().rev().map(Batch::decode).collect();
-    let shown = |sums: Vec<Vec<Counts>>| -> Vec<Bucket> {
+    let shown = |sums: Vec<Vec<BucketCounts>>| -> Vec<Bucket> {
         sums.iter().flatten().flat_map(|counts| counts.buckets(1.0)).collect()
     };
     assert_eq!(shown(sums(backwards)), shown(sums(batch::decode(&parts))));

@@ -11,7 +11,8 @@ use ringside_language::text;
 use serde_json::Value;
 
 use super::{
-    Histogram, Histograms, Latencies, LatencyFileError, Options, ParseLog, latencies, take_quantile,
+    Histogram, Histograms, Latencies, LatencyFileError, Options, ParseLog,
+    latencies_from_histograms, take_quantile,
 };
 use crate::latencies::Bucket;
 use crate::latencies::problem::LatencyProblem;
@@ -88,7 +89,7 @@ pub(in crate::latencies) fn read(
     } else if has_steps {
         parse_log.summed_labels.push(text!("the range’s time steps").to_owned());
     }
-    latencies(file, &histograms, has_counts, parse_log, options)
+    latencies_from_histograms(file, &histograms, has_counts, parse_log, options)
 }
 
 fn labels(metric: &Value) -> Vec<(String, String)> {

@@ -66,7 +66,7 @@ struct Histogram {
 }
 
 impl Histogram {
-    /// Returns the buckets with non-cumulative counts. Despite their names, `from_ms` and `to_ms` are still in the
+    /// Returns the buckets with non-cumulative counts. Despite their names, `lower_bound` and `to_ms` are still in the
     /// file's unit. [`combined_distribution`] converts them to milliseconds.
     fn buckets(&self) -> Result<Vec<Bucket>, BucketError> {
         let mut classic = self.classic.clone();
@@ -76,7 +76,7 @@ impl Histogram {
             return Err(BucketError::NoInfiniteBucket);
         }
         let mut buckets = self.native.clone();
-        let mut from_ms = 0.0;
+        let mut lower_bound = 0.0;
         let mut previous_count = 0.0;
         for (index, &(bound, cumulative_count)) in classic.iter().enumerate() {
             if index > 0 && classic[index - 1].0.total_cmp(&bound).is_eq() {
@@ -85,15 +85,19 @@ impl Histogram {
             if cumulative_count < previous_count * (1.0 - EPSILON) {
                 return Err(BucketError::NotCumulative { bound });
             }
-            let to_ms = f64::max(bound, 0.0);
+            let upper_bound = f64::max(bound, 0.0);
             // Treat a difference that is only a rounding error as an empty bucket.
             let cumulative_count = if cumulative_count > previous_count * (1.0 + EPSILON) {
                 cumulative_count
             } else {
                 previous_count
             };
-            buckets.push(Bucket { from_ms, to_ms, weight: cumulative_count - previous_count });
-            (from_ms, previous_count) = (to_ms, cumulative_count);
+            buckets.push(Bucket {
+                from_ms: lower_bound,
+                to_ms: upper_bound,
+                weight: cumulative_count - previous_count,
+            });
+            (lower_bound, previous_count) = (upper_bound, cumulative_count);
         }
         Ok(buckets)
     }
@@ -174,8 +178,8 @@ impl<'a> Candidate<'a> {
 
 /// Chooses the histograms that best measure reads and writes, and adds them up into one distribution for each kind of
 /// operation. `has_counts` is true if the buckets hold numbers of operations, and false if they hold rates.
-fn latencies(
-    file: &str,
+fn latencies_from_histograms(
+    file_name: &str,
     histograms: &Histograms,
     has_counts: bool,
     mut parse_log: ParseLog,
@@ -190,7 +194,7 @@ fn latencies(
         .map(|(entry, _)| Candidate::new(entry))
         .filter(Candidate::measures_latency)
         .collect();
-    let count = count!(candidates.len() as u64, "# histogram", "# histograms");
+    let count_text = count!(candidates.len() as u64, "# histogram", "# histograms");
     // Several histograms may cover the same operations, so keep only the most suitable ones. For each drawback in
     // order, drop the candidates that have it. If that would drop all remaining candidates, skip the drawback.
     let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
@@ -250,7 +254,7 @@ fn latencies(
         if !group[0].is_summary() {
             parse_log.summed_labels.extend(differing_labels(&group));
         }
-        let name = if metric.is_empty() { file } else { metric };
+        let name = if metric.is_empty() { file_name } else { metric };
         let distribution = combined_distribution(&group, unit.ms(), has_counts)?;
         series.extend(distribution.map(|distribution| Series {
             name: name.to_owned(),
@@ -260,8 +264,8 @@ fn latencies(
     }
     parse_log.summed_labels =
         selection::distinct(parse_log.summed_labels.iter().map(String::as_str));
-    let format = format!("{}, {count}", Format::Prometheus.name());
-    Ok(Latencies { is_cassandra, ..parse_log.into_latencies(&format, file, series, options)? })
+    let format = format!("{}, {count_text}", Format::Prometheus.name());
+    Ok(Latencies { is_cassandra, ..parse_log.into_latencies(&format, file_name, series, options)? })
 }
 
 /// Lists the labels whose values differ within a group of histograms.

@@ -54,18 +54,19 @@ impl Sheet {
             .take(max_lines)
             .filter_map(|(number, line)| {
                 let line = line.trim_matches([' ', '\u{a0}']);
-                let is_rule =
+                let is_horizontal_rule =
                     line.len() > 2 && line.chars().all(|character| "-=+|: ".contains(character));
-                (!line.is_empty() && !is_rule && !is_comment(line)).then_some((number, line))
+                (!line.is_empty() && !is_horizontal_rule && !is_comment(line))
+                    .then_some((number, line))
             })
             .peekable();
         // Excel may declare the separator in a line such as `sep=;` above the table.
         let separator_line =
             content_lines.next_if(|(_, line)| line.len() == 5 && line.starts_with("sep="));
-        let head: Vec<&str> =
+        let first_lines: Vec<&str> =
             content_lines.clone().take(HEADER_SEARCH_ROWS).map(|(_, line)| line).collect();
-        let separator =
-            separator_line.map_or_else(|| separator::find(&head), |(_, line)| line.as_bytes()[4]);
+        let separator = separator_line
+            .map_or_else(|| separator::find(&first_lines), |(_, line)| line.as_bytes()[4]);
         let mut table = String::new();
         let mut line_numbers = Vec::new();
         for (number, line) in content_lines {
@@ -102,13 +103,16 @@ impl Sheet {
     /// Returns the first possible header whose column names `is_known` accepts. A header is normally a row without
     /// numbers directly above a row with numbers. It may have titles above it, and a row of units below it.
     pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
-        let head: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
-        let leading_rows = head.iter().take_while(|row| !row.has_only_numbers()).count();
+        let first_rows: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
+        let rows_before_numbers =
+            first_rows.iter().take_while(|row| !row.has_only_numbers()).count();
         let has_number = |index: usize| {
-            head.get(index).is_some_and(|row| row.non_empty_cells().any(|cell| is_number(cell.1)))
+            first_rows
+                .get(index)
+                .is_some_and(|row| row.non_empty_cells().any(|cell| is_number(cell.1)))
         };
         let candidate_rows =
-            (0..leading_rows).filter(|index| !has_number(*index) && has_number(index + 1));
+            (0..rows_before_numbers).filter(|index| !has_number(*index) && has_number(index + 1));
         // Each candidate row gives up to three possible headers, which are tried in this order: `with_units`,
         // `earlier_header`, and the row itself.
         let headers = candidate_rows.flat_map(|index| {
@@ -119,37 +123,43 @@ impl Sheet {
             // If the candidate row holds only units, the column names are in the row above it.
             let names_row = index
                 .checked_sub(1)
-                .filter(|_| head[index].non_empty_cells().all(|cell| is_unit(cell.1)));
+                .filter(|_| first_rows[index].non_empty_cells().all(|cell| is_unit(cell.1)));
             let with_units = names_row.map(|names_row| {
-                let name =
-                    |(column, name): (usize, &str)| format!("{name} {}", head[index].cell(column));
-                let names = head[names_row].cells.iter().map(trim_cell).enumerate().map(name);
+                let name = |(column, name): (usize, &str)| {
+                    format!("{name} {}", first_rows[index].cell(column))
+                };
+                let names = first_rows[names_row].cells.iter().map(trim_cell).enumerate().map(name);
                 SheetHeader {
-                    line: head[names_row].line,
+                    line: first_rows[names_row].line,
                     names: names.collect(),
                     rows_before_data: index + 1,
                 }
             });
             // The candidate row may be a data row whose times are missing, such as `read,,`. So if it has fewer values
             // than the next row, also try the nearest row above it that has a name in every column.
-            let width = head[index + 1].width();
+            let width = first_rows[index + 1].width();
             let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
             let is_header = |earlier: &usize| {
-                head[*earlier].width() == width && head[*earlier].non_empty_cells().count() == width
+                first_rows[*earlier].width() == width
+                    && first_rows[*earlier].non_empty_cells().count() == width
             };
-            let has_gap =
-                head[index].non_empty_cells().count() < head[index + 1].non_empty_cells().count();
+            let has_gap = first_rows[index].non_empty_cells().count()
+                < first_rows[index + 1].non_empty_cells().count();
             let earlier_header = earlier_rows
                 .filter(|_| has_gap)
                 .find(is_header)
-                .map(|earlier| head[earlier].to_header(earlier + 1));
-            with_units.into_iter().chain(earlier_header).chain([head[index].to_header(index + 1)])
+                .map(|earlier| first_rows[earlier].to_header(earlier + 1));
+            with_units
+                .into_iter()
+                .chain(earlier_header)
+                .chain([first_rows[index].to_header(index + 1)])
         });
         // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
         let could_be_header = |row: &&SheetRow| {
-            !has_number(0) && head.get(1).is_none_or(|next_row| next_row.width() == row.width())
+            !has_number(0)
+                && first_rows.get(1).is_none_or(|next_row| next_row.width() == row.width())
         };
-        let first = head.first().filter(could_be_header).map(|row| row.to_header(1));
+        let first = first_rows.first().filter(could_be_header).map(|row| row.to_header(1));
         headers.chain(first).find(|header| is_known(&header.names))
     }
 
@@ -222,15 +232,15 @@ pub(super) fn unit_of(cell: &str) -> Option<Unit> {
 
 /// Detects whether a table uses a decimal point or a decimal comma. Only the columns that `is_time_column` accepts are
 /// examined. Fails if the cells mix both marks, or if a cell such as `1,200` is ambiguous and no other cell decides.
-pub(super) fn decimal_mark(
+pub(super) fn detect_decimal_mark(
     rows: impl Iterator<Item = SheetRow>,
-    has_times: impl Fn(usize) -> bool,
+    is_time_column: impl Fn(usize) -> bool,
 ) -> Result<DecimalMark, LatencyFileError> {
     // The line and text of the first cell of each sort: a cell that parses only with a decimal comma, a cell that
     // parses only with a decimal point, and a cell such as `1,200` that has a different value with each mark.
     let [mut needs_comma, mut needs_point, mut ambiguous] = [const { None }; 3];
     for row in rows {
-        for (_, cell) in row.non_empty_cells().filter(|(column, _)| has_times(*column)) {
+        for (_, cell) in row.non_empty_cells().filter(|(column, _)| is_time_column(*column)) {
             // To save time, skip cells that cannot change the result: cells without any mark, and cells such as `1.5`
             // once a point is known to be needed. In most tables, that is nearly every cell.
             if !cell.contains(',')

@@ -66,7 +66,7 @@ impl Siblings {
         }
         match order {
             Order::Dotted if self.is_shared_with(other) => false,
-            Order::Dotted if other.len() > SMALL_SET_MAX => self.merge_dotted(other),
+            Order::Dotted if other.len() > SMALL_SET_MAX => self.merge_dotted_in_bulk(other),
             Order::Dotted => self.insert_each(other),
             Order::Plain => self.merge_plain(other),
             Order::LastWriteWins => self.merge_latest(other),
@@ -84,7 +84,9 @@ impl Siblings {
             Order::Dotted => other.versions.iter().all(|version| self.covers_version(version)),
             Order::Plain => match self.clock().partial_cmp(&other.clock()) {
                 Some(Ordering::Greater) => true,
-                Some(Ordering::Equal) => other.iter().all(|version| self.find(version.dot).is_ok()),
+                Some(Ordering::Equal) => {
+                    other.iter().all(|version| self.search_dot(version.dot).is_ok())
+                }
                 Some(Ordering::Less) | None => other.is_empty(),
             },
             Order::LastWriteWins => {
@@ -175,7 +177,7 @@ impl Siblings {
 
     /// Whether the set has the version with this dot.
     pub fn contains(&self, dot: Dot) -> bool {
-        self.find(dot).is_ok()
+        self.search_dot(dot).is_ok()
     }
 
     /// Whether the set has no versions, not even a tombstone.
@@ -209,7 +211,7 @@ impl Siblings {
     /// states of a CRDT can have the same dot.
     pub(crate) fn find_reused_dot(&self, other: &Self) -> Option<Dot> {
         let is_reused = |theirs: &&Arc<Version>| {
-            let Ok(index) = self.find(theirs.dot) else { return false };
+            let Ok(index) = self.search_dot(theirs.dot) else { return false };
             let ours = &self.versions[index];
             let values_agree =
                 ours.is_tombstone() || theirs.is_tombstone() || ours.value == theirs.value;
@@ -255,39 +257,40 @@ impl Siblings {
 
     /// Merges a large set under dotted version vectors, and returns whether anything changed. No version replaces another
     /// version of its own set. So a version that both sets have stays, and only the other versions need to be compared.
-    fn merge_dotted(&mut self, other: &Self) -> bool {
-        let ours = self.without(other);
-        let theirs = other.without(self);
-        let is_obsolete = theirs.replaced_by(&ours);
-        let new = theirs.filtered(|index, _| !is_obsolete[index]);
-        let is_replaced = self.replaced_by(&new);
+    fn merge_dotted_in_bulk(&mut self, other: &Self) -> bool {
+        let only_ours = self.without(other);
+        let only_theirs = other.without(self);
+        let is_obsolete = only_theirs.replaced_by(&only_ours);
+        let added = only_theirs.filtered(|index, _| !is_obsolete[index]);
+        let is_replaced = self.replaced_by(&added);
         let replaced = self.filtered(|index, _| is_replaced[index]);
         // With truncated clocks, "replaces" is not transitive. One of our versions that is about to be dropped may itself
         // replace one of theirs. The result then depends on the order of insertion, so insert the versions one by one.
-        if theirs.replaced_by(&replaced).contains(&true) {
+        if only_theirs.replaced_by(&replaced).contains(&true) {
             return self.insert_each(other);
         }
-        let mut changed = !new.is_empty();
+        let mut changed = !added.is_empty();
         // Interleave the surviving versions with the new versions. Both lists are sorted by dot.
-        let mut new = new.versions.into_iter().peekable();
+        let mut added = added.versions.into_iter().peekable();
         let old_versions = std::mem::take(&mut self.versions).into_iter().zip(is_replaced);
         for (held, _) in old_versions.filter(|(_, is_replaced)| !is_replaced) {
-            while let Some(earlier) = new.next_if(|version| version.dot < held.dot) {
+            while let Some(earlier) = added.next_if(|version| version.dot < held.dot) {
                 self.versions.push(earlier);
             }
             // If `other` has the same write and its value has already expired there, take that tombstone.
-            let sent = other.find(held.dot).ok().map(|index| &other.versions[index]);
+            let sent = other.search_dot(held.dot).ok().map(|index| &other.versions[index]);
             let expired = sent.filter(|sent| sent.is_tombstone() && !held.is_tombstone());
             changed |= expired.is_some();
             self.versions.push(expired.cloned().unwrap_or(held));
         }
-        self.versions.extend(new);
+        self.versions.extend(added);
         debug_assert!(
             self.versions.is_sorted_by(|first, second| first.dot < second.dot),
             "siblings must be sorted by dot, each dot once, but a merge left {self:?}"
         );
         debug_assert_eq!(
-            self.find_replaced(&ours, &theirs).or_else(|| self.find_replaced(&theirs, &ours)),
+            self.find_replaced(&only_ours, &only_theirs)
+                .or_else(|| self.find_replaced(&only_theirs, &only_ours)),
             None,
             "siblings must be pairwise concurrent, but a merge kept a version that a sibling replaces"
         );
@@ -300,15 +303,15 @@ impl Siblings {
         // A past consists of a version vector and of single dots beyond that vector. Merge all the vectors into one, and
         // look up the single dots directly, so that each past is read only once. A version whose past contains its own
         // dot was written under plain vectors, and is skipped.
-        let mut vector = VersionVector::new();
+        let mut merged_vector = VersionVector::new();
         for other in others.iter().filter(|other| !other.past.contains(other.dot)) {
-            vector.merge(other.past.vector());
-            for index in other.past.beyond().iter().filter_map(|dot| self.find(*dot).ok()) {
+            merged_vector.merge(other.past.vector());
+            for index in other.past.beyond().iter().filter_map(|dot| self.search_dot(*dot).ok()) {
                 is_replaced[index] = true;
             }
         }
         for (is_replaced, version) in is_replaced.iter_mut().zip(&self.versions) {
-            *is_replaced |= vector.contains(version.dot);
+            *is_replaced |= merged_vector.contains(version.dot);
         }
         is_replaced
     }
@@ -361,7 +364,7 @@ impl Siblings {
             *held = Arc::clone(version);
             return true;
         }
-        if let Ok(index) = self.find(version.dot) {
+        if let Ok(index) = self.search_dot(version.dot) {
             // The set already has this write. Take the incoming version only if it has expired and the stored one has not.
             let expired = version.is_tombstone() && !self.versions[index].is_tombstone();
             if expired {
@@ -391,7 +394,7 @@ impl Siblings {
     /// Whether the set has the write with the dot of `version`. If `version` has expired into a tombstone, the result is
     /// `true` only if the stored version is a tombstone too.
     fn has_write(&self, version: &Version) -> bool {
-        let held = self.find(version.dot).ok().map(|index| &self.versions[index]);
+        let held = self.search_dot(version.dot).ok().map(|index| &self.versions[index]);
         held.is_some_and(|held| held.is_tombstone() || !version.is_tombstone())
     }
 
@@ -401,12 +404,12 @@ impl Siblings {
             return false;
         }
         let mut clock = self.clock();
-        let theirs = other.clock();
-        if theirs.dominates(&clock) {
+        let their_clock = other.clock();
+        if their_clock.dominates(&clock) {
             *self = other.clone();
             return true;
         }
-        clock.merge(&theirs);
+        clock.merge(&their_clock);
         other.versions.iter().for_each(|version| self.add(version));
         self.set_shared_clock(&clock);
         true
@@ -429,7 +432,7 @@ impl Siblings {
 
     /// Inserts a version in the order of dots, unless the set already has its dot.
     fn add(&mut self, version: &Arc<Version>) {
-        if let Err(index) = self.find(version.dot) {
+        if let Err(index) = self.search_dot(version.dot) {
             self.versions.insert(index, Arc::clone(version));
         }
     }
@@ -445,7 +448,7 @@ impl Siblings {
     }
 
     /// Searches for a dot. Returns its index, or else the index at which to insert it, as `binary_search` does.
-    fn find(&self, dot: Dot) -> Result<usize, usize> {
+    fn search_dot(&self, dot: Dot) -> Result<usize, usize> {
         self.versions.binary_search_by(|held| held.dot.cmp(&dot))
     }
 }

@@ -297,7 +297,7 @@ proptest! {
         let theirs = set(&theirs);
         let mut expected = ours.clone();
         let mut merged = ours.clone();
-        prop_assert_eq!(merged.merge_dotted(&theirs), expected.insert_each(&theirs));
+        prop_assert_eq!(merged.merge_dotted_in_bulk(&theirs), expected.insert_each(&theirs));
         prop_assert_eq!(merged, expected);
         let lacking = theirs.filtered(|_, version| !ours.covers_version(version));
         prop_assert_eq!(ours.covers(&theirs, Order::Dotted), lacking.is_empty());

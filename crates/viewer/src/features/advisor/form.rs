@@ -246,9 +246,9 @@ impl AdvisorState {
 
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
     /// changed. `running_job` is the job that the worker is still busy with, if any.
-    pub fn file_job(&self, reading: Option<&FileJob>) -> Option<FileJob> {
+    pub fn file_job(&self, running_job: Option<&FileJob>) -> Option<FileJob> {
         let last_job = &*self.file.as_ref()?.job;
-        let job = reading.unwrap_or(last_job);
+        let job = running_job.unwrap_or(last_job);
         if !Rc::ptr_eq(&job.bytes, &last_job.bytes) {
             // A new file is being read. The options in the form still belong to the previous file, so do not apply them.
             return None;
@@ -281,8 +281,8 @@ impl AdvisorState {
                 // If the reader asks which column to use, offer its choices. Once a column is chosen, the reader no longer
                 // lists them, so keep the list from the previous reading of this file.
                 let columns = match (&content.models, &previous_file) {
-                    (Err(question), _) if content.asks_about(Setting::Column) => {
-                        question.choices.clone()
+                    (Err(missing_input), _) if content.asks_about(Setting::Column) => {
+                        missing_input.choices.clone()
                     }
                     (_, Some(file)) if !job.column.is_empty() => file.columns.clone(),
                     _ => Vec::new(),
@@ -300,7 +300,7 @@ impl AdvisorState {
             Edit::Set(field, text) => {
                 // These fields change the scenario that a row opens, so earlier measurements no longer apply.
                 if matches!(field, Field::WriteEvery | Field::Nodes | Field::ReadsTo) {
-                    self.forget_runs();
+                    self.forget_opened_runs();
                 }
                 self.fields[field as usize] = text;
             }
@@ -326,10 +326,10 @@ impl AdvisorState {
     fn use_latencies(&mut self, source: LatencySource, latencies: Models) {
         self.latencies = Some((source, Rc::new(latencies)));
         self.advice = None;
-        self.forget_runs();
+        self.forget_opened_runs();
     }
 
-    fn forget_runs(&mut self) {
+    fn forget_opened_runs(&mut self) {
         self.opened_scenarios.clear();
         self.measurements.clear();
     }

@@ -70,7 +70,7 @@ impl Advisor {
         self.request_number
     }
 
-    fn read_file(&mut self, session: &mut Session, job: FileJob) {
+    fn send_file_job(&mut self, session: &mut Session, job: FileJob) {
         let number = self.send(session, &AdvisorRequest::Read(Box::new(job.clone())));
         self.pending_file_job = Some((number, Rc::new(job)));
     }
@@ -85,7 +85,7 @@ impl Advisor {
         Rc::make_mut(self.state(session)).apply(edit);
         let state = self.state(session).clone();
         if let Some(job) = state.file_job(self.pending_file_job.as_ref().map(|(_, job)| &**job)) {
-            self.read_file(session, job);
+            self.send_file_job(session, job);
         }
         if let Some(job) = state.advice_job()
             && self.latest_advice_job.as_ref().is_none_or(|(_, sent_job)| *sent_job != job)
@@ -203,7 +203,7 @@ impl Feature for Advisor {
                 // the location and the consistency level, which describe only the previous file's measurements.
                 let previous_setup = self.state(session).setup().unwrap_or_default();
                 let setup = Setup { measured_at: None, level: None, ..previous_setup };
-                self.read_file(session, FileJob { name, bytes, setup, ..FileJob::default() });
+                self.send_file_job(session, FileJob { name, bytes, setup, ..FileJob::default() });
             }
             AdvisorMessage::Set(field, text) => self.edit(session, Edit::Set(field, text)),
             AdvisorMessage::Select(quorum) => {

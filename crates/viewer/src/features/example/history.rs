@@ -61,7 +61,7 @@ pub(super) struct History {
     verdicts: [OrderingVerdict; 2],
     /// The slide that is shown. Slide 0 asks the class whether the history is sequentially consistent, and slide 1 gives
     /// the answer. Slides 2 and 3 do the same for causal consistency. Outside a presentation, an answer is shown at first.
-    stage: usize,
+    slide: usize,
 }
 
 impl History {
@@ -69,22 +69,22 @@ impl History {
         let (initial, remark) = typed.initial_value();
         let record = typed.record;
         let verdicts = MODELS.map(|model| check(&record.history, &initial, model, LIMITS));
-        Self { record, remark, verdicts, stage: 1 }
+        Self { record, remark, verdicts, slide: 1 }
     }
 
     /// Goes to the slide with the verdict for `model`.
     pub(super) fn show_model(&mut self, model: Model) {
-        self.stage = 2 * usize::from(model == Model::Causal) + 1;
+        self.slide = 2 * usize::from(model == Model::Causal) + 1;
     }
 
     pub(super) const fn begin_presentation(&mut self) {
-        self.stage = 0;
+        self.slide = 0;
     }
 
     /// Goes to the next or the previous slide.
     pub(super) fn step(&mut self, is_forward: bool) {
-        self.stage =
-            if is_forward { (self.stage + 1).min(3) } else { self.stage.saturating_sub(1) };
+        self.slide =
+            if is_forward { (self.slide + 1).min(3) } else { self.slide.saturating_sub(1) };
     }
 
     /// Adds the verdict to `frame`, and its caption and picture to `snapshot`.
@@ -94,17 +94,17 @@ impl History {
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
-        let index = self.stage / 2;
-        frame.model = Some(MODELS[index]);
-        frame.is_asking = self.stage.is_multiple_of(2);
-        let verdict = (!frame.is_asking).then_some(&self.verdicts[index]);
+        let model_index = self.slide / 2;
+        frame.model = Some(MODELS[model_index]);
+        frame.is_asking = self.slide.is_multiple_of(2);
+        let verdict = (!frame.is_asking).then_some(&self.verdicts[model_index]);
         let headline_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
-        snapshot.override_sentence = Some(match (verdict, index) {
+        snapshot.override_sentence = Some(match (verdict, model_index) {
             (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),
             (None, _) => Caption::new(text!("Is this history causally consistent?"), ""),
-            _ if frame.is_presenting => Caption::new(headline_of(index), ""),
+            _ if frame.is_presenting => Caption::new(headline_of(model_index), ""),
             // Outside a presentation there is nothing to guess, so the caption also gives the other model's verdict.
-            _ => Caption::new(headline_of(index), headline_of(1 - index)),
+            _ => Caption::new(headline_of(model_index), headline_of(1 - model_index)),
         });
         frame.notes =
             verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
@@ -118,7 +118,7 @@ impl History {
     /// Chooses which explanation to draw. An explanation is an order of operations that accounts for the values read.
     /// Causal consistency has one for each process, so this picks the process that is typed on `line`. If that process
     /// has no explanation of its own, it picks the first.
-    fn explanation<'verdict>(
+    fn explanation_for_line<'verdict>(
         &self,
         explanations: &'verdict [Explanation],
         line: u32,
@@ -141,7 +141,7 @@ impl History {
         let all_ids: Vec<OperationId> = (0..operations.len() as u32).map(OperationId).collect();
         let (order, contradiction, legend) = match verdict {
             Some(OrderingVerdict::Explained(explanations))
-                if let Some(explanation) = self.explanation(explanations, line) =>
+                if let Some(explanation) = self.explanation_for_line(explanations, line) =>
             {
                 let legend = match explanation.process {
                     Some(process) => text!(

@@ -17,12 +17,12 @@ use crate::state::view::ViewKind;
 use crate::{Deadline, Session, Snapshot, format};
 
 /// The maximum number of requests that the message diagram shows together.
-const MAX_SHOWN: usize = 3;
+const MAX_SHOWN_REQUESTS: usize = 3;
 /// The virtual microseconds that pass in each real millisecond while a message is in flight. A message in an example
 /// has a latency of 200 microseconds, so it takes two thirds of a second on screen.
-const US_PER_MS: f64 = 0.3;
+const VIRTUAL_US_PER_REAL_MS: f64 = 0.3;
 /// The maximum real time that counts for one animation frame, in milliseconds, so that a stall does not skip ahead.
-const LONGEST_FRAME_MS: f64 = 100.0;
+const MAX_FRAME_MS: f64 = 100.0;
 
 /// The lines of an example with their answers.
 pub(super) struct Lines {
@@ -74,7 +74,7 @@ impl Lines {
     /// Returns the line to show when a text is first opened. That is the last line with an answer before the first
     /// question, or in the whole text if there is no question. If no such line exists, it is the question's line or,
     /// without a question, `u32::MAX`, which means the end of the text.
-    pub(super) fn opening_line(&self) -> u32 {
+    pub(super) fn initial_line(&self) -> u32 {
         let question_line =
             self.steps.iter().find(|step| step.is_question).map_or(u32::MAX, |step| step.line);
         let lines = self.answers.iter().filter_map(|answer| answer.line);
@@ -107,11 +107,11 @@ impl Lines {
             if self.is_hidden(step.start) { just_before(step) } else { step.end }
         });
         seek(session, moment);
-        self.select(session, line);
+        self.update_selection(session, line);
     }
 
     /// Tells the session which line, key and requests are shown.
-    fn select(&self, session: &mut Session, line: u32) {
+    fn update_selection(&self, session: &mut Session, line: u32) {
         let now = session.lab().now();
         let answers_so_far =
             &self.answers[..self.answers.partition_point(|answer| answer.at <= now)];
@@ -128,8 +128,8 @@ impl Lines {
         // the write after many reads have followed it.
         let mut requests: Vec<RequestId> = Vec::new();
         for requested in key_answers.filter_map(Answer::request) {
-            let is_last_slot = requests.len() + 1 == MAX_SHOWN;
-            if requests.len() < MAX_SHOWN
+            let is_last_slot = requests.len() + 1 == MAX_SHOWN_REQUESTS;
+            if requests.len() < MAX_SHOWN_REQUESTS
                 && (!is_last_slot || requested.operation != Operation::Get)
             {
                 requests.insert(0, requested.request);
@@ -178,7 +178,7 @@ impl Lines {
         // Time has moved into this step, so its answer is on screen. Mark it as revealed, in case it is a question.
         self.revealed_starts.extend(start);
         self.current_index = started_index;
-        self.select(session, self.current_step().map_or(0, |step| step.line));
+        self.update_selection(session, self.current_step().map_or(0, |step| step.line));
     }
 
     /// Handles the Next button. It reveals the current answer if that is hidden, or else jumps to the end of the line
@@ -224,7 +224,7 @@ impl Lines {
     fn play_step(&mut self, session: &mut Session, step: &ExampleStep) {
         let is_animated = !session.environment.reduced_motion;
         seek(session, if is_animated { step.start } else { step.end });
-        self.select(session, step.line);
+        self.update_selection(session, step.line);
         self.stop_at = Some(step.end);
         self.last_frame_ms = None;
         session.set_playing(is_animated);
@@ -235,12 +235,10 @@ impl Lines {
     ///
     /// If a single line is being played (`stop_at` is set), playback stops at the end of that line. Otherwise it stops
     /// before the next hidden question, or at the end of the example.
-    pub(super) fn play(&mut self, session: &mut Session, deadline: &Deadline) {
+    pub(super) fn play_frame(&mut self, session: &mut Session, deadline: &Deadline) {
         let now_ms = session.now_ms();
-        let elapsed_ms = self
-            .last_frame_ms
-            .replace(now_ms)
-            .map(|last_ms| (now_ms - last_ms).min(LONGEST_FRAME_MS));
+        let elapsed_ms =
+            self.last_frame_ms.replace(now_ms).map(|last_ms| (now_ms - last_ms).min(MAX_FRAME_MS));
         let now = session.lab().now();
         // If playback has only just started at a hidden question, treat that like the Next button.
         if elapsed_ms.is_none()
@@ -256,20 +254,22 @@ impl Lines {
         // `repeat` calls the closure until it returns `true`, or until this frame's computing time is used up.
         deadline.repeat(&mut || {
             let lab = timeline.lab();
-            let is_moving = lab.in_flight().any(|flight| {
+            let has_message_in_flight = lab.in_flight().any(|flight| {
                 flight.held.is_none()
                     && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
             });
-            let next_time = if is_moving {
-                let us = elapsed_ms.unwrap_or_default() * US_PER_MS * session.speed.tempo.factor();
+            let next_time = if has_message_in_flight {
+                let us = elapsed_ms.unwrap_or_default()
+                    * VIRTUAL_US_PER_REAL_MS
+                    * session.speed.tempo.factor();
                 lab.now() + Duration::from_us(us.ceil() as u64)
             } else {
-                let next_line =
+                let next_step_start =
                     self.steps.iter().map(|step| step.start).find(|start| *start > lab.now());
-                lab.cluster().next_due().into_iter().chain(next_line).min().unwrap_or(stop_at)
+                lab.cluster().next_due().into_iter().chain(next_step_start).min().unwrap_or(stop_at)
             };
             timeline.advance_to(next_time.min(stop_at).max(timeline.now()));
-            is_moving || timeline.now() >= stop_at
+            has_message_in_flight || timeline.now() >= stop_at
         });
         if timeline.now() >= stop_at {
             session.set_playing(false);
@@ -327,7 +327,7 @@ impl Lines {
         let now = snapshot.frame.now;
         let Some(step) = self.current_step() else {
             let quorum = snapshot.frame.quorum;
-            let point = text!(
+            let headline = text!(
                 "A write waits for {w} of {n} replicas, and a read for {r}.",
                 n = quorum.n(),
                 r = quorum.r(),
@@ -338,7 +338,7 @@ impl Lines {
             } else {
                 ""
             };
-            return Caption::new(point, detail);
+            return Caption::new(headline, detail);
         };
         let Some(answer) = self.answer_of(step) else {
             // Requests from earlier lines may end during this line.
@@ -361,10 +361,10 @@ impl Lines {
             ""
         };
         if is_asking {
-            Caption::new(describe_question(answer), text!("Guess first, and then show the answer."))
+            Caption::new(guessing_prompt(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
             // The request is still running. `question()` describes it without its result, as in "Ann writes x = v1".
-            Caption::new(format!("{}.", capitalised(&answer.question())), votes)
+            Caption::new(format!("{}.", capitalised(&answer.describe_request())), votes)
         } else {
             Caption::new(
                 answer.sentence(),
@@ -374,7 +374,7 @@ impl Lines {
     }
 }
 
-fn describe_question(answer: &Answer) -> String {
+fn guessing_prompt(answer: &Answer) -> String {
     let key = format::short_key(&answer.key);
     let Some(requested) = answer.request() else {
         return text!("What does each node hold of {key}?");
@@ -383,7 +383,7 @@ fn describe_question(answer: &Answer) -> String {
     if requested.operation == Operation::Get {
         text!("{who} reads {key}. What is the answer?")
     } else {
-        text!("{request}. Does it succeed?", request = answer.question())
+        text!("{request}. Does it succeed?", request = answer.describe_request())
     }
 }
 

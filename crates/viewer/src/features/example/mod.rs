@@ -170,7 +170,7 @@ impl Editor {
 
     /// Prepares the app for the editor. If the editor was closed, it opens an empty, paused run as a new entry in the
     /// browser's history. The caller then sets the text.
-    fn open(&mut self, session: &mut Session, title: &str) {
+    fn prepare_session(&mut self, session: &mut Session, title: &str) {
         title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
         if session.example.is_none() {
@@ -183,7 +183,7 @@ impl Editor {
     }
 
     /// Shows the starter example at an index, or the draft for `None`.
-    fn start(&mut self, session: &mut Session, starter: Option<usize>) {
+    fn load_starter_or_draft(&mut self, session: &mut Session, starter: Option<usize>) {
         let draft = self.draft(session).filter(|_| starter.is_none());
         let starter = STARTERS[starter.unwrap_or_default().min(STARTERS.len() - 1)].text;
         // Load the draft's last valid text first, so that there is a run to show even if the draft has an error.
@@ -203,7 +203,7 @@ impl Editor {
         }
         self.set_text(session, text);
         let line = match &self.last_valid {
-            Some(ParsedText { content: Content::Lines(lines), .. }) => lines.opening_line(),
+            Some(ParsedText { content: Content::Lines(lines), .. }) => lines.initial_line(),
             _ => 0,
         };
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
@@ -237,7 +237,7 @@ impl Editor {
             text!("My example").clone_into(&mut self.default_title);
             self.last_valid = None;
             session.set_view(ViewKind::Messages);
-            return self.start(session, None);
+            return self.load_starter_or_draft(session, None);
         };
         let Ok((content, compiled)) = parse_text(&example.text, &scenario.title) else { return };
         if !compiled.has_same_run(&scenario) || !session.lab().commands().is_empty() {
@@ -275,7 +275,7 @@ impl Editor {
         }
     }
 
-    fn correct(&mut self, session: &mut Session) {
+    fn apply_correction(&mut self, session: &mut Session) {
         let Some(ExampleError { line, suggestion: Suggestion::Correction(corrected), .. }) =
             self.error.clone()
         else {
@@ -299,7 +299,7 @@ impl Editor {
         self.store_draft(session);
     }
 
-    fn present(&mut self, session: &mut Session, is_presenting: bool) {
+    fn set_presenting(&mut self, session: &mut Session, is_presenting: bool) {
         let Some(position) = &mut session.example else { return };
         if is_presenting && self.error.is_some() {
             return;
@@ -345,17 +345,20 @@ impl Feature for Editor {
         };
         match message {
             ExampleMessage::Open => {
-                self.open(session, text!("My example"));
-                self.start(session, None);
+                self.prepare_session(session, text!("My example"));
+                self.load_starter_or_draft(session, None);
             }
             ExampleMessage::OpenFile(name, text) => {
-                self.open(session, name.rsplit_once('.').map_or(&name, |(stem, _)| stem));
+                self.prepare_session(
+                    session,
+                    name.rsplit_once('.').map_or(&name, |(stem, _)| stem),
+                );
                 self.replace_text(session, &text);
             }
             ExampleMessage::Resume(line) => self.resume(session, line),
             // The remaining messages are ignored while the editor is closed.
             _ if session.example.is_none() => {}
-            ExampleMessage::Start(starter) => self.start(session, starter),
+            ExampleMessage::Start(starter) => self.load_starter_or_draft(session, starter),
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
             ExampleMessage::MoveTo(line) => {
@@ -365,7 +368,7 @@ impl Feature for Editor {
                     self.move_to(session, line);
                 }
             }
-            ExampleMessage::Correct => self.correct(session),
+            ExampleMessage::Correct => self.apply_correction(session),
             ExampleMessage::ShowModel(model) => {
                 if let Some(ParsedText { content: Content::History(history), .. }) =
                     &mut self.last_valid
@@ -373,7 +376,7 @@ impl Feature for Editor {
                     history.show_model(model);
                 }
             }
-            ExampleMessage::Present(is_presenting) => self.present(session, is_presenting),
+            ExampleMessage::Present(is_presenting) => self.set_presenting(session, is_presenting),
             ExampleMessage::Next => self.step(session, true),
             ExampleMessage::Previous => self.step(session, false),
             ExampleMessage::Close => {
@@ -399,7 +402,7 @@ impl Feature for Editor {
             return;
         }
         match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Lines(lines)) => lines.play(session, deadline),
+            Some(Content::Lines(lines)) => lines.play_frame(session, deadline),
             _ => session.set_playing(false),
         }
     }
@@ -413,7 +416,7 @@ impl Feature for Editor {
             None => self.last_valid = None,
             // Leaving Stage, the mode for projectors, also ends the presentation.
             Some(position) if position.is_presenting && !session.layout.is_stage_on => {
-                self.present(session, false);
+                self.set_presenting(session, false);
             }
             Some(_) => {}
         }

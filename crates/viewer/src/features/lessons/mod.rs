@@ -14,7 +14,7 @@ use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{BuiltIn, Scenario, ScenarioError};
 use ringside_language::text;
 use ringside_teaching::lesson::GradeError;
-use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_mark};
+use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_parameter_value};
 use thiserror::Error;
 
 use progress::Event;
@@ -107,7 +107,7 @@ pub struct Lessons {
 impl Lessons {
     /// Returns the lesson of this name, from the opened files or the built-in lessons. A built-in lesson is parsed on
     /// first use, and cached.
-    fn find(&mut self, name: &str) -> Option<Arc<Lesson>> {
+    fn load_lesson(&mut self, name: &str) -> Option<Arc<Lesson>> {
         if let Some(lesson) = self.loaded.iter().find(|lesson| lesson.name == name) {
             return Some(lesson.clone());
         }
@@ -119,7 +119,7 @@ impl Lessons {
     /// Returns the open lesson and the position in it, or `None` if no lesson is open or the lesson does not exist.
     fn current_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
         let position = session.lesson.clone()?;
-        Some((self.find(&position.name)?, position))
+        Some((self.load_lesson(&position.name)?, position))
     }
 
     fn open_file(&mut self, session: &mut Session, file: &str, text: &str) {
@@ -204,7 +204,7 @@ impl Lessons {
     }
 
     /// Performs the action of the lesson's main button, which depends on the section.
-    fn next(&mut self, session: &mut Session) {
+    fn take_next_step(&mut self, session: &mut Session) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, &position, 0),
@@ -214,7 +214,9 @@ impl Lessons {
                 }
             }
             Section::Rules => {
-                let Some(challenge) = &lesson.challenge else { return self.try_freely(session) };
+                let Some(challenge) = &lesson.challenge else {
+                    return self.open_free_play(session);
+                };
                 if self.open_run(
                     session,
                     challenge.scenario(),
@@ -230,7 +232,7 @@ impl Lessons {
         }
     }
 
-    fn try_freely(&mut self, session: &mut Session) {
+    fn open_free_play(&mut self, session: &mut Session) {
         if let Some((lesson, _)) = self.current_lesson(session)
             && self.open_run(session, lesson.free.scenario(), None)
         {
@@ -303,9 +305,9 @@ impl Lessons {
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
     fn begin_grading(&mut self, session: &mut Session, should_copy_link: bool) {
         let Some((lesson, _)) = self.current_lesson(session) else { return };
-        // The grader reads the lesson's name from the link's `lesson` parameter, which `challenge_mark` formats.
+        // The grader reads the lesson's name from the link's `lesson` parameter, which `challenge_parameter_value` formats.
         let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
-            let link = format!("{link}?lesson={}", challenge_mark(&lesson.name));
+            let link = format!("{link}?lesson={}", challenge_parameter_value(&lesson.name));
             Grader::new(lesson, &link).map_err(ChallengeError::Grade)
         });
         match grader {
@@ -330,12 +332,12 @@ impl Feature for Lessons {
             LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
             LessonMessage::OpenFile(file, text) => self.open_file(session, &file, &text),
             LessonMessage::Close => self.go_to(session, None),
-            LessonMessage::Next => self.next(session),
+            LessonMessage::Next => self.take_next_step(session),
             LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
             LessonMessage::CountHands(choice, hands) => {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
-            LessonMessage::TryFreely => self.try_freely(session),
+            LessonMessage::TryFreely => self.open_free_play(session),
             LessonMessage::CheckAndShare => self.grade_challenge(session, true),
             LessonMessage::ShowCalculated(scenario) => {
                 if self.open_run(session, (*scenario).clone(), None) {
@@ -411,10 +413,10 @@ impl Feature for Lessons {
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let Some(position) = session.lesson.clone() else { return };
-        let lesson = self.find(&position.name);
+        let lesson = self.load_lesson(&position.name);
         let builds_on = match &lesson {
             Some(lesson) if position.section == Section::Goal => {
-                lesson.after.iter().filter_map(|name| self.find(name)).collect()
+                lesson.after.iter().filter_map(|name| self.load_lesson(name)).collect()
             }
             _ => Vec::new(),
         };

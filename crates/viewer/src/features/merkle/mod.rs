@@ -106,8 +106,9 @@ impl Merkle {
         recent_exchanges: &[ExchangeSummary],
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
-        let is_recent =
-            |exchange: &RequestId| recent_exchanges.iter().any(|line| line.exchange == *exchange);
+        let is_recent = |exchange: &RequestId| {
+            recent_exchanges.iter().any(|summary| summary.exchange == *exchange)
+        };
         let story_exchange = exchanges_of_story(session).find(is_recent);
         let mut followed_exchanges =
             [self.chosen_exchange, story_exchange, session.followed_exchange()]
@@ -121,8 +122,8 @@ impl Merkle {
         let last_repair = || {
             recent_exchanges
                 .iter()
-                .find(|line| line.has_repaired && !is_stale)
-                .map(|line| line.exchange)
+                .find(|summary| summary.has_repaired && !is_stale)
+                .map(|summary| summary.exchange)
         };
         let exchange = followed_exchanges
             .find(is_recent)
@@ -157,15 +158,19 @@ impl Merkle {
 
     /// Advances the animation of a repair, and returns the value for `MerkleFrame::updated_level`. While the run is
     /// paused, or if the view did not show the exchange before its repair, the animation is already complete.
-    fn updated_level(&mut self, session: &Session, exchange_frame: &ExchangeFrame) -> Option<u8> {
-        let line = exchange_frame.exchange.as_ref()?;
-        if !line.has_repaired {
-            self.unrepaired_exchange = Some((line.exchange, session.now_ms()));
+    fn advance_repair_animation(
+        &mut self,
+        session: &Session,
+        exchange_frame: &ExchangeFrame,
+    ) -> Option<u8> {
+        let summary = exchange_frame.exchange.as_ref()?;
+        if !summary.has_repaired {
+            self.unrepaired_exchange = Some((summary.exchange, session.now_ms()));
             return None;
         }
         let watched_exchange = self
             .unrepaired_exchange
-            .filter(|(exchange, _)| *exchange == line.exchange && session.is_playing());
+            .filter(|(exchange, _)| *exchange == summary.exchange && session.is_playing());
         let progress =
             watched_exchange.map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / HASH_RISE_MS);
         Some(
@@ -236,7 +241,7 @@ impl Feature for Merkle {
         let key = snapshot.frame.key.as_ref();
         let settings = snapshot.frame.settings.anti_entropy;
         let exchange = self.choose_trees(session, key, &recent_exchanges);
-        let line = exchange.as_ref().and_then(|exchange_frame| exchange_frame.exchange.as_ref());
+        let summary = exchange.as_ref().and_then(|exchange_frame| exchange_frame.exchange.as_ref());
         let is_compared = exchange
             .iter()
             .flat_map(|exchange_frame| &exchange_frame.ranges)
@@ -244,10 +249,10 @@ impl Feature for Merkle {
         let frame = MerkleFrame {
             is_compared,
             // If anti-entropy is on but no exchange is shown yet, show only the roots. Otherwise show all levels.
-            deepest_level: if line.is_none() && settings.on { 0 } else { u8::MAX },
+            deepest_level: if summary.is_none() && settings.on { 0 } else { u8::MAX },
             updated_level: exchange
                 .as_ref()
-                .and_then(|exchange_frame| self.updated_level(session, exchange_frame)),
+                .and_then(|exchange_frame| self.advance_repair_animation(session, exchange_frame)),
             key: key.map(|key| key.key.clone()),
             chosen_exchange: self.chosen_exchange,
             exchange,
@@ -309,7 +314,7 @@ fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
     match &exchange_frame.exchange {
-        Some(line) if lab.is_under_way(line.exchange) => Vec::new(),
+        Some(summary) if lab.is_under_way(summary.exchange) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
         None if frame.do_roots_differ() && is_on => Vec::new(),
         None if frame.do_roots_differ() => {

@@ -75,7 +75,7 @@ impl Session {
         };
         let origin = self.environment.entry.map_or(link.origin, |entry| entry.origin);
         self.url_state.entry.origin = origin;
-        self.mark_entry();
+        self.tag_history_entry();
         let replay = link.replay();
         self.replace_run(Run::new(link.lab, origin), replay);
         self.show_linked_view(link.view, replay);
@@ -100,7 +100,7 @@ impl Session {
 
     /// Shows what the URL says after the user has entered a link, or has gone back or forward.
     pub(super) fn follow_url(&mut self, fragment: Option<String>, marked: Option<HistoryEntry>) {
-        self.url_state.is_changing = false;
+        self.url_state.is_navigation_pending = false;
         self.url_state.fragment.clone_from(&fragment);
         if let Some(entry) = marked {
             if entry.run == self.url_state.entry.run {
@@ -117,21 +117,21 @@ impl Session {
             return self.emit(Effect::Reload);
         }
         let Some(fragment) = fragment else {
-            let entry = marked.unwrap_or_else(|| self.next_entry(Origin::Own));
+            let entry = marked.unwrap_or_else(|| self.next_history_entry(Origin::Own));
             self.switch_run(Run::for_first_visit(), None, entry);
-            self.mark_entry();
+            self.tag_history_entry();
             return self.begin_opening();
         };
         match Link::read(&fragment) {
             Ok(link) => {
-                let entry = marked.unwrap_or_else(|| self.next_entry(link.origin));
+                let entry = marked.unwrap_or_else(|| self.next_history_entry(link.origin));
                 let replay = link.replay();
                 self.switch_run(Run::new(link.lab, entry.origin), replay, entry);
-                self.mark_entry();
+                self.tag_history_entry();
                 self.show_linked_view(link.view, replay);
             }
             Err(error) => {
-                self.mark_entry();
+                self.tag_history_entry();
                 let text = text!("Sorry, {error}. The current run is unchanged.");
                 self.notify(Notice::damaged(text));
             }

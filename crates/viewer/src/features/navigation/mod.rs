@@ -104,7 +104,7 @@ impl Session {
             RunMessage::Start(fragment) => self.start(&fragment),
             RunMessage::UrlChanged { fragment, entry } => self.follow_url(fragment, entry),
             RunMessage::AnchorFollowed => {
-                self.mark_entry();
+                self.tag_history_entry();
                 self.url_state.mark_outdated();
             }
             RunMessage::OpenBuiltIn(built_in) => self.open_built_in(built_in),
@@ -136,9 +136,9 @@ impl Session {
     fn start_over(&mut self) {
         let is_playing = self.is_playing();
         let challenge = self.challenge.clone();
-        self.reset(text!("The run was reset."));
+        self.reopen_scenario(text!("The run was reset."));
         self.reset_form();
-        if opening::is_scenario(&self.run.scenario) {
+        if opening::is_opening_scenario(&self.run.scenario) {
             // Advance to the moment at which all replicas have the scenario's initial value.
             self.show_first_value();
         } else if challenge.is_some() {
@@ -209,7 +209,7 @@ impl Session {
     }
 
     /// Reopens the run's scenario, and shows `notice` with an Undo button. It does nothing if the run has not begun.
-    fn reset(&mut self, notice: &str) {
+    fn reopen_scenario(&mut self, notice: &str) {
         self.complete_seek();
         if self.run.has_begun() {
             let Ok(lab) = Lab::open((*self.run.scenario).clone()) else {
@@ -264,7 +264,7 @@ impl Session {
         self.complete_seek();
         // Save the current run first, so that its history entry is up to date.
         self.save_url();
-        let entry = self.next_entry(origin);
+        let entry = self.next_history_entry(origin);
         self.switch_run(Run::new(lab, origin), None, entry);
         if let Some(previous) = &mut self.url_state.previous {
             previous.is_undoable = true;

@@ -41,7 +41,7 @@ impl Session {
         let scenario = Scenario { story: Some(story.clone()), ..(*self.run.scenario).clone() };
         match StepSearch::begin(&scenario) {
             Ok(Some(search)) => {
-                self.reset(text!("The run was reset."));
+                self.reopen_scenario(text!("The run was reset."));
                 self.set_playback(Playback::PreparingStory(story, Box::new(search)));
                 self.begin_story(None);
                 // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called
@@ -94,7 +94,7 @@ impl Session {
         if story.is_run_changed {
             let prepared_story = story.prepared.clone();
             let lesson = self.lesson.clone();
-            self.reset(text!("The story continues in the run without your changes."));
+            self.reopen_scenario(text!("The story continues in the run without your changes."));
             self.set_lesson(lesson);
             self.begin_story(prepared_story);
         }

@@ -101,8 +101,8 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     };
     // The scale is logarithmic above a quarter of the target, so that a value far above the target still fits. A
     // logarithm needs a positive number, so a target of zero is raised slightly.
-    let knee = target.max(1e-4);
-    let top = if unit == Unit::Share { 1.0 } else { 100.0 * knee };
+    let positive_target = target.max(1e-4);
+    let axis_max = if unit == Unit::Share { 1.0 } else { 100.0 * positive_target };
     let name = format::capitalised(&indicator_name(indicator));
     // The standing says whether the target is met, and whether an alert is firing.
     let standing = status.standing();
@@ -111,7 +111,11 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
         is_alarming: !matches!(standing, Standing::NoData | Standing::Measuring | Standing::Fine),
         threshold: Some(target),
         standing: Some(standing),
-        ..Strip::new(value_axis(name, unit, Scale::FromZero(knee / 4.0), top), values, false)
+        ..Strip::new(
+            value_axis(name, unit, Scale::FromZero(positive_target / 4.0), axis_max),
+            values,
+            false,
+        )
     })
 }
 
@@ -188,22 +192,22 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
         });
     }
     // If the latest mark is a change of N, R and W, this holds the values from before that change.
-    let mut merged_from: Option<Quorum> = None;
+    let mut quorum_before_last_mark: Option<Quorum> = None;
     for (at, change) in changes {
-        let previous_merged_from = merged_from.take();
+        let quorum_before_previous_mark = quorum_before_last_mark.take();
         let label = match change {
             ClusterChange::Quorum(before, after) => {
                 // A user who changes R and then W means that as one change, so replace the previous mark.
                 let is_close =
                     marks.last().is_some_and(|last| ms(at) - last.at_ms < MERGE_CHANGES_MS);
-                let before = match previous_merged_from {
+                let before = match quorum_before_previous_mark {
                     Some(original_quorum) if is_close => {
                         marks.pop();
                         original_quorum
                     }
                     _ => before,
                 };
-                merged_from = Some(before);
+                quorum_before_last_mark = Some(before);
                 format::quorum_label(before, after)
             }
             ClusterChange::Settings(before, after) => {

@@ -99,9 +99,9 @@ pub struct Staleness {
     readings: Rc<StalenessReadings>,
     /// The run's position and the SLOs' timescale when the latest readings were taken, or `None` if the readings are
     /// outdated.
-    read_at: Option<(Position, Timescale)>,
+    readings_taken_at: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
-    read_ms: f64,
+    readings_taken_ms: f64,
     worker_requests: WorkerRequests,
     predictions: Rc<Predictions>,
     live_chart: Option<LiveChart>,
@@ -113,17 +113,17 @@ impl Staleness {
         let position = session.run.position();
         let timescale = session.layout.timescale;
         let now_ms = session.now_ms();
-        let is_due = match self.read_at {
+        let is_due = match self.readings_taken_at {
             Some((last_position, last_timescale)) if last_timescale == timescale => {
                 last_position != position
                     && (session.playback.is_paused()
-                        || now_ms - self.read_ms >= READING_INTERVAL_MS)
+                        || now_ms - self.readings_taken_ms >= READING_INTERVAL_MS)
             }
             _ => true,
         };
         if is_due {
-            self.read_at = Some((position, timescale));
-            self.read_ms = now_ms;
+            self.readings_taken_at = Some((position, timescale));
+            self.readings_taken_ms = now_ms;
             let details = Some(details(session.lab(), timescale));
             self.readings =
                 Rc::new(StalenessReadings { number: self.readings.number + 1, details });
@@ -164,7 +164,7 @@ impl Feature for Staleness {
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
-        self.read_at = None;
+        self.readings_taken_at = None;
         self.live_chart = None;
         if change == Change::Run {
             Rc::make_mut(&mut self.predictions).previous_curve = None;
@@ -173,7 +173,7 @@ impl Feature for Staleness {
 
     fn update(&mut self, session: &mut Session) {
         if !session.shows_measurements() {
-            self.read_at = None;
+            self.readings_taken_at = None;
             return;
         }
         self.update_readings(session);
@@ -197,10 +197,10 @@ impl Feature for Staleness {
         }
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) => {
-                snapshot.view_sentence = Some(compare_sentence(&snapshot.frame));
+                snapshot.view_sentence = Some(compare_caption(&snapshot.frame));
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
-                snapshot.view_sentence = curve_sentence(&snapshot.frame, &self.predictions);
+                snapshot.view_sentence = curve_caption(&snapshot.frame, &self.predictions);
             }
             (ViewKind::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
                 let live_chart = self.live_chart(session);
@@ -232,7 +232,7 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
     }
 }
 
-fn compare_sentence(frame: &Frame) -> Caption {
+fn compare_caption(frame: &Frame) -> Caption {
     Caption::new(
         format!(
             "R {}, W {}: {}",
@@ -246,7 +246,7 @@ fn compare_sentence(frame: &Frame) -> Caption {
 
 /// Returns the caption of the staleness curve, or `None` until the prediction has arrived. If the settings guarantee
 /// something about reads, for example because R + W > N, the caption states that guarantee instead.
-fn curve_sentence(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
+fn curve_caption(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
     let guarantee = &frame.guarantee;
     if guarantee.strength() != Strength::Absent {
         return Some(Caption::new(guarantee.describe_simply(), ""));

@@ -75,7 +75,7 @@ impl Predictions {
 
     /// Returns the time in milliseconds after which nearly all reads are fresh even with R = W = 1, or `None` until
     /// that row is predicted. A time axis that ends there fits the curve of every R and W.
-    pub fn slowest_ms(&self, n: u16) -> Option<f64> {
+    pub fn slowest_visibility_ms(&self, n: u16) -> Option<f64> {
         let weakest = Quorum::new(n, 1, 1).ok()?;
         let (_, outcome) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
         Some(outcome.as_ref().ok()?.t_visibility_ms.last()?.value_ms)

@@ -205,9 +205,10 @@ impl Feature for Versions {
         }
         // `Lab::merge` returns `Some` only for a counter or a set. Those have states instead of siblings, and get their
         // own picture.
-        if let Some(merge) = session.lab().merge(session.selection.shown_key().unwrap_or_default())
+        if let Some(crdt_states) =
+            session.lab().merge(session.selection.shown_key().unwrap_or_default())
         {
-            return states::show(session, snapshot, &merge);
+            return states::show(session, snapshot, &crdt_states);
         }
         let mut frame = VersionsFrame::new(lineage(session));
         let can_user_act =
@@ -223,9 +224,9 @@ impl Feature for Versions {
         // Give each value in the picture its own colour and shape.
         session.assign_value_marks(snapshot, &values);
 
-        let merge = self.merge_caption_and_offers(&frame.lineage, snapshot);
-        let (sentence, offers) =
-            merge.unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
+        let merge_report = self.merge_caption_and_offers(&frame.lineage, snapshot);
+        let (sentence, offers) = merge_report
+            .unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
         snapshot.view_sentence = Some(sentence);
         session.add_offers(snapshot, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));

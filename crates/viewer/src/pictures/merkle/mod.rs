@@ -70,10 +70,10 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         trees.draw_tree(&mut scene, marks, side);
     }
     trees.draw_comparison_sign(&mut scene);
-    if let Some(line) = &exchange.exchange {
+    if let Some(summary) = &exchange.exchange {
         draw_bytes(&mut scene, exchange);
         trees.draw_flights(&mut scene, lab, marks);
-        scene.is_animated = lab.is_under_way(line.exchange);
+        scene.is_animated = lab.is_under_way(summary.exchange);
     }
     scene
 }
@@ -88,11 +88,10 @@ impl Trees<'_> {
     fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingFrame> {
         // Nodes are numbered as in a binary heap, so shifting a leaf's number right by one bit gives its parent's
         // number.
-        let levels = self.exchange.depth - node.level;
-        self.exchange
-            .keys
-            .iter()
-            .filter(move |key| key.range == self.range_index && key.leaf >> levels == node.node)
+        let levels_below = self.exchange.depth - node.level;
+        self.exchange.keys.iter().filter(move |key| {
+            key.range == self.range_index && key.leaf >> levels_below == node.node
+        })
     }
 
     /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
@@ -111,9 +110,9 @@ impl Trees<'_> {
             let differs = hashes[0] != hashes[1] && self.frame.is_compared;
             // `skipped_levels` counts the levels between this node and the drawn ancestor that were left out to save
             // room.
-            if let Some((parent, folded)) = placed.parent {
+            if let Some((parent, skipped_levels)) = placed.parent {
                 let from = self.position(side, parent).moved(0.0, BOX_HEIGHT / 2.0);
-                let paint = match (folded, differs) {
+                let paint = match (skipped_levels, differs) {
                     (1.., _) => Paint::Dashed,
                     (0, true) => Paint::Strong,
                     (0, false) => Paint::Line,
@@ -133,7 +132,7 @@ impl Trees<'_> {
     fn draw_below_node(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
         let at = self.position(side, placed.at);
         let node = placed.node;
-        let keys = count!(node.keys[side], "# key", "# keys");
+        let key_count_label = count!(node.keys[side], "# key", "# keys");
         match placed.below {
             Below::Children => {}
             Below::Keys => self.draw_key(scene, marks, side, placed),
@@ -147,7 +146,7 @@ impl Trees<'_> {
                     (0.6 * height).min(130.0)
                 };
                 scene.path(Paint::Shade, triangle(at.moved(0.0, 10.0), width, height));
-                scene.try_text(Text::note(at.moved(0.0, height + 24.0), keys));
+                scene.try_text(Text::note(at.moved(0.0, height + 24.0), key_count_label));
             }
             // A small triangle stands for any other collapsed subtree.
             _ => {
@@ -159,7 +158,7 @@ impl Trees<'_> {
                 let label = if differs && differing_count > 0 {
                     count!(differing_count, "# differs", "# differ")
                 } else {
-                    keys
+                    key_count_label
                 };
                 // Do not label an empty subtree with "0 keys", unless it differs.
                 if differs || node.keys[side] > 0 {
@@ -207,7 +206,7 @@ impl Trees<'_> {
     /// Draws an arrow for each key that the exchange has repaired, and the exchange's message in flight.
     fn draw_flights(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
         let ends = self.exchange.ends;
-        let exchange_id = self.exchange.exchange.as_ref().map(|line| line.exchange);
+        let exchange_id = self.exchange.exchange.as_ref().map(|summary| summary.exchange);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
         let flight_state = flight.map(|flight| {
             // The side that sent the message.

@@ -69,12 +69,12 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
     if let Some((holdings, sides)) = &frame.example_state {
         state::draw(&mut scene, &diagram, holdings, sides);
     }
-    diagram.draw_waits(&mut scene);
+    diagram.draw_long_waits(&mut scene);
     let sent_arrows = || frame.sequence.messages.iter().filter(|arrow| arrow.sent <= now);
     for arrow in sent_arrows() {
-        diagram.draw_line(&mut scene, arrow);
+        diagram.draw_arrow(&mut scene, arrow);
     }
-    diagram.draw_accesses(&mut scene);
+    diagram.draw_node_values(&mut scene);
     diagram.draw_contents(&mut scene);
     for operation in frame.sequence.operations.iter().filter(|operation| operation.invoked <= now) {
         diagram.draw_outcome(&mut scene, operation);
@@ -168,7 +168,7 @@ impl Diagram<'_> {
     }
 
     /// Draws a dashed line, labelled with a duration, wherever the time axis compresses a long wait.
-    fn draw_waits(&self, scene: &mut Scene) {
+    fn draw_long_waits(&self, scene: &mut Scene) {
         let bottom = scene.size.height - 10.0;
         for (x, wait) in self.axis.long_waits.iter().filter(|(x, _)| *x <= self.axis.x(self.now)) {
             scene.line(Paint::Dashed, Point::new(*x, MARGIN - 10.0), Point::new(*x, bottom - 12.0));
@@ -181,7 +181,7 @@ impl Diagram<'_> {
 
     /// Draws the arrow of a message as far as it has travelled. It ends in an arrowhead if the message was delivered,
     /// in a cross if it was lost, and in a pause sign if it is stalled.
-    fn draw_line(&self, scene: &mut Scene, arrow: &Arrow) {
+    fn draw_arrow(&self, scene: &mut Scene, arrow: &Arrow) {
         let (from, to, progress) = self.arrow_geometry(arrow);
         let paint =
             if Some(arrow.request) == self.frame.selected { Paint::Strong } else { Paint::Line };
@@ -201,7 +201,7 @@ impl Diagram<'_> {
 
     /// Draws each value that a node has stored or returned on the node's lane. For a value that is still in the future,
     /// it only reserves the space, so that labels do not move when the value appears.
-    fn draw_accesses(&self, scene: &mut Scene) {
+    fn draw_node_values(&self, scene: &mut Scene) {
         for access in &self.frame.sequence.accesses {
             let at = self.position(Endpoint::Node(access.node), access.at);
             if access.at > self.now {

@@ -175,15 +175,15 @@ impl Arrangement {
         let to = to.shown();
         // Returns the centre and radius of one end of the message. For a client, that is the seat on the other end's
         // side.
-        let disc = |end, other| match (end, other) {
+        let circle_of = |end, other| match (end, other) {
             (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
             (_, Endpoint::Node(node)) => {
                 self.seats.get(self.seat_of(node)).map(|seat| (seat.centre, seat.radius))
             }
             _ => None,
         };
-        let start = disc(from, to)?;
-        let end = disc(to, from)?;
+        let start = circle_of(from, to)?;
+        let end = circle_of(to, from)?;
         let path_through = |bend: Point| {
             let edge = |(centre, radius): (Point, f64)| {
                 centre.towards(bend, (radius / centre.distance(bend)).min(1.0))

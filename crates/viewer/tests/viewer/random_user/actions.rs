@@ -219,8 +219,8 @@ fn time() -> BoxedStrategy<Action> {
 
 fn guides() -> BoxedStrategy<Action> {
     prop_oneof![
-        6 => one_of([Shortcut::Stride { forward: true }]),
-        1 => one_of([Shortcut::Stride { forward: false }, Shortcut::TellStory]),
+        6 => one_of([Shortcut::RemoteKey { forward: true }]),
+        1 => one_of([Shortcut::RemoteKey { forward: false }, Shortcut::TellStory]),
         2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::End)]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),

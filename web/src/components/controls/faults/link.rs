@@ -8,7 +8,9 @@ use yew::prelude::*;
 
 use super::command_button::CommandButton;
 use super::scope::FaultScope;
-use crate::components::widgets::{Choice, DELAY, DetentSlider, LOSS, Select, duration};
+use crate::components::widgets::{
+    Choice, DetentSlider, LINK_DELAY, MESSAGE_FAULT_SHARE, Select, duration,
+};
 use crate::runtime::{Runtime, use_runtime};
 
 /// Controls that cut, clog, slow and impair the link from one node to another, and undo it. The ends are the
@@ -112,8 +114,8 @@ fn impairment(
     };
     html! {
         <>
-            <DetentSlider label={text!("Slower by")} scale={&DELAY} value={slower.as_ms()} on_set={on_slower} />
-            <DetentSlider label={text!("Loses")} scale={&LOSS} value={loss.unwrap_or(default_loss)}
+            <DetentSlider label={text!("Slower by")} scale={&LINK_DELAY} value={slower.as_ms()} on_set={on_slower} />
+            <DetentSlider label={text!("Loses")} scale={&MESSAGE_FAULT_SHARE} value={loss.unwrap_or(default_loss)}
                 on_set={on_loss} />
             <div class="act-row">
                 <CommandButton label={text!("Restore link")} {delay}

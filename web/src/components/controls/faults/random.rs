@@ -53,12 +53,12 @@ fn describe_chaos(frame: &Frame) -> String {
     let what = text!(
         "It crashes, pauses and slows nodes, cuts and clogs links, and loses and duplicates messages"
     );
-    match frame.chaos_gap {
+    match frame.mean_fault_interval {
         None => text!("Chaos is off. {what}. Setting it back to zero ends its faults."),
         Some(gap) => text!(
             "A fault strikes about every {gap}, and ends by itself. Active now: {faults}. {what}.",
             gap = format::configured_duration(gap),
-            faults = count!(frame.chaos_faults as u64, "# fault", "# faults"),
+            faults = count!(frame.active_random_faults as u64, "# fault", "# faults"),
         ),
     }
 }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::controls::slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{DEPTH, KEYS_PER_SECOND, NUMBER, PERIOD, duration, whole};
+use crate::components::widgets::{KEYS_PER_SECOND, MERKLE_DEPTH, NUMBER, PERIOD, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Anti-entropy"),
@@ -51,7 +51,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 handle.change(|settings, peers| settings.anti_entropy.concurrency = whole(peers))) }
             { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(anti_entropy.keys_per_second),
                 handle.change(|settings, rate| settings.anti_entropy.keys_per_second = whole(rate))) }
-            { slider(label!("Tree depth"), &DEPTH, f64::from(anti_entropy.depth),
+            { slider(label!("Tree depth"), &MERKLE_DEPTH, f64::from(anti_entropy.depth),
                 handle.change(|settings, depth| settings.anti_entropy.depth = whole(depth))) }
         </>
     }

@@ -8,7 +8,9 @@ use yew::prelude::*;
 use super::controls::{DescribedChoice, name_of, segments, slider, switch};
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{KEYS_PER_SECOND, NUMBER, PERIOD, WINDOW, duration, whole};
+use crate::components::widgets::{
+    KEYS_PER_SECOND, NUMBER, PERIOD, RETENTION_TIME, duration, whole,
+};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Hinted handoff"),
@@ -74,7 +76,7 @@ fn controls(handle: &SettingsHandle) -> Html {
             { switch(label!("Counts towards W"),
                 label!("With a sloppy quorum, a stored hint counts as an acknowledgement."),
                 hints.count, handle.change(|settings, on| settings.hints.count = on)) }
-            { slider(label!("Window"), &WINDOW, hints.window.as_ms(),
+            { slider(label!("Window"), &RETENTION_TIME, hints.window.as_ms(),
                 handle.change(|settings, ms| settings.hints.window = duration(ms))) }
             { slider(label!("Limit per replica"), &NUMBER, f64::from(hints.most_per_target),
                 handle.change(|settings, most| settings.hints.most_per_target = whole(most))) }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::controls::described_slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::LOSS;
+use crate::components::widgets::MESSAGE_FAULT_SHARE;
 use ringside_viewer::format;
 
 pub(super) const SPEC: Spec = Spec {
@@ -40,10 +40,10 @@ fn controls(handle: &SettingsHandle) -> Html {
     html! {
         <>
             { described_slider(label!("Duplication"),
-                label!("This share of messages between nodes arrives twice."), &LOSS,
+                label!("This share of messages between nodes arrives twice."), &MESSAGE_FAULT_SHARE,
                 duplication, handle.command(|_, share| Command::Duplication(share))) }
             { described_slider(label!("Reordering"),
-                label!("This share of messages is delayed a second time, so later messages overtake them."), &LOSS,
+                label!("This share of messages is delayed a second time, so later messages overtake them."), &MESSAGE_FAULT_SHARE,
                 reordering, handle.command(|_, share| Command::Reordering(share))) }
         </>
     }

@@ -68,7 +68,7 @@ fn summary(in_force: &InForce) -> String {
 }
 
 fn counters(frame: &Frame) -> CounterLine {
-    let reads = &frame.mechanisms.asking;
+    let reads = &frame.mechanisms.read_strategies;
     let mailbox = &frame.mechanisms.mailbox;
     CounterLine::default()
         .counted(reads.digests, |number| count!(number, "# digest", "# digests"))

@@ -10,7 +10,7 @@ use super::super::latency::{mean_ms, scaled_to};
 use super::controls::described_slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{MAILBOX, SERVICE_TIME, duration, whole};
+use crate::components::widgets::{MAILBOX_SIZE, SERVICE_TIME, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Load on nodes"),
@@ -35,8 +35,8 @@ fn summary(in_force: &InForce) -> String {
 
 fn counters(frame: &Frame) -> CounterLine {
     let counters = &frame.mechanisms.mailbox;
-    let longest =
-        (counters.longest > 0).then(|| text!("{number} at most", number = counters.longest));
+    let longest = (counters.longest_queue > 0)
+        .then(|| text!("{number} at most", number = counters.longest_queue));
     CounterLine::default()
         .and(counters.queued, text!("waited"))
         .and_so(longest)
@@ -64,7 +64,7 @@ fn controls(handle: &SettingsHandle) -> Html {
             { described_slider(label!("Mailbox"),
                 label!("A message that arrives at a full mailbox is lost. This needs a time per \
                      message above zero."),
-                &MAILBOX, f64::from(service.mailbox), on_mailbox) }
+                &MAILBOX_SIZE, f64::from(service.mailbox), on_mailbox) }
         </>
     }
 }

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::controls::{DescribedChoice, name_of, segments, slider, switch};
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{NUMBER, WINDOW, duration, whole};
+use crate::components::widgets::{NUMBER, RETENTION_TIME, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Versions"),
@@ -58,8 +58,8 @@ fn summary(in_force: &InForce) -> String {
 
 fn counters(frame: &Frame) -> CounterLine {
     let counters = &frame.mechanisms.siblings;
-    let widest =
-        (counters.widest > 1).then(|| text!("{number} siblings at most", number = counters.widest));
+    let widest = (counters.max_versions > 1)
+        .then(|| text!("{number} siblings at most", number = counters.max_versions));
     CounterLine::default()
         .counted(counters.conflicting_reads, |number| {
             count!(number, "# conflicting read", "# conflicting reads")
@@ -89,7 +89,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                         let truncation = Truncation { entries: whole(entries), ..truncation };
                         settings.versions.truncation = Some(truncation);
                     })) }
-                { slider(label!("Minimum age"), &WINDOW, truncation.age.as_ms(),
+                { slider(label!("Minimum age"), &RETENTION_TIME, truncation.age.as_ms(),
                     handle.change(move |settings, age| {
                         let truncation = Truncation { age: duration(age), ..truncation };
                         settings.versions.truncation = Some(truncation);

@@ -51,15 +51,18 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
-            let whose = voter_name(node, *from);
+            let voter = voter_name(node, *from);
             let votes = describe_vote_count(*have, *needed);
-            (Tone::Step, text!("{node} counts {whose}{votes}"))
+            (Tone::Step, text!("{node} counts {whose}{votes}", whose = voter))
         }
         Event::Answered { from, have, needed, siblings, .. } => {
-            let whose = voter_name(node, *from);
-            let what = read_result(siblings);
+            let voter = voter_name(node, *from);
+            let read_value = read_result(siblings);
             let votes = describe_vote_count(*have, *needed);
-            (Tone::Step, text!("{node} counts {whose} ({what}){votes}"))
+            (
+                Tone::Step,
+                text!("{node} counts {whose} ({what}){votes}", what = read_value, whose = voter),
+            )
         }
         Event::Ignored { from, .. } => {
             (Tone::Step, text!("{node} hears from {from}, but the operation has ended"))
@@ -127,10 +130,11 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
         Event::WritingBack { asked, needed, .. } => {
-            let to =
+            let receivers =
                 joined(&asked.iter().map(|replica| voter_name(node, *replica)).collect::<Vec<_>>());
             let text = text!(
-                "{node} writes the value back to {to} before it replies: {needed} must hold it"
+                "{node} writes the value back to {to} before it replies: {needed} must hold it",
+                to = receivers
             );
             (Tone::Repair, text)
         }
@@ -249,7 +253,7 @@ fn describe_exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             "{node} compares # Merkle trees with {peer}"
         ),
         Event::HashesCompared { peer, hashes, .. } => {
-            let which = match hashes.iter().filter(|pair| pair.mine != pair.theirs).count() {
+            let differences = match hashes.iter().filter(|pair| pair.mine != pair.theirs).count() {
                 0 => text!("all are equal").to_owned(),
                 1 => text!("1 differs").to_owned(),
                 differing => text!("{differing} differ"),
@@ -257,11 +261,12 @@ fn describe_exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             count!(
                 hashes.len() as u64,
                 "{node} compared # hash pair with {peer}: {which}",
-                "{node} compared # hash pairs with {peer}: {which}"
+                "{node} compared # hash pairs with {peer}: {which}",
+                which = differences
             )
         }
         Event::KeysCompared { peer, differing, same, .. } => {
-            let which = match differing.as_slice() {
+            let differences = match differing.as_slice() {
                 [] => text!("none differs").to_owned(),
                 [key] => text!("{key} differs"),
                 keys if keys.len() > 4 => {
@@ -272,7 +277,8 @@ fn describe_exchange(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             count!(
                 *same,
                 "{node} compared a bucket with {peer}: # equal key, {which}",
-                "{node} compared a bucket with {peer}: # equal keys, {which}"
+                "{node} compared a bucket with {peer}: # equal keys, {which}",
+                which = differences
             )
         }
         Event::Exchanged { peer, key, changed: true, .. } => {

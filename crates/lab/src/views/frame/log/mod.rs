@@ -66,8 +66,8 @@ impl Lab {
         count: usize,
         extra_anomaly: impl Fn(RequestId) -> Option<Anomaly>,
     ) -> Vec<LogLine> {
-        let lines = self.journal(0..u64::MAX).rev();
-        let lines = lines.filter_map(|entry| self.line_with_anomalies(entry, &extra_anomaly));
+        let entries = self.journal(0..u64::MAX).rev();
+        let lines = entries.filter_map(|entry| self.line_with_anomalies(entry, &extra_anomaly));
         let mut lines: Vec<LogLine> = lines.take(count).collect();
         lines.reverse();
         lines
@@ -79,7 +79,7 @@ impl Lab {
         entry: &Entry,
         extra_anomaly: &impl Fn(RequestId) -> Option<Anomaly>,
     ) -> Option<LogLine> {
-        let mut line = line(entry)?;
+        let mut line = entry_line(entry)?;
         if let EntryKind::Intervention(intervention) = &entry.kind {
             // The journal describes planned and refused commands in English, so translate that part of the line.
             line.text = self.run.journal_translations.translate(intervention, line.text);
@@ -122,7 +122,7 @@ impl Lab {
                 let [kind, from, to] = message_names(message);
                 text!("{kind} from {from} to {to} is queued")
             }
-            EntryKind::Node { node, .. } => line(entry)
+            EntryKind::Node { node, .. } => entry_line(entry)
                 .map_or_else(|| text!("{node} takes a step that is not logged"), |line| line.text),
             _ => self.line_with_anomalies(entry, &|_| None)?.text,
         })
@@ -131,7 +131,7 @@ impl Lab {
 
 /// Returns the log line for an entry, or `None` if another line implies the entry. For example, the receiver's action
 /// implies that a message arrived.
-pub(crate) fn line(entry: &Entry) -> Option<LogLine> {
+pub(crate) fn entry_line(entry: &Entry) -> Option<LogLine> {
     let (tone, text) = match &entry.kind {
         EntryKind::Invoked { request, operation, key, value, ttl } => {
             let who = capitalised(&client_name(ClientId::of(*request)));

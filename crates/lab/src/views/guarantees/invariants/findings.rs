@@ -83,7 +83,7 @@ impl Lab {
 
 /// Returns the finding on a per-key invariant, from the verdict on that key.
 fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
-    if let (None, Some(why)) = (verdict.linearizable, &verdict.unknown)
+    if let (None, Some(why)) = (verdict.linearizable, &verdict.unknown_reason)
         && (invariant == Invariant::Linearizable || verdict.sessions.is_empty())
     {
         return Finding::Unknown(why.clone());
@@ -91,9 +91,10 @@ fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
     let evidence = match invariant {
         Invariant::MonotonicWrites => violation(verdict, Guarantee::MonotonicWrites),
         Invariant::WritesFollowReads => violation(verdict, Guarantee::WritesFollowReads),
-        Invariant::Siblings => {
-            verdict.related.as_ref().map(|related| evidence(verdict, related.read, &related.why))
-        }
+        Invariant::Siblings => verdict
+            .false_siblings
+            .as_ref()
+            .map(|related| evidence(verdict, related.read, &related.why)),
         _ => {
             let why = verdict.witness.as_ref().map(|witness| witness.why.as_str());
             verdict.broken_by.map(|breach| evidence(verdict, breach, why.unwrap_or_default()))

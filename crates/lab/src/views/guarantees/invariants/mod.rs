@@ -227,26 +227,26 @@ impl Lab {
     ///
     /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
-        let guarantee = self.guarantee();
-        let available = Invariant::ALL
+        let read_guarantee = self.guarantee();
+        let listed = Invariant::ALL
             .into_iter()
             .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
-        let status = |invariant| InvariantStatus {
+        let status_of = |invariant| InvariantStatus {
             invariant,
-            exception: self.why_not_guaranteed(invariant, &guarantee),
+            exception: self.why_not_guaranteed(invariant, &read_guarantee),
             finding: self.finding(invariant, verdict),
         };
-        available.map(status).collect()
+        listed.map(status_of).collect()
     }
 
     /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper than that call, because it
     /// visits no keys.
     pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
-        let available = Invariant::ALL
+        let listed = Invariant::ALL
             .into_iter()
             .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
         // Replicas that disagree give `Finding::Differs`, never `Finding::Broken`, so skip that expensive check.
-        let breakable = available.filter(|invariant| *invariant != Invariant::Agreement);
+        let breakable = listed.filter(|invariant| *invariant != Invariant::Agreement);
         breakable
             .filter(|invariant| matches!(self.finding(*invariant, verdict), Finding::Broken(_)))
             .count()

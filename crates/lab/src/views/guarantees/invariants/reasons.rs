@@ -33,9 +33,9 @@ impl Lab {
                         .to_owned()
                 })
             }
-            Invariant::MonotonicReads => {
-                self.why_reads_can_be_stale(guarantee).or_else(|| self.why_reads_can_go_back())
-            }
+            Invariant::MonotonicReads => self
+                .why_reads_can_be_stale(guarantee)
+                .or_else(|| self.why_reads_are_not_monotonic()),
             Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
                 // In register mode, a write is ordered after the versions that its coordinator read first. If that read
                 // can be stale, the write can be ordered too early.
@@ -110,21 +110,21 @@ impl Lab {
         {
             return Some(Exception::Tombstones(grace).describe());
         }
-        let disks = self.lost_disks();
+        let lost_disk_count = self.count_lost_disks();
         let min_replicas = u64::from(self.min_w());
-        (disks >= min_replicas).then(|| {
-            let lost = count!(disks, "# disk was lost", "# disks were lost");
-            let sure = count!(
+        (lost_disk_count >= min_replicas).then(|| {
+            let lost = count!(lost_disk_count, "# disk was lost", "# disks were lost");
+            let replicas_clause = count!(
                 min_replicas,
                 "an acknowledged write may be on only # replica",
                 "an acknowledged write may be on only # replicas"
             );
-            text!("{lost}, and {sure}.")
+            text!("{lost}, and {sure}.", sure = replicas_clause)
         })
     }
 
     /// Counts the disks that have been lost so far, including the disks of removed nodes.
-    fn lost_disks(&self) -> u64 {
+    fn count_lost_disks(&self) -> u64 {
         let losses = self.observers.interventions.iter().filter(|entry| {
             matches!(
                 entry.kind,
@@ -175,7 +175,7 @@ impl Lab {
     }
 
     /// Returns the reason why one read can return a write and a later read can miss that write.
-    fn why_reads_can_go_back(&self) -> Option<String> {
+    fn why_reads_are_not_monotonic(&self) -> Option<String> {
         let settings = self.run.cluster.settings();
         let quorum = self.run.cluster.quorum();
         // Some request has chosen a smaller R for itself than the cluster's R.
