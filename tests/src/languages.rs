@@ -45,7 +45,7 @@ impl Texts {
         let mut texts = Self::default();
         for folder in ["crates", "web"] {
             for file in rust_files(&root.join(folder)) {
-                texts.add_source(&fs::read_to_string(&file).expect("a source"));
+                texts.add_source(&fs::read_to_string(&file).expect("the source file is readable"));
             }
         }
         // Numbers are the same in all languages.
@@ -60,7 +60,7 @@ impl Texts {
     ///
     /// Panics if `source` cannot be tokenized as Rust.
     pub fn add_source(&mut self, source: &str) {
-        collect_macro_texts(source.parse().expect("Rust"), &mut self.0);
+        collect_macro_texts(source.parse().expect("the source is valid Rust"), &mut self.0);
     }
 
     /// Compares the texts with the translations of a language.

@@ -93,7 +93,7 @@ impl Text {
         let key = self.entry.key();
         let text = &self.entry.english;
         if !template::read(text)?.is_empty() {
-            return Err(syn::Error::new(text.span(), "a constant text has no values"));
+            return Err(syn::Error::new(text.span(), "`label!` does not allow placeholders"));
         }
         Ok(quote!(::ringside_language::Label::new(#key, #text)))
     }
@@ -126,7 +126,7 @@ impl Count {
         let plural = &entry.english;
         let placeholders = template::read(plural)?;
         if template::read(singular)? != placeholders {
-            let problem = "the singular and the plural have the same values";
+            let problem = "the singular and the plural must have the same placeholders";
             return Err(syn::Error::new(singular.span(), problem));
         }
         let values = arguments.values(&placeholders, plural)?;
@@ -205,14 +205,19 @@ impl Arguments {
             });
         }
         if let Some(surplus) = positional.next() {
-            return Err(syn::Error::new_spanned(surplus, "the text has no place for this value"));
+            return Err(syn::Error::new_spanned(
+                surplus,
+                "the text has no placeholder for this argument",
+            ));
         }
         let is_used = |name: &Ident| {
             placeholders.iter().any(|placeholder| matches!(&placeholder.name, Name::Named(used_name) if name == used_name))
         };
         match self.entries.iter().filter_map(|(name, _)| name.as_ref()).find(|name| !is_used(name))
         {
-            Some(name) => Err(syn::Error::new(name.span(), "the text has no place of this name")),
+            Some(name) => {
+                Err(syn::Error::new(name.span(), "the text has no placeholder with this name"))
+            }
             None => Ok(values),
         }
     }

@@ -153,7 +153,7 @@ fn affected_checks(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
         checks.into_iter().partition(|check| needed.contains(&check.name));
     let skipped: Vec<&str> = skipped.iter().map(|check| check.name).collect();
     println!("{changes}");
-    println!("Left to the whole run: {}.", skipped.join(", "));
+    println!("Skipped, because the changes cannot affect them: {}.", skipped.join(", "));
     kept
 }
 

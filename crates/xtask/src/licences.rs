@@ -68,7 +68,7 @@ pub(crate) fn write(project: &Project) -> Result<()> {
 /// Fails if the committed file differs from what [`write()`] would generate.
 pub(crate) fn check(project: &Project) -> Result<()> {
     if project::read(&project.path(NOTICES_FILE))?.replace('\r', "") != generate_notices(project)? {
-        bail!("{NOTICES_FILE} is not the one of Cargo.lock. Run `cargo xtask licences`.");
+        bail!("{NOTICES_FILE} does not match Cargo.lock. Run `cargo xtask licences`.");
     }
     Ok(())
 }

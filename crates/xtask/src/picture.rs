@@ -25,6 +25,6 @@ pub(crate) fn picture(context: &Context) -> Result<()> {
             .arg(project.path(path))
             .in_folder(project, "tests")
             .env(CHROMIUM.path_variable, &chromium)
-            .run("The message above says which step on the page failed.")
+            .run("The message above says which step on the app failed.")
     })
 }

@@ -33,7 +33,7 @@ pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
     let folder = context.packages()?.target.join("serve");
     if !folder.exists() {
         println!(
-            "The first time, cargo downloads and compiles some 150 libraries and the page: a few minutes, and \
+            "The first time, cargo downloads and compiles some 150 libraries and the app: a few minutes, and \
              1 GB of disk. After that it takes seconds."
         );
     }
@@ -43,7 +43,7 @@ pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
     let url = format!("http://127.0.0.1:{}/", options.port);
     println!("Ringside is served on {url} (Ctrl-C stops it).");
     if options.dev {
-        println!("Reload the page after a change: it is compiled again then.");
+        println!("Reload the app after a change: it is compiled again then.");
     }
     if !options.no_open && has_screen() {
         // A browser that does not open is no reason to stop: the address stands above.

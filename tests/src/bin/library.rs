@@ -131,7 +131,7 @@ mod work {
 
     fn scenario_json() -> Value {
         let json = BuiltIn::find(SCENARIO).expect("it is built in").json();
-        let mut scenario = read_json(json).expect("a test reads every built-in scenario");
+        let mut scenario = read_json(json).expect("built-in scenarios are valid");
         for setting in SETTINGS {
             let (field, value) = setting.split_once('=').expect("it has a value");
             set(&mut scenario, field, value).expect("the field exists");
@@ -141,8 +141,8 @@ mod work {
 
     /// Runs the scenario, and writes its history to memory if `writes_history` is set.
     fn run_scenario(writes_history: bool) {
-        let scenario = Scenario::from_value(scenario_json()).expect("it is possible");
-        let mut lab = Lab::open(scenario).expect("it is possible");
+        let scenario = Scenario::from_value(scenario_json()).expect("the settings are valid");
+        let mut lab = Lab::open(scenario).expect("the settings are valid");
         let until = Instant::ZERO + Duration::from_ms(RUN_S * 1_000);
         let mut transcript = Transcript::new(&lab);
         let mut lines = Vec::new();
@@ -164,8 +164,8 @@ mod work {
     fn predict() {
         let legs = Preset::LnkdDisk.legs();
         // The WARS latency model of PBS, with N = 3, R = 1 and W = 1.
-        let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("it is possible");
-        let empty_prediction = Prediction::new(wars, &TIMES_MS, 1).expect("they are times");
+        let wars = Wars::new(3, 1, 1, ReadsTo::All, legs).expect("the settings are valid");
+        let empty_prediction = Prediction::new(wars, &TIMES_MS, 1).expect("the times are valid");
         let threads = thread::available_parallelism().map_or(1, |count| count.get() as u32);
         let trials_per_thread = TRIALS.div_ceil(threads);
         let mut merged = empty_prediction.clone();
@@ -205,12 +205,14 @@ mod work {
             trials: SWEEP_TRIALS,
             skip_impossible: false,
         };
-        let sweep = Sweep::new(plan).expect("it is possible");
+        let sweep = Sweep::new(plan).expect("the settings are valid");
         // A cell is one run of the sweep. `missing` lists the unfinished cells, which is all of them here.
         let mut cells = FinishedCells::default();
         for number in cells.missing_cells(&sweep) {
-            let cell = sweep.run(number, &|| false).expect("it is possible");
-            cells.add(&sweep, number, cell.expect("nothing stops it")).expect("it is a new one");
+            let cell = sweep.run(number, &|| false).expect("the settings are valid");
+            cells
+                .add(&sweep, number, cell.expect("the run is never cancelled"))
+                .expect("the cell is not finished yet");
         }
         black_box(sweep.table(&cells, RowMode::Finished));
     }

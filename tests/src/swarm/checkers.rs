@@ -38,7 +38,9 @@ impl Checkers {
 
     /// Takes note of a journal entry.
     pub fn observe(&mut self, entry: &Entry) {
-        self.transcript.write_entry(entry, &mut self.history).expect("memory takes everything");
+        self.transcript
+            .write_entry(entry, &mut self.history)
+            .expect("writing to a Vec cannot fail");
         if let EntryKind::Returned { request, .. } = entry.kind {
             self.ended.push(request);
         }

@@ -76,7 +76,7 @@ pub fn check(seed: u64) -> Result<()> {
             ..DeclaredKey::default()
         })
         .collect();
-    let mut lab = Lab::open(plan.scenario.clone()).expect("plans are possible");
+    let mut lab = Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario");
     let mut model = Model::default();
     for (at, step) in &plan.steps {
         lab.advance_with(*at, u64::MAX, &mut |entry| model.observe(entry));

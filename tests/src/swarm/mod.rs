@@ -91,7 +91,7 @@ fn run_once(
 ) -> SeedReport {
     let plan = Plan::draw(seed);
     let mut run = SwarmRun {
-        lab: Lab::open(plan.scenario.clone()).expect("plans are possible"),
+        lab: Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario"),
         rules: Rules::new(&plan),
         accounts: Accounts::default(),
         checkers: None,

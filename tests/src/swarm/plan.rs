@@ -69,7 +69,7 @@ impl Plan {
     pub fn quorum(&self) -> Quorum {
         let Cluster { n, r, w, read_level, write_level, .. } = self.scenario.cluster;
         let levels = Levels { read: read_level, write: write_level };
-        let quorum = Quorum::new(n, r, w).expect("sizes from one to n");
+        let quorum = Quorum::new(n, r, w).expect("R and W are between 1 and N");
         levels.sizes(quorum, self.scenario.cluster.placement.as_ref())
     }
 

@@ -85,12 +85,12 @@ impl Predicted {
                 (CENTRE_DELAY_MS.into(), vec![Layout { weight: 1.0, regions }]);
         }
         let wars = Wars::new(n, r, w, setup.reads_to, legs);
-        let mut wars = wars.expect("possible sizes").with_coordinator(setup.coordinator);
+        let mut wars = wars.expect("N, R and W are valid").with_coordinator(setup.coordinator);
         if let Some([read, write]) = setup.levels {
             wars = wars.with_levels(read, write);
         }
         let waits_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
-        let mut prediction = Prediction::new(wars, &waits_ms, 1).expect("possible times");
+        let mut prediction = Prediction::new(wars, &waits_ms, 1).expect("the read times are valid");
         prediction.run(0..trials);
         Self { prediction }
     }

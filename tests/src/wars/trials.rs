@@ -222,7 +222,8 @@ impl<'setup> TrialBatch<'setup> {
                     }
                 }
                 EntryKind::Returned { request, outcome } => {
-                    let operation = self.pending.remove(request).expect("it was begun");
+                    let operation =
+                        self.pending.remove(request).expect("every returned request is pending");
                     measured.record(operation, *at, outcome);
                 }
                 _ => {}
@@ -253,7 +254,9 @@ impl Measured {
 fn cluster_config(setup: &Setup, seed: u64) -> Config {
     let (n, r, w) = setup.sizes;
     let fitted_legs = setup.preset.legs();
-    let leg = |delay: &Delay| Some(delay.to_latency().expect("the fits are no tables"));
+    let leg = |delay: &Delay| {
+        Some(delay.to_latency().expect("preset delays are distributions, not tables"))
+    };
     let legs = Legs {
         w: leg(&fitted_legs.w),
         a: leg(&fitted_legs.a),
@@ -289,7 +292,7 @@ fn cluster_config(setup: &Setup, seed: u64) -> Config {
         people: 0,
         declared_keys: Vec::new(),
         partitioning: Partitioning::RandomTokens { tokens: 8 },
-        quorum: Quorum::new(n, r, w).expect("a possible quorum"),
+        quorum: Quorum::new(n, r, w).expect("N, R and W are valid"),
         levels,
         placement: placement.map(Arc::new),
         request_timeout: NO_TIMEOUT,

@@ -176,7 +176,7 @@ impl<'search> Prefix<'search> {
     /// Removes the last step from the order, which undoes `push`.
     fn pop(&mut self) {
         let Some((index, value)) = self.order.pop() else {
-            unreachable!("only a step in the order is taken back")
+            unreachable!("`pop` is called only when the order is not empty")
         };
         self.state[self.values_offset + self.constraints.problem.steps[index].key] = value as u64;
         self.state[index / 64] ^= 1 << (index % 64);

@@ -207,7 +207,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             operations.iter().all(|id| {
                 !matches!(history.operations()[id.0 as usize].end, Completion::Fail(_))
             }),
-            "a failed operation is no evidence"
+            "a witness must not contain a failed operation"
         );
         SessionWitness { key: key.clone(), operations, why }
     }

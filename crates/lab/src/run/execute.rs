@@ -101,7 +101,7 @@ impl Run {
     fn start_request(&mut self, command: &Command) -> Result<RequestId, CommandError> {
         let Some(UserRequest { client, operation, key, value, through, ttl }) = command.request()
         else {
-            unreachable!("the command makes a request");
+            unreachable!("only request commands start a request");
         };
         let key = self.cluster.key(key);
         let value = value.map(Value::new);

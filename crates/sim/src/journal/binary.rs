@@ -165,7 +165,7 @@ const fn endpoint_numbers(endpoint: Endpoint) -> [u64; 2] {
 fn write_with_serde(value: &impl Serialize, buffer: &mut Buffer) {
     // Writing to memory cannot fail. Only a custom `Serialize` implementation could, and none of ours does.
     let result = value.serialize(&mut BinarySerializer(buffer));
-    assert!(result.is_ok(), "a journal entry has no binary form");
+    assert!(result.is_ok(), "every journal entry must be serialisable");
 }
 
 /// A serde serializer that appends the binary form to a buffer.

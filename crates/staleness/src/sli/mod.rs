@@ -104,7 +104,11 @@ impl Meters {
 
     /// Counts a finding. Time must already have been [advanced](Self::advance_to) to `at_us`.
     pub fn record(&mut self, at_us: u64, finding: &Finding) {
-        debug_assert_eq!(at_us / SECOND_US, self.second, "time is advanced before what happens");
+        debug_assert_eq!(
+            at_us / SECOND_US,
+            self.second,
+            "time must be advanced before a finding is recorded"
+        );
         self.totals.record(finding);
         self.tally.record(finding);
         // Both monitors have the same targets, so the finding is counted once, and `target_counts` serves both.

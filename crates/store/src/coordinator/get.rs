@@ -219,7 +219,7 @@ impl Node {
         let request = operation.request;
         let order = self.replica.order;
         let Core::Get(get) = &mut operation.core else {
-            debug_assert!(false, "only a get is settled as a get, but {request:?} is a put");
+            debug_assert!(false, "only a get can be finished here, but {request:?} is a put");
             return;
         };
         let differing = get.check_digests(order);

@@ -185,7 +185,7 @@ impl Node {
         let order = self.replica.order;
         let wall_time = self.replica.wall(now);
         let Coordination { request, key, core: Core::Put(put), .. } = operation else {
-            unreachable!("only puts write")
+            unreachable!("only a put makes a version")
         };
         let request = *request;
         // An update of a counter or a set already has its version.

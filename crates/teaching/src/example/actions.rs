@@ -189,7 +189,7 @@ impl<'script> ActionRunner<'script> {
                 }
                 (Command::Sync(node, peer), text!("{node} begins a Merkle exchange with {peer}."))
             }
-            _ => unreachable!("the setup has no actions"),
+            _ => unreachable!("setup statements are never run as actions"),
         };
         scheduler.command(command)?;
         Ok(sentence)

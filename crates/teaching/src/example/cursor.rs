@@ -75,7 +75,7 @@ impl<'line> TokenCursor<'line> {
     /// Builds an error at the next token, or at the last token if the line has ended.
     pub(super) fn error(&self, reason: impl Into<String>) -> ExampleError {
         let Some(token) = self.peek(0).or(self.line.tokens.last()) else {
-            unreachable!("a statement has a token");
+            unreachable!("lines without tokens are rejected before parsing");
         };
         self.line.error(token, reason, self.sample)
     }

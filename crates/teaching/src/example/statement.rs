@@ -420,7 +420,7 @@ fn parse_keyword_statement(
         }
         "wait" => Statement::Wait(cursor.take_duration()?),
         "show" => parse_show(cursor)?,
-        other => unreachable!("{other} is among the keywords"),
+        other => unreachable!("{other} is a keyword, but has no parser"),
     })
 }
 

@@ -181,7 +181,9 @@ impl Grader {
     /// enough, and each goal of the challenge is met.
     pub fn grading(&self) -> Grading {
         let Self { lesson, link_time, trial } = self;
-        let Some(challenge) = &lesson.challenge else { unreachable!("only a challenge is graded") };
+        let Some(challenge) = &lesson.challenge else {
+            unreachable!("`Grader::new` rejects a lesson without a challenge")
+        };
         let end = Instant::ZERO + challenge.lasts;
         let mut verdicts: Vec<CriterionVerdict> = Vec::new();
         if !challenge.allowed.is_empty() {

@@ -321,7 +321,7 @@ impl Session {
     /// Continues to replay the run of a link. At the end, it goes back to the position that the link names, if any.
     pub(super) fn continue_replay(&mut self, deadline: &Deadline) {
         let Playback::Replaying(replay) = self.playback else {
-            unreachable!("only a replay is continued");
+            unreachable!("this is called only during a replay");
         };
         let timeline = &mut self.run.timeline;
         if deadline.repeat(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
@@ -367,7 +367,7 @@ impl Session {
 
     fn continue_measuring(&mut self, deadline: &Deadline) {
         let Playback::Measuring(measurement) = &self.playback else {
-            unreachable!("only a measurement is continued");
+            unreachable!("this is called only during a measurement");
         };
         if let Some(end) = self.challenge_end() {
             self.run_until(end, deadline);

@@ -105,7 +105,7 @@ impl Session {
             let Some(StoryState { prepared: Some(prepared_story), narrator, phase, .. }) =
                 &mut self.story
             else {
-                unreachable!("only a story with moments leads");
+                unreachable!("a story is played only after it has been prepared");
             };
             // A stretch is an interval of the run that is played at one speed.
             let stretch = match narrator.cue(&prepared_story.timed_story, self.run.timeline.lab()) {
@@ -150,7 +150,7 @@ impl Session {
     pub(super) fn show_story_step(&mut self, index: usize) {
         let Some(StoryState { prepared: Some(prepared_story), shown, phase, .. }) = &mut self.story
         else {
-            unreachable!("whatever ends a story completes the seek to its step first");
+            unreachable!("a seek to a step is completed before its story ends");
         };
         *shown = Some(index);
         *phase = Phase::Followed;

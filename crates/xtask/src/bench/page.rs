@@ -45,7 +45,7 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
         .args(beside.iter().map(|site| format!("--beside={}", site.display())))
         .in_folder(project, "tests")
         .env(CHROMIUM.path_variable, chromium)
-        .read("The page could not be measured.")?;
+        .read("The app could not be measured.")?;
     let report: Value = serde_json::from_str(&output)
         .map_err(|error| anyhow!("The browser returned no report ({error}): {output}"))?;
     let table = table(&report, weight::brotli(context)?);

@@ -59,10 +59,7 @@ pub(crate) fn check(context: &Context) -> Result<()> {
         })
         .collect();
     if !heavy.is_empty() {
-        bail!(
-            "The page is too heavy: {}. docs/code-map.md says how it is split.",
-            heavy.join("; ")
-        );
+        bail!("The app is too heavy: {}. docs/code-map.md says how it is split.", heavy.join("; "));
     }
     browser::playwright(context, "download", |playwright| playwright)
 }

@@ -32,7 +32,7 @@ impl Ahead {
             .stdout(file.try_clone()?)
             .stderr(file)
             .spawn()?;
-        println!("The page is built in the background; its output follows with the check `site`.");
+        println!("The app is built in the background; its output follows with the check `site`.");
         Ok(Self { build, output })
     }
 
@@ -41,7 +41,7 @@ impl Ahead {
         let status = self.build.wait()?;
         print!("{}", String::from_utf8_lossy(&read(&self.output)?));
         if !status.success() {
-            bail!("The page could not be built. The message above says why.");
+            bail!("The app could not be built. The message above says why.");
         }
         Ok(())
     }

@@ -69,7 +69,7 @@ pub(crate) fn build_single(context: &Context) -> Result<()> {
     let folder = dist(context);
     build_single_in(context, Profile::UNSPLIT, &folder)?;
     println!(
-        "The page is {}: open it with a double click.",
+        "The app is {}: open it with a double click.",
         folder.join(SINGLE_FILE_NAME).display()
     );
     Ok(())
@@ -100,7 +100,7 @@ fn compile_and_bundle(context: &Context, profile: Profile) -> Result<PathBuf> {
     Invocation::new(&context.project, bundler.with_extension(std::env::consts::EXE_EXTENSION))
         .args([&app_wasm, &program])
         .args((!profile.is_split).then_some("--whole"))
-        .run("The page compiled, but could not be split: the message above says why.")?;
+        .run("The app compiled, but could not be split: the message above says why.")?;
     Ok(program)
 }
 

@@ -38,7 +38,7 @@ struct OperationCounters {
 impl Default for OperationCounters {
     fn default() -> Self {
         // Three significant digits are more than any table shows. The histogram grows as needed.
-        let latency_us = Histogram::new(3).expect("three digits are possible");
+        let latency_us = Histogram::new(3).expect("hdrhistogram supports three significant digits");
         Self { ok: 0, failed: 0, latency_us }
     }
 }
@@ -117,7 +117,9 @@ impl OperationCounters {
         if ok {
             self.ok += 1;
             // The histogram resizes itself to fit any latency, so recording does not fail.
-            self.latency_us.record(latency.as_us()).expect("a latency fits");
+            self.latency_us
+                .record(latency.as_us())
+                .expect("the histogram resizes to fit any latency");
         } else {
             self.failed += 1;
         }

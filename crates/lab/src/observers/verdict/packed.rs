@@ -38,7 +38,7 @@ impl PackedRecords {
             for record in key_records {
                 let packed = codec.encode(record);
                 let result = postcard::serialize_with_flavor(&packed, ByteAppender(&mut bytes));
-                result.expect("a record has a binary form");
+                result.expect("serialising a record into a Vec cannot fail");
                 codec.remember(record);
             }
             key_ends.push((key_records[0].key_index, bytes.len() as u32));
@@ -56,8 +56,8 @@ impl PackedRecords {
         let mut bytes = &self.bytes[start as usize..self.key_ends[index].1 as usize];
         let mut codec = DeltaCodec::default();
         while !bytes.is_empty() {
-            let (packed, remaining) =
-                postcard::take_from_bytes(bytes).expect("the record was packed here");
+            let (packed, remaining) = postcard::take_from_bytes(bytes)
+                .expect("these bytes were written by `PackedRecords::new`");
             let record = codec.decode(key_index, packed);
             codec.remember(&record);
             records.push(record);

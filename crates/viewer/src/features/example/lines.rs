@@ -56,7 +56,7 @@ impl Lines {
         });
         // `answers_of` runs the whole example. `in_texts` makes the answers use the example's names for nodes and people.
         let Ok(answers) = scenario.names.clone().in_texts(|| answers_of(scenario)) else {
-            unreachable!("the scenario of an example is checked");
+            unreachable!("an example's scenario was validated when it was compiled");
         };
         let first_key = answers.first().map(|answer| answer.key.clone()).or(preloaded_key);
         Self {

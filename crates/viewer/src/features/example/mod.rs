@@ -333,7 +333,7 @@ impl Editor {
 /// Replaces the run without adding an entry to the browser's history.
 fn show_run(session: &mut Session, scenario: Scenario) {
     let Ok(lab) = Lab::open(scenario) else {
-        unreachable!("the scenario of an example is checked")
+        unreachable!("an example's scenario was validated when it was compiled")
     };
     session.replace_run(Run::new(lab, Origin::Own), None);
 }
