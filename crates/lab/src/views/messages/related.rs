@@ -38,11 +38,17 @@ impl Lab {
             earlier.max_by_key(|other| other.succeeded).map(|other| other.request)
         };
         let is_own = |other: &OnKey| ClientId::of(other.request) == operation.client;
+        let is_returned = |other: &OnKey| {
+            let mut versions = operation.outcome.iter().flat_map(|outcome| &outcome.versions);
+            versions.any(|version| Some(&version.dot) == other.dot.as_ref())
+        };
 
         let mut related = vec![operation.request];
         for anomaly in &operation.anomalies {
             match anomaly {
-                Anomaly::Stale { .. } => related.extend(last_before(&|other| !other.is_read)),
+                Anomaly::Stale { .. } => {
+                    related.extend(last_before(&|other| !other.is_read && !is_returned(other)));
+                }
                 Anomaly::MissedOwnWrite => {
                     related.extend(last_before(&|other| !other.is_read && is_own(other)));
                 }
@@ -51,11 +57,7 @@ impl Lab {
                 }
                 Anomaly::Overwritten { by } => related.push(*by),
                 Anomaly::Conflict { .. } => {
-                    let returned =
-                        || operation.outcome.iter().flat_map(|outcome| &outcome.versions);
-                    let writes = latest_first().filter(|other| {
-                        returned().any(|version| Some(&version.dot) == other.dot.as_ref())
-                    });
+                    let writes = latest_first().filter(|other| is_returned(other));
                     related.extend(writes.map(|write| write.request));
                 }
                 Anomaly::Lost { .. } | Anomaly::NotLinearizable => {}
