@@ -5,7 +5,7 @@
 //! to any time in a run, and a link reproduces the run elsewhere. Observers of the journal answer questions about the
 //! run: what each node holds ([`frame`]), what happened when ([`diagram`]), why an operation ended as it did
 //! ([`explain`]), how versions relate ([`versions`]), whether the histories are linearizable ([`verdict`]), and how
-//! stale the reads are ([`instruments`]).
+//! stale the reads are ([`staleness`]).
 //!
 //! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
 //! starts no thread, and draws no pictures. Its results are plain data and sentences ([`format`]). An invalid scenario,
