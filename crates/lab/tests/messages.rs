@@ -14,7 +14,9 @@ fn open(name: &str) -> Timeline {
 fn next_operation(timeline: &mut Timeline) -> RequestId {
     loop {
         let written = timeline.lab().entries_written();
-        assert!(timeline.step(), "the run has another operation");
+        let has_time_left =
+            timeline.now().since(Instant::ZERO) <= timeline.lab().scenario().duration;
+        assert!(has_time_left && timeline.step(), "the run has no further operation");
         let begun = timeline.lab().journal(written..u64::MAX).find_map(|entry| match entry.kind {
             EntryKind::Invoked { request, .. } => Some(request),
             _ => None,
@@ -31,7 +33,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
         let mut timeline = open(name);
         for round in 0..5 {
             if timeline.lab().workload().on {
-                timeline.advance_to(timeline.now().max(Instant::from_us(round * 3_000_000)));
+                timeline.advance_to(timeline.now().max(Instant::from_us(round * 2_000_000)));
             }
             let request = next_operation(&mut timeline);
             let digest = timeline.lab().digest();
