@@ -149,7 +149,6 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
     let note_item = |note: &Note| html! { <li>{ shortened_message(&note.message) }</li> };
     html! {
         <div class="advisor-file">
-            // `found` is a short description of the data in the file.
             if !content.summary.is_empty() {
                 <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.summary) }</p>
             }

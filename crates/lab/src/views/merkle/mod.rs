@@ -207,7 +207,7 @@ fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
         ended: record.ended,
         ranges: record.start.ranges.len() as u32,
         differing: record.differing_key_count,
-        // `brought` lists the deliveries of a key's versions, each with whether it changed the receiver's versions.
+        // `transfers` lists the deliveries of a key's versions, each with whether it changed the receiver's versions.
         has_repaired: record
             .keys
             .iter()

@@ -134,7 +134,6 @@ impl Lab {
             );
             return Some(unknown_verdict(key, why));
         }
-        // `show` decodes the key's history and passes it to the closure. It returns `None` if there is no history.
         let verdict = self
             .observers
             .histories
