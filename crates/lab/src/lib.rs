@@ -22,7 +22,7 @@
 //! lab.command(Command::Put { key: "colour".into(), value: "blue".into(), through: None, ttl: None }).unwrap();
 //! lab.advance_to(Instant::from_us(2_000_000));
 //! let operation = lab.frame(&Focus::default()).operation.unwrap();
-//! assert!(operation.outcome.unwrap().words.starts_with("ok: "));
+//! assert!(operation.outcome.unwrap().description.starts_with("ok: "));
 //!
 //! // A link repeats the run, command by command, to the same journal.
 //! let (mut again, moment) = Lab::open_link(&lab.link()).unwrap();

@@ -338,7 +338,7 @@ fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, 
         let other = NodeId(draws.below(u64::from(nodes)) as u16);
         match draws.below(12) {
             0..=2 => {
-                steps.extend([(at, Command::Crash(node)), (fault_end, Command::Restart(node))])
+                steps.extend([(at, Command::Crash(node)), (fault_end, Command::Restart(node))]);
             }
             3 if allows_wipes => {
                 steps.extend([(at, Command::Wipe(node)), (fault_end, Command::Restart(node))]);

@@ -129,7 +129,7 @@ impl Rules {
             }
             Event::Stored { request, .. } => self.on_stored(*request, node),
             Event::HintKept { request, .. } if self.hints_count_as_acks => {
-                self.on_stored(*request, node)
+                self.on_stored(*request, node);
             }
             Event::Answered { request, from, siblings, .. } => {
                 self.check_siblings(siblings)?;

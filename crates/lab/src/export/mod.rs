@@ -27,15 +27,15 @@ pub enum RecordFormat {
 /// The run is replayed, because its journal may no longer reach back to the beginning.
 ///
 /// ```
-/// use ringside_lab::export::{Record, RecordFormat};
+/// use ringside_lab::export::{RecordFormat, RunExport};
 /// use ringside_lab::{BuiltIn, Instant, Lab};
 ///
 /// let scenario = BuiltIn::find("healthy").unwrap().scenario().unwrap();
 /// let mut lab = Lab::open(scenario).unwrap();
 /// lab.advance_to(Instant::from_us(1_000_000));
-/// let mut record = Record::of(&lab, RecordFormat::History);
-/// while !record.go_on(1_000) {}
-/// assert!(record.into_text().starts_with('{'));
+/// let mut export = RunExport::of(&lab, RecordFormat::History);
+/// while !export.go_on(1_000) {}
+/// assert!(export.into_text().starts_with('{'));
 /// ```
 #[derive(Clone, Debug)]
 pub struct RunExport {

@@ -123,7 +123,7 @@ impl Latencies {
         // If the user says where the times were measured, that overrides what the names of the series suggest.
         match setup.measured_at {
             Some(MeasurementPoint::Replica) => {
-                (operations, local_work) = (None, local_work.or(operations))
+                (operations, local_work) = (None, local_work.or(operations));
             }
             Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
                 (operations, local_work) = (operations.or(local_work), None);

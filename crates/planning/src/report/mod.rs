@@ -11,7 +11,7 @@
 //! let scenario = BuiltIn::find("latency-alone").unwrap().scenario().unwrap();
 //! let mut run = Lab::open(scenario).unwrap();
 //! run.advance_to(Instant::from_us(5_000_000));
-//! let subject = Subject { run: &run, other: None, base: None };
+//! let subject = Subject { run: &run, other: None, base_url: None };
 //! assert!(report(&subject, ReportFormat::Markdown).starts_with("# Stale reads without any failure\n"));
 //! assert!(report(&subject, ReportFormat::Html).starts_with("<!DOCTYPE html>\n"));
 //! ```

@@ -178,9 +178,8 @@ impl Delay {
                 Latency::Pareto { scale_us: scale_ms * 1e3, shape: *shape }
             }
             Self::Mixture(parts) => {
-                let convert_part = |(weight, convert_part): &(f64, Self)| {
-                    Some((*weight, convert_part.to_latency()?))
-                };
+                let convert_part =
+                    |(weight, part): &(f64, Self)| Some((*weight, part.to_latency()?));
                 Latency::Mixture(parts.iter().map(convert_part).collect::<Option<_>>()?)
             }
             Self::Table(_) => return None,

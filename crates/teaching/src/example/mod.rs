@@ -6,7 +6,7 @@
 //!
 //! let text = "x = v0\nAnn writes x = v1, lost to A\nBen reads x, lost to C";
 //! let example = Script::parse(text).unwrap().compile("A quorum read").unwrap();
-//! assert_eq!(answers_of(example.scenario).unwrap()[1].words, "v1");
+//! assert_eq!(answers_of(example.scenario).unwrap()[1].summary, "v1");
 //! ```
 //!
 //! A text becomes an ordinary scenario in four steps. `line` splits it into tokens, and `statement` and `request` parse

@@ -118,7 +118,7 @@ impl Trial {
             let mut entries = Vec::new();
             let has_reached_target =
                 self.lab.advance_with(target, ENTRIES_PER_SLICE, &mut |entry| {
-                    entries.push(entry.clone())
+                    entries.push(entry.clone());
                 });
             self.examine(&entries);
             if has_reached_target {

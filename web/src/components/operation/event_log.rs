@@ -51,7 +51,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             // returns.
             match (&*frozen_lines, -list.scroll_top() > NEAR_END_PX) {
                 (None, true) => {
-                    frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_older_lines)))
+                    frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_older_lines)));
                 }
                 (Some(_), false) => frozen_lines.set(None),
                 _ => {}

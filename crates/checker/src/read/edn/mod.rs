@@ -118,7 +118,7 @@ impl<'text> EdnReader<'text> {
         loop {
             match self.peek() {
                 Some(character) if character.is_whitespace() || character == ',' => {
-                    _ = self.take_char()
+                    _ = self.take_char();
                 }
                 Some(';') => while !matches!(self.take_char(), None | Some('\n' | '\r')) {},
                 Some('#') if self.remaining_text().starts_with("#_") => {

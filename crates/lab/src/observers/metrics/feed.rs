@@ -30,14 +30,14 @@ impl MetricsObserver {
             ObservationKind::Told { client, key, writes } => {
                 let client = client.0.into();
                 self.feed_oracle(at, |oracle, _| {
-                    oracle.told(client, &key, &|dot| writes.contains(dot))
+                    oracle.told(client, &key, &|dot| writes.contains(dot));
                 });
             }
             ObservationKind::Updating { request, key, update } => {
                 self.true_values.attempt(request, key, update);
             }
             ObservationKind::Wiped(node) => {
-                self.feed_oracle(at, |oracle, at| oracle.wiped(at, node))
+                self.feed_oracle(at, |oracle, at| oracle.wiped(at, node));
             }
             ObservationKind::Hints { node, held, bytes, oldest, .. } => {
                 let oldest = oldest.map(Instant::as_us);
@@ -89,7 +89,7 @@ impl MetricsObserver {
                 self.feed_oracle(at, |oracle, _| oracle.differing(differing.len() as u32));
             }
             Event::Exchanged { changed: true, .. } => {
-                self.feed_oracle(at, |oracle, _| oracle.fixed())
+                self.feed_oracle(at, |oracle, _| oracle.fixed());
             }
             _ => {}
         }

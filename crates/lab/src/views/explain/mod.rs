@@ -176,27 +176,7 @@ impl Explanation {
             }
         } else {
             self.title = text!("this read was fresh");
-            let text = if answer.iter().any(|version| version.dot == newest_version.dot) {
-                text!(
-                    "It returned the latest acknowledged write: {write}.",
-                    write = write_description
-                )
-            } else if includes_write(answer, newest_version) {
-                text!(
-                    "It returned a version that replaces the latest acknowledged write: {write}.",
-                    write = write_description
-                )
-            } else if answer.values().next().is_none() {
-                text!(
-                    "The latest acknowledged write may have been deleted or have expired by then: {write}.",
-                    write = write_description
-                )
-            } else {
-                text!(
-                    "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time.",
-                    write = write_description
-                )
-            };
+            let text = describe_fresh_answer(answer, newest_version, &write_description);
             self.add_sentence(text, &[ack_entry], &[]);
         }
         if answer.values().count() > 1 {
@@ -361,4 +341,21 @@ fn describe_answer_count(needed: u16) -> String {
 /// Whether an operation changes the key.
 const fn is_write(operation: Operation) -> bool {
     !matches!(operation, Operation::Get)
+}
+
+/// Says how the `answer` of a fresh read relates to the `latest` acknowledged write, which `write` describes.
+fn describe_fresh_answer(answer: &Siblings, latest: &Version, write: &str) -> String {
+    if answer.iter().any(|version| version.dot == latest.dot) {
+        text!("It returned the latest acknowledged write: {write}.")
+    } else if includes_write(answer, latest) {
+        text!("It returned a version that replaces the latest acknowledged write: {write}.")
+    } else if answer.values().next().is_none() {
+        text!(
+            "The latest acknowledged write may have been deleted or have expired by then: {write}."
+        )
+    } else {
+        text!(
+            "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time."
+        )
+    }
 }

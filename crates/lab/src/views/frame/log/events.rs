@@ -51,18 +51,15 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
-            let voter = voter_name(node, *from);
+            let whose = voter_name(node, *from);
             let votes = describe_vote_count(*have, *needed);
-            (Tone::Step, text!("{node} counts {whose}{votes}", whose = voter))
+            (Tone::Step, text!("{node} counts {whose}{votes}"))
         }
         Event::Answered { from, have, needed, siblings, .. } => {
-            let voter = voter_name(node, *from);
+            let whose = voter_name(node, *from);
             let read_value = read_result(siblings);
             let votes = describe_vote_count(*have, *needed);
-            (
-                Tone::Step,
-                text!("{node} counts {whose} ({what}){votes}", what = read_value, whose = voter),
-            )
+            (Tone::Step, text!("{node} counts {whose} ({what}){votes}", what = read_value))
         }
         Event::Ignored { from, .. } => {
             (Tone::Step, text!("{node} hears from {from}, but the operation has ended"))
