@@ -21,7 +21,7 @@ pub(crate) struct ClusterView {
     /// The nodes that are joining or leaving, with the joining nodes first. Each comes with the ring that would result
     /// from its transition alone.
     pub(crate) transitions: Vec<(NodeId, Arc<Ring>)>,
-    /// Previous rings. Peers that have not heard of the latest changes may still use them for reads.
+    /// Previous rings. Peers that have not heard of the latest changes may still read from the replicas on these rings.
     pub(crate) past_rings: Vec<Arc<Ring>>,
     /// The failure detector's record of each peer's heartbeats.
     pub(crate) peers: SortedMap<NodeId, Heartbeats>,
@@ -38,7 +38,8 @@ pub(crate) struct ClusterView {
     /// The id of the last gossip message that this node sent, and the value of `status_changes` at that time.
     pub(crate) last_gossip: Option<(RequestId, u32)>,
     /// The time from which key ranges may move between nodes, or `None` while a change is still spreading. By this
-    /// time, all peers that are up have heard of all changes, and the operations that they began earlier have ended.
+    /// time, all peers that are up have heard of all changes, and have finished the operations that they began before
+    /// hearing of the changes.
     pub(crate) settles_at: Option<Instant>,
     /// The number of gossip rounds that this node has begun.
     pub(crate) round: u64,
@@ -79,8 +80,8 @@ impl ClusterView {
     }
 
     /// Returns the nodes that a write must reach in addition to `primaries`, the key's replicas on the current ring.
-    /// These are the key's replicas after each transition, and its replicas on the past rings. `position` is the key's
-    /// position on the ring.
+    /// The extra nodes are the key's replicas after each transition, and its replicas on the past rings. `position` is
+    /// the key's position on the ring.
     pub(crate) fn extra_write_targets(
         &self,
         position: Position,
@@ -170,7 +171,7 @@ impl ClusterView {
     }
 
     /// Returns the peers from which a round of gossip chooses its receiver. Usually these are all peers. While a change
-    /// is spreading, every second round chooses only from the peers that are up and may not have heard of it.
+    /// is spreading, every other round chooses only from the peers that are up and may not have heard of the change.
     pub(crate) fn gossip_targets(&self) -> Vec<NodeId> {
         let is_uninformed =
             |peer: &NodeId| !(self.informed_peers.contains(peer) || self.suspects.contains(peer));

@@ -14,8 +14,8 @@ use crate::membership::{Member, Status};
 use crate::node::Node;
 use crate::{Duration, Event, Instant, Message, NodeId, RequestId};
 
-/// The initial estimate of the interval between a peer's heartbeats, in rounds. A peer gossips to only one node per
-/// round, so most of its heartbeats arrive through other nodes.
+/// The initial estimate of the interval between a peer's heartbeats, in rounds. It is more than one, because a peer
+/// gossips to only one node per round, so most of its heartbeats arrive indirectly and irregularly.
 const EXPECTED_ROUNDS: u64 = 2;
 
 impl Node {
@@ -23,7 +23,8 @@ impl Node {
     /// its heartbeats from those before the crash.
     pub(crate) fn init_membership(&mut self) {
         let id = self.replica.id;
-        // The disk shows an earlier life if the node has begun a background task or recorded the ranges that it owns.
+        // The node has run before if its disk shows that it has begun a background task, or lists the ranges that it
+        // owns.
         let has_run_before = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
         if has_run_before && let Some(own) = self.replica.disk.membership.get_mut(id) {
             own.begin_incarnation();
@@ -37,8 +38,9 @@ impl Node {
             self.cluster_view.suspects.clear();
             self.cluster_view.peers.clear();
         } else if self.cluster_view.next_round.is_none() {
-            // Wait for a random fraction of a period, so that the nodes do not all gossip at once. `u64::MAX` selects
-            // random bits that no round uses, and the shift scales them to `0..period`.
+            // Wait for a random fraction of a period, so that the nodes do not all gossip at once. Rounds pass their
+            // number to `random_bits`, so `u64::MAX` gives bits that no round uses. The shift scales the bits to
+            // `0..period`.
             let random_bits = self.random_bits(u64::MAX);
             let period = self.config.settings.gossip.period;
             let wait_us = (u128::from(period.as_us()) * u128::from(random_bits)) >> 64;
@@ -107,8 +109,8 @@ impl Node {
         }
     }
 
-    /// Merges a peer's view, refutes the peer's suspicion if it has one, and answers with the entries that are newer
-    /// here.
+    /// Merges a peer's view, and answers with the entries of which this node has newer versions. If the peer suspects
+    /// this node (`suspected`), this node refutes the suspicion.
     pub(crate) fn handle_gossip(
         &mut self,
         now: Instant,
@@ -160,9 +162,9 @@ impl Node {
         self.settle_if_spread(now);
     }
 
-    /// Checks whether all peers that are up have heard of all changes. If so, no peer starts to read from an old ring
-    /// any more, so the old rings are dropped. Key ranges may move one request timeout later, when the operations in
-    /// progress have ended.
+    /// Checks whether all peers that are up have heard of all changes. If so, no new read will use an old ring, so the
+    /// old rings are dropped. Key ranges may start to move one request timeout later, because the operations that are
+    /// now in progress have ended by then.
     fn settle_if_spread(&mut self, now: Instant) {
         if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);
@@ -181,9 +183,9 @@ impl Node {
             let mut entry = *entry;
             if entry.node == self.replica.id {
                 if let Some(own) = self.replica.disk.membership.get_mut(entry.node) {
-                    // An entry about this node can be ahead of its own entry only if it dates from before the disk was
-                    // wiped. Raise our incarnation until our entry is the newer one. Then copy our counters into
-                    // `entry`, so that the merge below can change only our status.
+                    // `entry` is a peer's entry about this node. Its counters can be ahead of those in `own` only if it
+                    // dates from before our disk was wiped. Raise our incarnation until `own` is at least as new. Then
+                    // copy our counters into `entry`, so that the merge below can change only our status.
                     own.incarnation = own.incarnation.max(entry.incarnation);
                     if own.incarnation == entry.incarnation && entry.heartbeat > own.heartbeat {
                         own.begin_incarnation();
@@ -216,8 +218,9 @@ impl Node {
         }
     }
 
-    /// Begins to join the cluster, on an administrator's command. The node learns of the other members from the
-    /// members that its disk was created with. Does nothing if the node is already in the cluster.
+    /// Begins to join the cluster, on an administrator's command. At first the node knows only the members that were
+    /// passed to `Disk::new`, and it learns of the others by gossip. Does nothing if the node is already in the
+    /// cluster.
     pub fn join(&mut self, now: Instant) {
         if self.own_status().is_none_or(Status::is_gone) {
             self.set_status(now, self.replica.id, Status::Joining);
@@ -256,8 +259,9 @@ impl Node {
         self.change_rings(now, self.config.quorum.n());
     }
 
-    /// Completes this node's join or leave by moving it to a later status. The entry's epoch, which counts an
-    /// administrator's changes of the status, stays the same.
+    /// Completes this node's join or leave by moving it to a later status, such as from `Joining` to `Normal`. The
+    /// epoch of its membership entry stays the same, because the epoch counts only the changes that an administrator
+    /// makes.
     pub(crate) fn advance_status(&mut self, now: Instant, status: Status) {
         let member = self.replica.id;
         let Some(own) = self.replica.disk.membership.get_mut(member) else {

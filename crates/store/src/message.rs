@@ -1,8 +1,8 @@
 //! Messages between nodes.
 //!
-//! Besides clients' requests, *background tasks* that a node begins by itself cause messages: a gossip round, a
-//! handoff, an *exchange* (two replicas compare their Merkle trees), or a *stream* (a range of keys moves to its new
-//! owner).
+//! A message is caused either by a client's request or by a *background task*, which a node begins by itself. A
+//! background task is a gossip round, a handoff, an *exchange* (two replicas compare their Merkle trees), or a *stream*
+//! (a range of keys moves to its new owner).
 
 use crate::membership::Member;
 use crate::version::{Dot, Siblings};
@@ -52,7 +52,7 @@ pub enum Message {
         /// A hash of the replica's versions: see [`Siblings::digest`].
         digest: u64,
     },
-    /// A coordinator sends a replica the versions that its answer lacked.
+    /// A coordinator sends a replica the versions that were missing from the replica's answer to a read.
     Repair {
         /// The read that found the difference.
         request: RequestId,
@@ -111,9 +111,9 @@ pub enum Message {
         /// The entries that are newer than those in the gossip, or missing from it.
         members: Vec<Member>,
     },
-    /// A replica sends hashes from its Merkle trees. For each hash that differs, the peer answers with the hashes of
-    /// its children, or with `TreeKeys` if it belongs to a leaf. If nothing differs, the responder answers with an
-    /// empty list, and the initiator ends the exchange.
+    /// A replica sends hashes of nodes of its Merkle trees. For each tree node whose hash differs, the receiver answers
+    /// with the hashes of the node's children, or with `TreeKeys` if the node is a leaf. If no hash differs, the
+    /// replica that began the exchange ends it, whereas the other replica answers with an empty list.
     TreeHashes {
         /// The exchange.
         exchange: RequestId,

@@ -54,7 +54,7 @@ pub struct Node {
     pub(crate) replica: Replica,
     /// The operations that this node is coordinating.
     pub(crate) coordinations: HashTable<RequestId, Box<Coordination>>,
-    /// The times at which these operations time out.
+    /// The times at which the operations in `coordinations` time out.
     pub(crate) deadlines: Deadlines,
     /// The times at which slow reads ask one more replica.
     pub(crate) speculations: Deadlines,
@@ -249,8 +249,8 @@ impl Node {
         self.run_handoffs(now);
         self.run_exchanges(now);
         self.advance_streams(now);
-        // Expire values and drop old tombstones last, because the steps above may have stored versions that are already
-        // due.
+        // Expire values and drop old tombstones last, because the steps above may have stored versions that have
+        // already expired.
         self.collect_expired(now);
     }
 
@@ -396,7 +396,7 @@ impl Node {
     }
 
     /// Returns the suspicion level phi of a peer: the chance of suspecting it wrongly is one in
-    /// 10^phi. Zero if the node does not track its heartbeats.
+    /// 10^phi. Zero if the node does not track the peer's heartbeats.
     pub fn phi(&self, peer: NodeId, now: Instant) -> f64 {
         self.cluster_view.phi(peer, now)
     }
@@ -412,7 +412,7 @@ impl Node {
         self.replica.forest.as_ref().and_then(|forest| forest.tree(range))
     }
 
-    /// Returns the ranges that both this node and a peer replicate, which anti-entropy compares.
+    /// Returns the ranges that both this node and a peer replicate. Anti-entropy compares these ranges.
     pub fn shared_ranges(&self, peer: NodeId) -> &[Range] {
         self.exchanges.shared_with(peer)
     }

@@ -28,7 +28,8 @@ pub enum Partitioning {
         /// The position of each node's token, indexed by node number. A node without an entry takes a random position.
         positions: Vec<Position>,
     },
-    /// Another strategy plus extra tokens. A typed example uses the extra tokens to put a key on the replicas of its choice.
+    /// Another strategy plus extra tokens. A typed example that names a key's replicas uses extra tokens to put the key
+    /// on those nodes.
     WithExtraTokens {
         /// The strategy of the other tokens.
         base: Box<Partitioning>,
@@ -107,9 +108,9 @@ const fn last_position(partition: u32, partitions: u32) -> Position {
 /// The pairs are tried greedily, lowest rank first. When a node joins or leaves, all other pairs keep their ranks, so
 /// the assignment changes little.
 ///
-/// In measurements with up to 30 nodes and at least 8 partitions per node, a join or a leave moved about twice as many
-/// partitions as necessary, and always fewer than three times as many. With 100 nodes and 10 partitions per node, it
-/// moved up to five times as many.
+/// Measured with up to 30 nodes and at least 8 partitions per node, a join or a leave moved about twice the necessary
+/// number of partitions, and always less than three times that number. With 100 nodes and 10 partitions per node, the
+/// factor was up to five.
 fn assign_owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
     if nodes.is_empty() {
         return Vec::new();
@@ -177,7 +178,7 @@ struct Assignment {
     owners: Vec<usize>,
     /// The number of partitions that each node owns so far.
     counts: Vec<usize>,
-    /// The number of partitions that every node gets at least: the number of partitions per node, rounded down.
+    /// The minimum number of partitions for each node: all partitions divided by the number of nodes, rounded down.
     share: usize,
     /// The number of nodes that may still get one partition more than `share`.
     extra_partitions_left: usize,
@@ -214,8 +215,9 @@ impl Assignment {
         self.unassigned -= 1;
     }
 
-    /// Fixes the few partitions that are within `spacing` of another partition of the same owner. Such a partition swaps
-    /// owners with the first partition clockwise for which the swap leaves both partitions correctly spaced.
+    /// Fixes the few partitions that are within `spacing` of another partition of the same owner. For each of them, it
+    /// tries to swap owners with each other partition in clockwise order, and keeps the first swap that leaves both
+    /// partitions correctly spaced.
     fn separate(&mut self, spacing: usize) {
         let partition_count = self.owners.len();
         for partition in 0..partition_count {

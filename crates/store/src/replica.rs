@@ -50,9 +50,9 @@ impl Replica {
 
     /// Merges versions into a key, and updates the Merkle trees. Values that have expired are stored as tombstones.
     ///
-    /// A node drops a tombstone after a grace period. If the node has nothing stored for the key, it therefore ignores
-    /// incoming tombstones that are older than that period. Otherwise, replicas that drop a tombstone at different times
-    /// would keep restoring it to each other.
+    /// If the node has nothing stored for the key, it ignores incoming tombstones whose grace period has passed. This
+    /// is needed because each replica drops a tombstone after that period, at a slightly different time. The replicas
+    /// would otherwise keep sending the dropped tombstone back to each other.
     pub(crate) fn merge(&mut self, now: Instant, key: &Key, versions: &Siblings) -> Change {
         debug_assert_eq!(
             self.disk.get(key).and_then(|stored| stored.find_reused_dot(versions)),

@@ -11,7 +11,7 @@ use crate::{NodeId, Position, Range};
 
 /// A token: one of the positions that a node takes on the ring, also called a virtual node.
 ///
-/// A token owns the arc that ends at it: the positions after the preceding token, up to its own.
+/// A token owns the arc of the ring that begins just after the preceding token and ends at the token's own position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Token {
     /// The token's position on the ring.
@@ -256,7 +256,6 @@ impl Ring {
                 break;
             }
             let is_new = !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok();
-            // If `takes` accepts the node, it also counts the node against the vacancies of its data centre.
             if is_new && placement.takes(token.node, &list, &mut vacancies) {
                 list.push(token.node);
             }

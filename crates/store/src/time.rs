@@ -136,8 +136,8 @@ impl Clock {
             let now = i128::from(wall.0) - i128::from(self.skew_us);
             return Instant(u64::try_from(now.max(0)).unwrap_or(u64::MAX));
         }
-        // Use a binary search. This works because the clock never runs backwards, as long as it loses at most one
-        // second per second.
+        // Use a binary search, which requires that the clock never runs backwards. That holds unless `drift_ppm` is
+        // below -1,000,000.
         let mut low = 0;
         let mut high = u64::MAX;
         while low < high {

@@ -1,4 +1,4 @@
-//! The safety rules of the swarm test, which must hold under any faults.
+//! The safety rules, which must hold under any faults. The swarm test checks them on many randomly generated runs.
 //!
 //! An operation succeeds only with a quorum. A read returns only values that some client wrote. No sibling supersedes
 //! another. An acknowledged write survives, unless the run's faults or settings allow it to be lost.
@@ -54,7 +54,7 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// Creates the rules for a run of this plan.
+    /// Creates the rules for a run of `plan`, which holds the randomly generated scenario.
     pub fn new(plan: &Plan) -> Self {
         Self {
             order: plan.order(),
@@ -247,7 +247,8 @@ impl Rules {
     }
 
     /// Checks a cluster that has healed and converged. Its disks must hold only valid siblings and values. If
-    /// `must_keep_all_writes` is set, they must also hold every acknowledged write, or a version that supersedes it.
+    /// `must_keep_all_writes` is set, each acknowledged write must also be on some disk, or be superseded by a version
+    /// that is.
     ///
     /// # Errors
     ///

@@ -18,8 +18,9 @@ struct OpenCall {
     key: Datum,
     line: u32,
     time: Option<Time>,
-    /// The value of `HistoryBuilder::latest_invocation` when this invocation was read. If this operation ends before
-    /// that time, the file's lines contradict its times.
+    /// The value of `HistoryBuilder::latest_invocation` when this invocation was read: the start time and the line of
+    /// an operation that the file lists as already ended. If this operation ends before that start time, the order of
+    /// the lines contradicts the timestamps.
     preceding_invocation: Option<(Time, u32)>,
 }
 
@@ -30,8 +31,8 @@ pub(super) struct Events {
     /// The line and the process of the first event that does not belong to a client, such as a nemesis event.
     first_non_client: Option<(u32, Datum)>,
     non_client_count: u32,
-    /// The names of the unrecognised fields of invocations that have no key. One of them may be the key, so they are
-    /// reported to the user.
+    /// The names of the unrecognised fields in invocations without a key. One of these fields may hold the key, so the
+    /// names are reported to the user.
     ignored_fields: BTreeSet<String>,
 }
 
@@ -57,8 +58,8 @@ impl Events {
         if self.from_clients.is_empty() {
             return Err(self.no_operations_error());
         }
-        // `Checked` and `Lines` both keep the order of the lines. `Lines` also erases the times, so that `check_and_record_times`
-        // cannot reject the file.
+        // `Checked` and `Lines` both keep the order of the lines. `Lines` also erases the times, so that
+        // `check_and_record_times` cannot reject the file.
         match order {
             EventOrder::Checked => {}
             EventOrder::Lines => self.from_clients.iter_mut().for_each(|fields| fields.time = None),
@@ -66,7 +67,7 @@ impl Events {
         }
         let keys_in_values = keys_in_values(&self.from_clients)?;
         let mut builder = HistoryBuilder {
-            // Only a read-modify-write refers to an earlier operation by its ID, so other files can skip that index.
+            // Only files with read-modify-writes need `operations_by_file_id`.
             has_read_modify_writes: self
                 .from_clients
                 .iter()
@@ -127,14 +128,14 @@ impl Events {
 }
 
 /// Whether the file puts each key inside the value, as `[key value]`. In such a file every invocation has a pair, even
-/// a read, which has `[key nil]`. Fails if the invocations have their keys in different places.
+/// a read, which has `[key nil]`. Fails if the invocations disagree on where the key is.
 fn keys_in_values(events: &[EventFields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
     let locations: Vec<(KeyLocation, u32)> =
         invocations.map(|event| (event.key_location(), event.line)).collect();
     let uses = |wanted_location| locations.iter().any(|(location, _)| *location == wanted_location);
-    // An invocation with neither a key nor a value shows that the file has no keys, and describes a single register.
-    // Any pairs in it are then ordinary values.
+    // An invocation with neither a key nor a value shows that the file describes a single register, without keys. Any
+    // pairs in the file are then ordinary values.
     if uses(KeyLocation::NoValue) && !uses(KeyLocation::Field) {
         return Ok(false);
     }
@@ -164,7 +165,8 @@ struct HistoryBuilder {
     process_numbers: BTreeMap<Datum, u64>,
     /// Whether any write in the file is part of a read-modify-write.
     has_read_modify_writes: bool,
-    /// The latest operation with each of the file's IDs. It is filled only if the file has read-modify-writes.
+    /// Maps each operation ID in the file to the latest operation with that ID. It is filled only if the file has
+    /// read-modify-writes.
     operations_by_file_id: BTreeMap<Datum, OperationId>,
     /// The latest time at which any ended operation was invoked, with the line of that invocation.
     latest_invocation: Option<(Time, u32)>,
@@ -228,7 +230,8 @@ impl HistoryBuilder {
     /// Records that `write` is the second half of a read-modify-write. `read` is the file's ID of the first half.
     fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
         if let Some(read) = self.operations_by_file_id.get(read) {
-            // `modifies` sets the write's `modifies` field if the two operations fit, and otherwise does nothing.
+            // `History::modifies` links the write to the read only if they form a valid read-modify-write. The check
+            // below finds out whether it did.
             self.history.modifies(write, *read);
         }
         if self.history.operations()[write.0 as usize].modifies.is_some() {
@@ -278,8 +281,8 @@ impl HistoryBuilder {
                 "this is the result of a {name}, but line {line} invoked a {invoked}"
             ));
         }
-        // Copy two flags into the history. A partial read also found a tombstone. An unordered operation read or wrote
-        // a version that may not include everything that its process had seen.
+        // A read is *partial* if it found a tombstone beside the value that it returned. An operation is *unordered* if
+        // the version that it read or wrote may not include everything that its process had seen.
         if is_partial {
             self.history.partial(operation);
         }
@@ -313,9 +316,9 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Rejects `call` if the file lists its invocation after another operation's result, but the timestamps say that
-    /// `call` ended before that other operation began. Smaller disagreements are accepted, because a program reads the
-    /// clock shortly before it writes the line.
+    /// Rejects `call` if the order of the lines is the opposite of what the timestamps say: the file lists all of
+    /// another operation before `call`, but by the timestamps, `call` ended before that operation began. A mere overlap
+    /// of their times is accepted, because a program reads the clock shortly before it writes a line.
     ///
     /// Also updates `latest_invocation`, for checking later operations.
     fn check_and_record_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {

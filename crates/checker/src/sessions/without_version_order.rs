@@ -40,7 +40,8 @@ pub(super) enum OrderingRule {
 }
 
 /// Returns the two rules that add constraints when a guarantee is checked. The first is the guarantee itself. The
-/// second is assumed to be true, and provides the constraints that the guarantee could contradict.
+/// second is assumed to hold. It provides an independent order of versions, which the guarantee's constraints may
+/// contradict.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
     let reference_rule = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
@@ -90,8 +91,8 @@ struct Boundary {
 }
 
 /// Looks for a cycle in which at least one constraint comes from `guarantee`. Returns the operations that read or wrote
-/// the versions in that cycle's component. If several components have such a cycle, picks the one with the fewest
-/// operations.
+/// the versions in that cycle's strongly connected component. If several components have such a cycle, picks the
+/// component with the fewest operations.
 ///
 /// `ops` may be a subset of the operations on the key.
 pub(super) fn find_cycle(
@@ -152,8 +153,8 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
     boundaries.into_iter().map(|(_, boundary)| boundary).collect()
 }
 
-/// Lists the operations that read or wrote a version in `component`. For each write of unknown outcome among them, it
-/// also lists the reads of its version, which prove that the write took effect.
+/// Lists the operations that read or wrote a version in `component`. If one of them is a write of unknown outcome, the
+/// reads of that write's version are listed too, because they prove that the write took effect.
 fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| components[version as usize] == component;
     let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();
@@ -208,9 +209,10 @@ fn violating_components(
     guarantee: Guarantee,
 ) -> Vec<u32> {
     let (earlier_is_write, later_is_write) = guarantee.which_are_writes();
-    // A sample of the versions that each session has read or written so far in each component. Without placeholders, a
-    // sample of two would be enough, because one of two different versions always differs from the next version. A
-    // placeholder may be equal to several versions, so the sample is larger.
+    // A sample of the versions that each session has read or written so far in each component. The check below needs
+    // only one sampled version that certainly differs from the current version. Without placeholders, a sample of two
+    // would be enough, because the current version cannot equal both. But a placeholder may be equal to any of several
+    // versions, so the sample is larger.
     let mut session_versions: BTreeMap<(u64, u32), Vec<VersionId>> = BTreeMap::new();
     let mut violating = Vec::new();
     for Boundary { op, is_end } in boundaries {

@@ -144,7 +144,6 @@ pub(crate) fn open(name: &str) -> Result<Lesson> {
         return lesson.with_context(|| name.to_owned());
     }
     let path = Path::new(name);
-    // `is_standard` is true for `-`, which means stdin.
     if !input::is_standard(path) && !path.exists() {
         bail!(
             "{name}: there is no file or built-in lesson with this name; `ringside lessons` lists \

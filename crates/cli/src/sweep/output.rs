@@ -26,8 +26,8 @@ pub(super) struct SweepSummary<'a> {
     pub(super) programs: BTreeSet<String>,
     /// The combinations of settings that were not run because they are invalid, such as R greater than N.
     pub(super) skipped: &'a [ImpossibleCombination],
-    /// The table of results. `None` if the output is a shard file, which holds only a part of the sweep, for
-    /// `ringside merge` to combine with the other parts.
+    /// The table of results, or `None` if the output is a shard file. A shard file holds only a part of the sweep, and
+    /// `ringside merge` combines the parts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) rows: Option<&'a SweepTable>,
 }

@@ -8,8 +8,8 @@ use ringside_language::{count, grouped as thousands, number, text};
 use ringside_staleness::slo::READS_FOR_A_RATE;
 use ringside_store::{Duration, Instant};
 
-/// Formats a measured duration with about three digits. From 1,000 seconds on, it uses two units: `999 µs`, `12.3 ms`,
-/// `250 ms`, `1.50 s`, `600 s`, `108 min 20 s`, `3 h 5 min`.
+/// Formats a measured duration with about three digits: `999 µs`, `12.3 ms`, `250 ms`, `1.50 s`, `600 s`. From 1,000
+/// seconds on, it uses two units: `108 min 20 s`, `3 h 5 min`.
 pub fn measured_duration(duration: Duration) -> String {
     match duration.as_us() {
         us @ 0..1_000 => format!("{us} µs"),
@@ -33,8 +33,8 @@ fn two_units(small_units: u64, [large_name, small_name]: [&str; 2]) -> String {
 
 /// Formats a duration from a setting, with at most two decimals: `500 ms`, `1.5 s`, `100 s`, `3 h`.
 ///
-/// It uses the largest unit in which the value is at least 1, below 10,000, and exact with two decimals. If there is no
-/// such unit, it rounds the value in the largest unit in which the value is at least 1.
+/// It prefers the largest unit that shows the value exactly, as a number from 1 to below 10,000. If no unit does, the
+/// value is rounded, and shown in the largest unit that gives a number of at least 1.
 pub fn configured_duration(duration: Duration) -> String {
     const UNITS: [(u64, &str); 6] = [
         (86_400_000_000, "d"),

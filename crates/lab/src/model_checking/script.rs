@@ -16,8 +16,7 @@ const DEFAULT_KEY: &str = "colour";
 const INITIAL_VALUE: &str = "blue";
 /// The values that successive puts write.
 const PUT_VALUES: [&str; 3] = ["yellow", "green", "red"];
-/// A script from a scenario has up to three operations. They are chosen from the first `MAX_CANDIDATES` requests on a
-/// key.
+/// The operations of a script are chosen from at most this many of a scenario's earliest requests on a key.
 const MAX_CANDIDATES: usize = 24;
 
 /// An operation of a script.
@@ -238,7 +237,7 @@ fn can_show_anomaly(
         Question::Siblings => {
             gets().any(|read| writes().filter(|write| may_precede(*write, read)).count() > 1)
         }
-        // A put can be lost with a disk, or by losing to another write.
+        // A put can be lost when a disk is wiped, or when another write wins a conflict with it.
         Question::LostWrite => puts().count() > 0 && (loses_disks || writes().count() > 1),
     }
 }

@@ -60,9 +60,9 @@ pub enum Command {
         #[serde(default)]
         through: Option<NodeId>,
     },
-    /// Change N, R and W of the running cluster. This clears the consistency levels, so the answers of any R or W
-    /// replicas form a quorum. If the cluster has data centres, N is the sum of their replica counts and can't be
-    /// changed.
+    /// Change N, R and W of the running cluster. This clears the consistency levels, so any R replicas form a read
+    /// quorum, and any W form a write quorum. If the cluster has data centres, N is the sum of their replica counts and
+    /// can't be changed.
     Quorum {
         /// Replicas of a key.
         n: u16,
@@ -122,8 +122,8 @@ pub enum Command {
     Unclog(DirectedLink),
     /// Change the share of messages between nodes that arrive twice, from 0 to 1.
     Duplication(f64),
-    /// Change the share of messages between nodes that are delayed twice, so that later messages overtake them. The
-    /// share is from 0 to 1.
+    /// Change the share of messages between nodes that get a second network delay, so that later messages overtake
+    /// them. The share is from 0 to 1.
     Reordering(f64),
     /// Isolate nodes one after another, and then reconnect them in a different order.
     Swizzle {
@@ -192,9 +192,10 @@ pub enum Command {
     /// Cancel a scheduled command by its number. The scenario's events are numbered first, from zero, and the commands
     /// of [`Command::Plan`] follow.
     Cancel(u32),
-    /// Share what the user has seen of a key between the user's clients. The user has a separate client for each node
-    /// that requests are sent through. One of these clients learns the versions that the others saw while they could
-    /// reach it, so its next write replaces those versions too.
+    /// Share what the user has seen of a key between the user's clients. The user has a separate client for each
+    /// coordinator. The client for `through` learns the versions that the other clients have seen, so its next write
+    /// replaces those versions too. It does not learn a version that a client saw while the two clients were cut off
+    /// from each other.
     Inform {
         /// The key.
         key: String,
@@ -235,8 +236,8 @@ pub enum Command {
         /// The key.
         key: String,
     },
-    /// Read or write a key as a person, with its own R or W, or with faults such as a lost or late message. These apply
-    /// only to this request.
+    /// Read or write a key as a person, with options that apply only to this request: a different R or W, or faults
+    /// such as a lost or late message.
     Request(Box<DetailedRequest>),
     /// Send a person's last request again, as a new request and without its faults.
     Retry(Person),
@@ -247,8 +248,8 @@ pub enum Command {
         /// The value.
         value: String,
     },
-    /// Release the messages to these nodes that a [`Command::Request`] has held back as late. An empty list means all
-    /// nodes.
+    /// Release the late messages that are addressed to these nodes, or to any node if the list is empty. A late message
+    /// is one that a fault of a [`Command::Request`] has held back.
     Deliver(Vec<NodeId>),
     /// Make hints wait for [`Command::DeliverHints`] from now on.
     HoldHints,
@@ -358,8 +359,8 @@ impl Command {
         }
     }
 
-    /// Checks the commands that name a key. Accepts all other commands, because `check_values` passes on only those
-    /// that need no check.
+    /// Checks the commands that name a key. Any other command that `check_values` passes here needs no check, and is
+    /// accepted.
     fn check_key_command(&self, node_count: u16) -> CheckResult {
         self.request().map_or(Ok(()), |request| check_user_request(&request, node_count))?;
         match self {
@@ -498,7 +499,6 @@ fn describe_request(request: UserRequest<'_>) -> String {
     let key = client_text(request.key);
     let description = match request.value {
         Some(value) if request.operation.is_update() => {
-            // Describes an update of a counter or a set, such as `add 2 to likes`.
             update_order(request.operation, &client_text(value), &key)
         }
         Some(value) => {

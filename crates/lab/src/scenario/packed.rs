@@ -1,8 +1,8 @@
 //! Serialises a scenario and its cluster: as JSON for files, and in a binary form for links.
 //!
 //! The binary form has no field names, only values in a fixed order, and old links must stay readable. Fields that were
-//! added later are therefore announced by a marker: a leading number with which no old value can begin. If the newer
-//! fields are unused, both the marker and these fields are left out, which gives the original encoding.
+//! added later are therefore announced by a marker: a leading zero, which the original encoding never begins with. If
+//! the newer fields are unused, they and the marker are left out, which gives the original encoding.
 //!
 //! For JSON, the code below calls `Self::serialize`, `Scenario::deserialize` and `Cluster::deserialize`. These calls
 //! are not recursive: they go to the inherent functions that `#[serde(remote = "Self")]` derives on the two types.

@@ -11,8 +11,8 @@ use serde::Serialize;
 use super::answered::{AnswerChecker, Answered, Meter};
 use crate::format::{capitalised, client_name, operation_name, read_result};
 
-/// The maximum number of operations that are remembered as ended in one run but not yet in the other. A limit is needed
-/// because an operation that exists in only one run never finds its counterpart.
+/// The maximum number of operations per run that wait for their counterpart in the other run to end. A limit is needed
+/// because an operation that exists in only one run would wait forever.
 const MAX_UNPAIRED: usize = 10_000;
 
 /// Pairs up the operations of two runs, and compares them. Each array has one element per run.
@@ -28,9 +28,9 @@ pub(super) struct Comparison {
     checkers: [AnswerChecker; 2],
     /// The measurements of the operations that have ended in both runs.
     meters: [Meter; 2],
-    /// The earliest requested operation whose answers or latencies differ.
+    /// Of the operations whose answers or latencies differ, the one that was requested first.
     first_difference: Option<FirstDifference>,
-    /// The earliest requested operation whose answers differ.
+    /// Of the operations whose answers differ, the one that was requested first.
     first_answer_difference: Option<FirstDifference>,
     /// The number of operations that have ended in both runs.
     compared_count: u64,
@@ -38,7 +38,7 @@ pub(super) struct Comparison {
     different_count: u64,
 }
 
-/// The earliest requested operation that differs, with its outcomes.
+/// The first operation that differs between the runs, with its outcome in each run.
 #[derive(Clone, Debug)]
 struct FirstDifference {
     operations: [EndedOperation; 2],
@@ -66,16 +66,16 @@ struct EndedOperation {
     finding: Option<Finding>,
 }
 
-/// The answers of two runs to the operations that both have answered.
+/// A summary of how two runs differ in the operations that both have answered.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ComparedAnswers {
     /// The number of operations that both runs have answered.
     pub compared: u64,
     /// The number of operations that got different answers.
     pub different: u64,
-    /// The earliest requested operation whose answers or latencies differ, if any. Its texts are in English.
+    /// Of the operations whose answers or latencies differ, the one that was requested first. Its texts are in English.
     pub first: Option<Difference>,
-    /// The earliest requested operation whose answers differ, if any. Its texts are in English.
+    /// Of the operations whose answers differ, the one that was requested first. Its texts are in English.
     pub first_answer: Option<Difference>,
 }
 

@@ -53,8 +53,9 @@ const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet",
 /// Returns up to four actions that complete a task. `frame` is a snapshot of the run, and the actions use its selected
 /// key.
 ///
-/// The actions assume that a write replaces the versions that the user has already read, even through another node. The
-/// caller arranges this with [`Command::Inform`], if [`Lab::can_be_informed`](crate::Lab::can_be_informed) is true.
+/// The actions assume that a write replaces the versions that the user has already read, even if the read had a
+/// different coordinator. To ensure this, the caller must issue [`Command::Inform`] before a write whenever
+/// [`Lab::can_be_informed`](crate::Lab::can_be_informed) is true.
 ///
 /// # Errors
 ///
@@ -87,7 +88,7 @@ impl ActionPlanner<'_> {
         actions
     }
 
-    /// Plans a write through one replica, and a read through another replica that is cut off from it.
+    /// Plans a write through one replica, and a read through a second replica that is cut off from the first.
     fn stale_read(&self) -> Result<Vec<TaskAction>, TaskError> {
         let Some([first, second]) = self.two_replicas() else {
             return Err(TaskError::TooFewRunningReplicas);

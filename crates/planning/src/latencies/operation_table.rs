@@ -38,8 +38,9 @@ const COUNT_HEADERS: [&str; 11] = [
 ];
 /// The number of rows that are examined to infer the meanings of the columns.
 const SAMPLE_ROWS: usize = 200;
-/// Times are counted in buckets to save memory. A time's bucket is the bit pattern of its `f64` without this many low
-/// bits. That leaves the exponent and 10 bits of the mantissa, so a bucket's bounds differ by at most 0.1%.
+/// Latencies are counted in buckets to save memory. To find a latency's bucket, this many low bits are dropped from its
+/// `f64` bit pattern. That leaves the exponent and 10 bits of the mantissa, so a bucket's bounds differ by at most
+/// 0.1%.
 const DROPPED_BITS: u32 = 42;
 
 /// Whether these column names are the header of a table of operations.
@@ -79,8 +80,8 @@ fn is_latency_header(name: &str) -> bool {
 /// Finds the columns that hold latencies. Unless the user chose the columns, these are the columns with a name such as
 /// `latency`, or else the columns with a unit in their name, or else all numeric columns.
 ///
-/// The user's tag (`options.tag`) is a name that selects either columns or operations. It is returned too, so that the
-/// caller can select operations with it. If it selected columns here, `None` is returned in its place.
+/// The user's tag (`options.tag`) is a name that selects either columns or operations. The second return value is the
+/// tag if the caller must still use it to select operations, and `None` if there is no tag or it selected columns.
 fn find_latency_columns<'a>(
     names: &[String],
     rows: &[SheetRow],
@@ -143,8 +144,10 @@ fn check_rows_are_operations(
         |column: usize| values(column).is_sorted_by(|one, next| (next - one - 1.0).abs() < 1e-9);
     let is_count =
         |column: usize| COUNT_HEADERS.contains(&&*columns::name(names, column).to_lowercase());
-    // Another column is suspect if it holds counts, and not just row numbers. It is also suspect if it goes up and down
-    // while the latency column only rises, because the supposed latencies may then be bucket bounds or timestamps.
+    // Another column is suspect in two cases:
+    // - It holds counts, and not just row numbers.
+    // - Its values go up and down, while the latency column only rises. The supposed latencies may then be bucket
+    //   bounds or timestamps.
     let is_suspect = |column: usize| {
         (is_count(column) && !is_row_number(column))
             || (is_increasing(latency_column) && !values(column).is_sorted())
@@ -173,7 +176,8 @@ pub(super) fn read(
     let sample: Vec<SheetRow> = data_rows().take(SAMPLE_ROWS).collect();
     let (latency_columns, tag) = find_latency_columns(&names, &sample, options)?;
     let is_not_latency = |column: usize| !latency_columns.contains(&column);
-    // With several latency columns, their headers name the operations, so no column is accepted here.
+    // If there are several latency columns, their headers name the operations. The closure then rejects every column,
+    // so `operation_column` is `None`.
     let operation_column = columns::find_operation_column(&names, &sample, |column| {
         latency_columns.len() == 1 && is_not_latency(column)
     });
@@ -187,7 +191,7 @@ pub(super) fn read(
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
     let units: Vec<Option<Unit>> = headers.iter().map(|name| Unit::in_name(name)).collect();
     let mut parse_log = ParseLog::default();
-    // For each operation's name, the number of times in each bucket; see `DROPPED_BITS`.
+    // Maps each operation's name to a histogram: the number of latencies in each bucket (see `DROPPED_BITS`).
     let mut counts: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed_count = 0_u64;
     for row in data_rows() {
@@ -241,8 +245,8 @@ pub(super) fn read(
     )
 }
 
-/// Builds one series (a named distribution of times) for each operation that `tag` selects. `counts` maps an
-/// operation's name to the number of times in each bucket.
+/// Builds one series (a named distribution of latencies) for each operation that `tag` selects. `counts` maps an
+/// operation's name to the number of latencies in each bucket.
 fn series_from_counts(
     counts: &BTreeMap<String, BTreeMap<u64, f64>>,
     tag: Option<&str>,

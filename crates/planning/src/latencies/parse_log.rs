@@ -42,8 +42,8 @@ pub(super) struct ParseLog {
 }
 
 impl ParseLog {
-    /// Records that `unit` was used, and returns it. If the user gave the same unit, the user is recorded as its source
-    /// in place of `source`.
+    /// Records that `unit` was used, and returns it. If the user gave the same unit, `source` is ignored and
+    /// `UnitSource::User` is recorded.
     pub(super) fn record_unit(
         &mut self,
         unit: Unit,
@@ -89,8 +89,8 @@ impl ParseLog {
     /// Finishes reading, and returns the latencies with their summary. A series is a named set of times, such as
     /// `READ`.
     ///
-    /// `format` begins the summary: it names the file's format and the amount of data. If there is only one series, and
-    /// its name does not say whether it has reads or writes, that is inferred from `file_name`.
+    /// `format_description` begins the summary, and names the file's format and the amount of data. If there is only one
+    /// series, and its name does not say whether it measures reads or writes, the kind is inferred from `file_name`.
     ///
     /// # Errors
     ///
@@ -113,13 +113,14 @@ impl ParseLog {
         }
         if self.lacks_unit {
             // Some times have no unit, so this call returns the error that asks the user for one. The error shows the
-            // median of the distribution.
+            // median time, to help the user choose the unit.
             options.resolve_unit(
                 None,
                 series::used_for_predictions(&series).next().map(|series| &series.distribution),
             )?;
         }
-        // If there are both `READ` and `Intended-READ`, use only `READ`.
+        // If a file has both a plain series such as `READ` and a variant such as `Intended-READ`, use only the plain
+        // one.
         series::prefer_plain_names(&mut series);
         // List the unused series before everything else that was left out.
         self.left_out.splice(0..0, series::unused_names(&series));

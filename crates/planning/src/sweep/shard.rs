@@ -106,10 +106,10 @@ enum Line {
 /// The finished cells of one sweep, each stored as its line in a shard file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FinishedCells {
-    /// Maps a header line to the cells that followed it, as lines by cell number. There are several headers if
-    /// different versions of the program ran the cells.
+    /// Maps each header line to the cells that followed that header. The inner map goes from a cell's number to its
+    /// line. There are several headers if different versions of the program ran the cells.
     lines: BTreeMap<String, BTreeMap<u64, String>>,
-    /// The shards that were assigned to the processes that ran the cells. They may be unfinished.
+    /// The shards that were assigned to the processes that ran the cells. These shards may be unfinished.
     shards: Vec<Shard>,
 }
 
@@ -146,8 +146,8 @@ pub enum ShardLineError {
         /// The cell's seed.
         seed: u64,
     },
-    /// Exactly one cell of each combination holds that combination's PBS prediction. This cell lacks the prediction
-    /// although it should hold it, or the reverse.
+    /// The cell has a PBS prediction that it should not have, or lacks one that it should have. Exactly one cell of
+    /// each combination must hold the prediction for that combination.
     #[error("{cell}: its prediction is invalid")]
     InvalidPrediction {
         /// The cell, such as `cluster.r=1 seed 4`.
@@ -163,7 +163,7 @@ pub enum ShardLineError {
     },
 }
 
-/// Returns a suffix for an error message that names both versions of the program, or nothing if they are the same.
+/// Returns the end of an error message, naming both versions of the program. It is empty if the versions are the same.
 fn describe_versions([first, second]: &[String; 2]) -> String {
     if first == second { String::new() } else { format!(", from ringside {first} and {second}") }
 }
@@ -316,8 +316,8 @@ impl FinishedCells {
         have_same_count.then_some(shards)
     }
 
-    /// Returns the text of a single shard file with all finished cells. Each program version's cells follow its header,
-    /// sorted by number.
+    /// Returns the text of a single shard file with all finished cells. For each version of the program, the text has a
+    /// header and then that version's cells, sorted by number.
     pub fn text(&self, sweep: &Sweep) -> String {
         let mut shards = self.shards.clone();
         shards.sort_unstable();

@@ -1,7 +1,7 @@
 //! Chaos: random faults that begin and end by themselves.
 //!
-//! Chaos shares the cluster with *interventions*, the changes that the simulator's caller makes, such as a crash that
-//! the user asks for.
+//! The cluster is also changed by *interventions*, which come from the simulator's caller: a crash that the user asks
+//! for, for example. An intervention can change or undo a fault before chaos ends it.
 
 use ringside_sorted::SortedMap;
 
@@ -26,7 +26,7 @@ enum Undo {
     /// The fault slowed `node` by `by`. Restore the `previous` delay, unless an intervention has changed the delay
     /// since.
     Slow { node: NodeId, previous: Duration, by: Duration },
-    /// Let messages flow again on a link that held them back, given by its sender and its receiver.
+    /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
     Unclog(NodeId, NodeId),
     /// The fault set the loss rate to `burst`. Restore `previous`, unless an intervention has changed the rate since.
     Loss { previous: f64, burst: f64 },
@@ -78,7 +78,7 @@ impl Cluster {
         self.chaos.intensity
     }
 
-    /// Returns the mean time between two faults of chaos, or `None` if its intensity is zero.
+    /// Returns the mean time between two random faults, or `None` if the intensity of chaos is zero.
     pub fn chaos_gap(&self) -> Option<Duration> {
         mean_gap(self.chaos.intensity)
     }
@@ -150,8 +150,9 @@ impl Cluster {
                 let links = self.links_across(&side)?;
                 Undo::Heal(self.cut_validated_links(&links))
             }
-            // Two slowdowns of one node must not overlap: the second would save the first's delay as `previous`, and
-            // later restore it for good. The same holds for loss and duplication below.
+            // Two slowdowns of one node must not overlap. The later slowdown would save the earlier slowdown's delay as
+            // `previous`, and restore that delay when it ends, so the node would stay slow. Bursts of loss and of
+            // duplication are skipped below for the same reason.
             Fault::Slow(node, _) if active_faults.values().any(|undo| undo.slows(node)) => {
                 return Ok(None);
             }

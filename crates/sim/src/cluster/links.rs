@@ -1,4 +1,4 @@
-//! Changes to the network from outside: to single links between nodes, and to the behaviour of all links.
+//! The changes that the simulator's caller can make to the network: to single links between nodes, or to all links.
 //!
 //! A link has one direction. A *cut* link loses all its messages. A *clogged* link holds them back until it is
 //! unclogged. An *impaired* link has an extra delay or its own loss rate.
@@ -137,8 +137,8 @@ impl Cluster {
         }
         self.record_intervention(Intervention::Clog { from, to });
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
-        // Take the messages that are already on the link out of the event queue, and hold them. `true` records that the
-        // clog is what holds them.
+        // Take the messages that are already on the link out of the event queue, and hold them. The argument `true`
+        // marks a message as held by a clog, so that unclogging the link releases it.
         for event in self.queue.take_where(|event| event.link() == Some(ends)) {
             if let QueuedEvent::Message(mut packet) = event {
                 packet.hold(self.now, true);

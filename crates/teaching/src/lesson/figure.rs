@@ -1,4 +1,5 @@
-//! The metrics of a run, called figures, that a lesson can use to decide a question or to score a challenge.
+//! The metrics of a run, called figures. A lesson uses them to find the correct answer to a question, or to score a
+//! challenge.
 
 use ringside_language::text;
 use ringside_store::Ring;
@@ -153,7 +154,7 @@ impl Figure {
 /// A snapshot of the ring and of N, which together decide the replicas of every key.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Placement {
-    /// The ring, or `None` in the default value. Compared with the default value, no part of the ring counts as moved.
+    /// The ring, or `None` in `Placement::default()`. If either of two placements has no ring, `moved_share` returns 0.
     ring: Option<std::sync::Arc<Ring>>,
     n: u16,
 }

@@ -80,9 +80,9 @@ impl Session {
         }
     }
 
-    /// Processes all events that are due at the current instant, so that a new command comes after them. For example, a
-    /// partition at this instant applies to a new request even if the user has stepped back to just before the
-    /// partition.
+    /// Processes all events that are due at the current instant, so that a new command comes after them. For example,
+    /// the user may have stepped back to just before a partition that begins at this instant. A new request then still
+    /// meets the partition.
     pub(crate) fn complete_instant(&mut self) {
         self.complete_seek();
         self.run.timeline.advance_to(self.run.timeline.now());
@@ -127,8 +127,8 @@ impl Session {
         let put = command.request().filter(|request| request.operation == Operation::Put);
         let value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_time = self.starts_time(&command);
-        // A command in a rewound run starts a branch, so that the old future is kept. An unchanged story needs no
-        // branch, because it can be replayed at any time.
+        // A command in a rewound run starts a branch, so that the old future is kept. A story (a narrated run) that the
+        // user has not changed needs no branch, because it can be replayed at any time.
         let result = if self.run.timeline.is_in_the_past() && !self.is_story_run_unchanged() {
             self.execute_on_branch(command)
         } else {
@@ -171,7 +171,7 @@ impl Session {
         Ok(request)
     }
 
-    /// If the form's proposed value has just been written, proposes the next value. It avoids a value that a replica
+    /// If the form's proposed value has just been written, proposes the next value, skipping any value that a replica
     /// already holds.
     fn propose_value_after(&mut self, written_value: &str) {
         let was_proposed_value = self.form.value.text == written_value;
@@ -190,8 +190,8 @@ impl Session {
         // If the command ends the opening, let the opening's requests finish first.
         self.take_over_from_opening(command);
         // No messages are drawn while time is fast-forwarded, so deliver the messages that are in flight now. Otherwise
-        // a message that the user never saw leave, such as a retried hint, would arrive at a node that she has just
-        // restarted.
+        // the user could restart a node and see a message arrive there that she never saw leave, such as a retried
+        // hint.
         if self.is_fast_forwarding() {
             let hidden_messages = self.lab().shown_messages(self.selection.shown_key(), None);
             let moving_messages = hidden_messages
@@ -203,8 +203,9 @@ impl Session {
             }
         }
         if let Command::Ask { person, key, through, .. } = command {
-            // In a sloppy quorum, a fallback replaces a failed replica only once that replica is suspected. Skip to
-            // that time before sending the request. The automatic pace would skip there anyway.
+            // In a sloppy quorum, a fallback replaces a failed replica only once that replica is suspected. Skip ahead
+            // to the suspicion before sending the request. The automatic pace, which skips idle time, would go there
+            // anyway.
             let is_sloppy = self.lab().cluster().settings().quorum.sloppy;
             if is_sloppy && self.can_skip_idle_time() && self.lab().is_fault_unnoticed() {
                 self.skip_to_suspicion();
@@ -213,7 +214,8 @@ impl Session {
         }
     }
 
-    /// Whether a command starts a paused run. At a fixed speed, the user decides when time runs.
+    /// Whether a command makes a paused run play. Commands usually do so only at the automatic pace, because at a fixed
+    /// speed the user decides when time runs.
     fn starts_time(&self, command: &Command) -> bool {
         // Everything that happens in a challenge is graded, so time stays paused while the student changes settings.
         let is_setting = matches!(

@@ -61,7 +61,7 @@ pub(super) fn state_details(frame: &StatesFrame) -> Html {
 /// Returns the table row of a version: its value, its clock, the nodes that hold it, and how its write ended.
 fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     let version = &lineage.versions[index];
-    // The clock has one entry for each actor, which is a writer that appears in any of the key's clocks.
+    // An actor is a node that has written the key. The clock has one entry for each actor in any of the key's clocks.
     let entries =
         lineage.actors.iter().zip(&version.cells).map(|(actor, cell)| format!("{actor}:{cell}"));
     let mut holders = Vec::new();
@@ -148,9 +148,9 @@ fn describe_recording_start(lineage: &Lineage) -> String {
     sentences.join(" ")
 }
 
-/// Names the writes that the store would have dropped if it used last write wins. Then names the writes that the store
-/// really dropped although no later writer had seen them. The text follows the label "Last write wins: ", so it starts
-/// in lower case.
+/// Describes two kinds of lost writes: those that last write wins would have dropped, and those that the store really
+/// dropped although no later writer had seen them. The text follows the label "Last write wins: ", so it starts in
+/// lower case.
 fn describe_lost_writes(lineage: &Lineage) -> String {
     let names = |dropped: &[Dropped]| {
         let name = |value: &Option<String>| {

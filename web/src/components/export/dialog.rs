@@ -91,7 +91,7 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
     let ExportDialogProps { scenario, view } = props;
     let on_copy_link = {
         let runtime = runtime.clone();
-        // The click sends the message, and then `reform` calls `close`.
+        // A click sends `CopyLink`, and then closes the dialog.
         close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
     };
     html! {
@@ -141,11 +141,12 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
         let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
-            // This first completes any pending jump in time, so that the whole run is saved.
+            // `read_when_finished` first completes any pending jump in time, so that the whole run is saved.
             let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
-                    // `save_text` starts the download, and `report` tells the user whether the browser allowed it.
+                    // `save_text` starts the download, and `report` tells the user whether the browser allowed the
+                    // download.
                     report(&runtime, &name, files::save_text(&name, "application/json", &text));
                 }
                 Err(reason) => runtime.send(Notice::refused(text!(

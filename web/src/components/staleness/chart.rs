@@ -133,7 +133,7 @@ pub(crate) struct ChartCanvasProps {
     pub(crate) summary: AttrValue,
 }
 
-/// A chart's canvas. While it is on screen, it is repainted whenever the plot, the theme or its size changes.
+/// A chart's canvas. While it is on screen, it is repainted whenever the plot, the theme or the canvas's size changes.
 #[component]
 pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let canvas = use_node_ref();
@@ -171,8 +171,9 @@ pub(super) struct Visibility {
 pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
     let visibility = use_state(Visibility::default);
     let setter = visibility.setter();
-    // Each of the two observers below updates one field. They share this cell, because the state handle that a callback
-    // captures would keep the value from the first render.
+    // Each of the two observers below updates one field, so each needs the current value of the other field. The
+    // callbacks read it from this cell. They cannot read `visibility`, because a captured state handle keeps its value
+    // from the first render.
     let latest_visibility = use_mut_ref(Visibility::default);
     use_effect_with(canvas.clone(), move |canvas| {
         let element = canvas.cast::<Element>();
@@ -206,7 +207,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
         }
         move || {
             intersection_observer.iter().for_each(IntersectionObserver::disconnect);
-            // The cleanup owns these two, which keeps their callbacks alive until now.
+            // The cleanup closure owns these two values, so that the observers' callbacks stay alive until it runs.
             drop((resize_observer, on_intersect));
         }
     });

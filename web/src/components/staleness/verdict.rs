@@ -1,7 +1,7 @@
 //! The panel that shows the consistency checkers' verdict on the history (the client operations) of the selected key.
 //!
-//! A *witness* is a set of operations that proves a violation. The *breach* is the answer with which the history
-//! stopped being linearizable.
+//! A *witness* is a set of operations that proves a violation. The *breach* is the first reply to a client after which
+//! the history was no longer linearizable.
 
 use ringside_lab::RequestId;
 use ringside_lab::verdict::{Breach, SessionVerdict, Verdict, WitnessFrame, WitnessOperation};
@@ -60,7 +60,7 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
                     <ul class="sessions" aria-label={text!("Session guarantees")}>
                         { for verdict.sessions.iter().map(|result| session_result(result, &on_select)) }
                     </ul>
-                    // A note that explains how sessions are counted if one person counts as several clients.
+                    // If one person counts as several clients, this note explains how their sessions are counted.
                     if let Some(clients) = verdict.clients_note {
                         <p class="session-clients">{ clients }</p>
                     }
@@ -152,7 +152,7 @@ fn session_result(session: &SessionVerdict, on_select: &Callback<RequestId>) -> 
 }
 
 /// Renders a witness. Each operation is a bar on a shared time axis, in the order in which the operations began. A
-/// sentence explains why they contradict each other.
+/// sentence explains why the operations contradict each other.
 fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     let begin = frame.operations.iter().map(|operation| operation.invoked).min();
     let ends =

@@ -19,7 +19,7 @@ const MAX_RECENT_VERSIONS: usize = 32;
 /// again is stored as a back reference. A version vector is stored as its difference from the previous vector.
 #[derive(Debug)]
 pub(crate) struct PackedRecords {
-    /// Pairs of a key index and the offset in `bytes` at which that key's records end, sorted by key index.
+    /// For each key: its index, and the offset in `bytes` where its records end. Sorted by key index.
     key_ends: Box<[(u32, u32)]>,
     bytes: Box<[u8]>,
 }
@@ -385,7 +385,7 @@ impl DeltaCodec {
 
     fn encode_context(&self, new_context: &Context) -> PackedContext {
         let latest = self.versions.last().map(|version| &version.past);
-        // Deltas can describe only a vector, so the context must have no single dots in addition (`beyond`).
+        // Deltas can describe only a vector, so the context must have no dots outside its vector (`beyond`).
         let base = latest.filter(|latest| {
             let [base_actors, actors] = [latest, new_context]
                 .map(|context| context.vector().iter().map(|(actor, _)| actor));

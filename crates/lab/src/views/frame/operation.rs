@@ -274,7 +274,7 @@ impl OperationFrame {
         }
     }
 
-    /// Adds a node that the coordinator asks in addition to the first replicas, unless the node is already listed.
+    /// Adds a node that the coordinator asks later, such as a fallback, unless the node is already listed.
     fn add_replica(&mut self, coordinator: NodeId, node: NodeId, request_kind: ReplicaRequest) {
         if self.replica_mut(node).is_none() {
             self.replicas.push(waiting_replica(coordinator, node, request_kind));
@@ -378,7 +378,8 @@ impl OperationFrame {
                     }
                 }
             }
-            // The coordinator is a person's own hidden node, which stands for the client itself.
+            // In a typed example, a person's hidden node can coordinate. That node acts as the client, so the text
+            // does not mention a separate client that timed out.
             Outcome::Silence if self.coordinator.is_some_and(|node| node.person().is_some()) => {
                 text!("no answer: the outcome is unknown").to_owned()
             }

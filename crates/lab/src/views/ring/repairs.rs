@@ -63,12 +63,12 @@ impl Lab {
         Some(repairs.first()?.task)
     }
 
-    /// Whether a running node will repair a stale replica of a key in the background, with a hint or by anti-entropy.
+    /// Whether a stale replica of `key` will be repaired in the background, by a hint or by anti-entropy.
     pub fn is_repair_expected(&self, key: &str) -> bool {
         let cluster = self.cluster();
         let replica_versions = self.replica_versions(&self.key(key));
         let can_deliver_hint = || {
-            // Hints can also be on the hidden nodes that coordinate people's own requests.
+            // A hint can also be on a person's hidden node, which coordinates her requests in a typed example.
             cluster.nodes_and_people().any(|view| {
                 let mut hints = view.disk.hints().of_key(&replica_versions.key);
                 view.up && hints.any(|(target, ..)| self.can_arrive(view.id, target))
@@ -84,7 +84,7 @@ impl Lab {
             })
         };
         let settings = cluster.settings();
-        // `holds_hints` means that hints are delivered only when the user asks for it.
+        // `holds_hints` is true if hints wait until the user asks for their delivery.
         (settings.hints.on && !cluster.holds_hints() && can_deliver_hint())
             || (settings.anti_entropy.on && can_run_anti_entropy())
     }
@@ -99,8 +99,8 @@ impl Lab {
 
     /// Lists the repairs of a key that have messages in flight, sorted by task.
     ///
-    /// `read` is the selected operation, if any. An answer to that read also counts as a read repair if it brings a new
-    /// value to a coordinator that is itself a stale replica.
+    /// `read` is the selected operation, if any. Its coordinator may itself be a stale replica. In that case, an answer
+    /// that brings the coordinator a new value also counts as a read repair.
     pub(super) fn repairs_under_way(
         &self,
         replica_versions: &ReplicaVersions,
@@ -166,8 +166,8 @@ impl Lab {
         holder.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
     }
 
-    /// Returns the latest completed step in a repair of `key` that `is_relevant` accepts. The search goes backwards
-    /// through the journal, and stops at the first entry that `is_recent` rejects.
+    /// Returns the latest completed step in a repair of `key`, among the steps that `is_relevant` accepts. The search
+    /// goes backwards through the journal, and stops at the first entry that `is_recent` rejects.
     pub(super) fn last_repair(
         &self,
         key: &Key,
@@ -185,8 +185,9 @@ impl Lab {
                 {
                     (RepairKind::HintKept, *node, *target)
                 }
-                // The replica has stored the hint, so the handoff counts as done. The holder still keeps the hint until
-                // the acknowledgement arrives, which tells this case apart from a key that moves to a new owner.
+                // The replica has stored the hint, so the handoff counts as done. The same event occurs when a key
+                // moves to a new owner, so check that the sender has a hint. The sender keeps its hint until the
+                // acknowledgement arrives.
                 Event::AcceptedHandoff { key: event_key, from, .. }
                     if event_key == key && self.keeps_hint(*from, *node, key) =>
                 {

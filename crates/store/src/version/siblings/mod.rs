@@ -114,8 +114,8 @@ impl Siblings {
         self.filtered(|index, version| !is_replaced[index] && !held.has_write(version))
     }
 
-    /// Returns the context of a client that has read this set, which is all writes that the client has thereby seen. A put
-    /// with this context replaces the whole set.
+    /// Returns the context of a client that has read this set: the set's writes, and all the writes that they replace.
+    /// A put with this context replaces the whole set.
     pub fn context(&self) -> Context {
         let mut context = Context::new();
         for version in &self.versions {
@@ -207,8 +207,8 @@ impl Siblings {
 
     /// Returns a dot that names one write in this set and a different write in `other`. Such a dot indicates a bug.
     ///
-    /// The versions' clocks are not compared, because plain vectors rewrite them. CRDTs are skipped, because two different
-    /// states of a CRDT can have the same dot.
+    /// The versions' pasts are not compared, because the past of a write can change under plain vectors. CRDTs are
+    /// skipped, because two different states of a CRDT can have the same dot.
     pub(crate) fn find_reused_dot(&self, other: &Self) -> Option<Dot> {
         let is_reused = |theirs: &&Arc<Version>| {
             let Ok(index) = self.search_dot(theirs.dot) else { return false };
@@ -255,8 +255,10 @@ impl Siblings {
         true
     }
 
-    /// Merges a large set under dotted version vectors, and returns whether anything changed. No version replaces another
-    /// version of its own set. So a version that both sets have stays, and only the other versions need to be compared.
+    /// Merges a large set under dotted version vectors, and returns whether anything changed.
+    ///
+    /// A version that is in both sets always stays, because no version replaces a member of its own set. So only the
+    /// versions that are in just one of the sets need to be compared.
     fn merge_dotted_in_bulk(&mut self, other: &Self) -> bool {
         let only_ours = self.without(other);
         let only_theirs = other.without(self);
@@ -264,8 +266,9 @@ impl Siblings {
         let added = only_theirs.filtered(|index, _| !is_obsolete[index]);
         let is_replaced = self.replaced_by(&added);
         let replaced = self.filtered(|index, _| is_replaced[index]);
-        // With truncated clocks, "replaces" is not transitive. One of our versions that is about to be dropped may itself
-        // replace one of theirs. The result then depends on the order of insertion, so insert the versions one by one.
+        // The settings may truncate clocks by dropping old entries, and then "replaces" is not transitive. One of our
+        // versions that is about to be dropped may itself replace one of theirs. The result then depends on the order
+        // of insertion, so insert the versions one by one.
         if only_theirs.replaced_by(&replaced).contains(&true) {
             return self.insert_each(other);
         }
@@ -300,9 +303,9 @@ impl Siblings {
     /// Returns a flag for each version of this set, which says whether a version in `others` replaces it.
     fn replaced_by(&self, others: &Self) -> Vec<bool> {
         let mut is_replaced = vec![false; self.len()];
-        // A past consists of a version vector and of single dots beyond that vector. Merge all the vectors into one, and
-        // look up the single dots directly, so that each past is read only once. A version whose past contains its own
-        // dot was written under plain vectors, and is skipped.
+        // A past consists of a version vector and of single dots beyond that vector. Merge all the vectors into one,
+        // and look up the single dots directly, so that each past is read only once. Skip a version whose past contains
+        // its own dot: it was written under plain vectors, so its past is a shared clock that also covers its siblings.
         let mut merged_vector = VersionVector::new();
         for other in others.iter().filter(|other| !other.past.contains(other.dot)) {
             merged_vector.merge(other.past.vector());
@@ -365,7 +368,8 @@ impl Siblings {
             return true;
         }
         if let Ok(index) = self.search_dot(version.dot) {
-            // The set already has this write. Take the incoming version only if it has expired and the stored one has not.
+            // The set already has this write. Take the incoming version only if it has expired into a tombstone, while
+            // the stored version still has its value.
             let expired = version.is_tombstone() && !self.versions[index].is_tombstone();
             if expired {
                 self.versions[index] = Arc::clone(version);

@@ -28,7 +28,7 @@ const HASH_RISE_MS: f64 = 1_600.0;
 /// An action in the Merkle trees view.
 #[derive(Clone, Copy, Debug)]
 pub enum MerkleMessage {
-    /// Shows this exchange while the details panel is open. With `None`, the view chooses the exchange again.
+    /// Shows this exchange while the details panel is open. `None` lets the view choose an exchange itself.
     Choose(Option<RequestId>),
     /// Shows the trees of the range with this index while the details panel is open.
     SetRange(usize),
@@ -90,15 +90,18 @@ impl MerkleFrame {
 pub struct Merkle {
     chosen_exchange: Option<RequestId>,
     chosen_range: Option<usize>,
-    /// The start of the repair animation: the last exchange that was shown before it had repaired anything, and the
-    /// real time at which it was last shown in that state, in milliseconds.
+    /// The last exchange that was shown before it had repaired anything, and the real time in milliseconds of the last
+    /// frame that showed it so. The repair animation starts at that time.
     unrepaired_exchange: Option<(RequestId, f64)>,
 }
 
 impl Merkle {
-    /// Chooses the trees to show. In order of preference, they come from: the exchange that the user, the story or the
-    /// playback has picked; an exchange that is repairing a key; the last exchange that repaired a key; and the current
-    /// state of two replicas.
+    /// Chooses the trees to show, from the first of these sources that exists:
+    ///
+    /// 1. the exchange that the user, the story (a narrated run) or the playback has picked
+    /// 2. an exchange that is repairing a key
+    /// 3. the last exchange that repaired a key
+    /// 4. the current state of two replicas
     fn choose_trees(
         &self,
         session: &Session,
@@ -222,8 +225,8 @@ impl Feature for Merkle {
             self.chosen_exchange = None;
             self.chosen_range = None;
         }
-        // Stop following an exchange that has ended. If this view is open at the automatic pace (`is_paced`), the
-        // playback does that itself, after it has shown the result.
+        // Stop following an exchange that has ended. If this view is open at the automatic pace (`is_paced`), leave
+        // that to the playback, which first shows the exchange's result.
         let is_paced = session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
@@ -283,7 +286,6 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
 fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
     let mut exchange_frame = lab.exchange(exchange, range)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
-        // `standing_trees` returns the trees that the two nodes have now.
         exchange_frame.trees =
             lab.standing_trees(exchange_frame.ends, range).and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {

@@ -17,8 +17,8 @@ use crate::pictures::strips::{
 };
 use crate::{Mechanism, format};
 
-/// The maximum number of seconds that the caption summarises. With fewer seconds, the caption would flicker when stale
-/// reads are rare.
+/// The caption summarises up to this many of the latest seconds. A shorter period would make the caption flicker when
+/// stale reads are rare.
 const CAPTION_SECONDS: usize = 5;
 
 /// The caption ignores seconds that begin within this many milliseconds after a change to the cluster, because requests
@@ -128,8 +128,8 @@ fn failed_share(second: &Window) -> Option<f64> {
     (requests > 0).then(|| second.failed as f64 / requests as f64)
 }
 
-/// Returns how stale the reads of one second were at `quantile`, in milliseconds. Only some quantiles are recorded, so
-/// this uses the next higher one: p95 for 0.9, for example.
+/// Returns a quantile of how stale the reads of one second were, in milliseconds. Only some quantiles are recorded, so
+/// `quantile` is rounded up: 0.9 gives p95, for example.
 fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     match quantile {
         ..=0.5 => second.age_ms.p50,
@@ -139,9 +139,9 @@ fn staleness_age(second: &Window, quantile: f64) -> Option<f64> {
     }
 }
 
-/// Returns how long the writes of one second took to reach all replicas at `quantile`, in milliseconds. It uses the
-/// next higher quantile that is recorded, up to p99.9. If a write that has not converged yet is older than that time,
-/// it returns the age of that write.
+/// Returns a quantile of the time that the writes of one second took to reach all replicas, in milliseconds. `quantile`
+/// is rounded up to p50, p99 or p99.9. The result is at least the age of the oldest write that has not yet reached all
+/// replicas.
 fn convergence_time(second: &Window, quantile: f64) -> Option<f64> {
     let [median, p99, p99_9] = second.convergence_ms;
     let converged = match quantile {

@@ -2,7 +2,7 @@
 //!
 //! There are two kinds. The *curve* is the chance of a fresh read against the time since a write, for the run's own N,
 //! R and W. The *rows* fill the table of the Compare view, which has one row for each choice of N, R and W. `Wars` is
-//! the input of PBS: N, R and W, and the delays of the four message legs W, A, R and S.
+//! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and answer).
 
 use std::rc::Rc;
 
@@ -16,10 +16,10 @@ use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose}
 use crate::workers::{WordedError, WorkerKind, encode};
 use crate::{Effect, Session};
 
-/// The number of trials for the curve. Its uncertainty is then a tenth of a percentage point.
+/// The number of trials for the curve. It makes the curve accurate to about a tenth of a percentage point.
 const CURVE_TRIALS: u32 = 1_000_000;
 
-/// The number of trials for one row. Its uncertainty is then a third of a percentage point.
+/// The number of trials for one row. It makes the row accurate to about a third of a percentage point.
 const ROW_TRIALS: u32 = 100_000;
 
 /// The seed of all predictions. Two settings then share their random draws, so any difference between two curves is
@@ -36,7 +36,7 @@ pub static READ_OUT_MS: [f64; 20] = [
 /// Returns the times after a write at which the curve is predicted, in milliseconds, ascending. They are close enough
 /// together to interpolate between them.
 pub fn times_ms() -> Vec<f64> {
-    // 24 times for each power of ten, from 0.01 ms to 10 s.
+    // 24 points per power of ten, from 0.01 ms to 10 s.
     let log_spaced_times = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
     let mut times: Vec<f64> = log_spaced_times.chain(READ_OUT_MS).collect();
     sort_by(&mut times, f64::total_cmp);
@@ -73,8 +73,9 @@ impl Predictions {
         self.curve_quorum
     }
 
-    /// Returns the time in milliseconds after which nearly all reads are fresh even with R = W = 1, or `None` until
-    /// that row is predicted. A time axis that ends there fits the curve of every R and W.
+    /// Returns the time after a write, in milliseconds, from which nearly all reads are fresh even with R = W = 1.
+    /// Returns `None` until the row for R = W = 1 is predicted. This is the slowest setting, so a time axis of this
+    /// length fits the curve of every R and W.
     pub fn slowest_visibility_ms(&self, n: u16) -> Option<f64> {
         let weakest = Quorum::new(n, 1, 1).ok()?;
         let (_, outcome) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
@@ -109,8 +110,8 @@ struct RowsInputs {
     legs: Legs,
     reads_to: ReadsTo,
     coordinator: Coordinator,
-    /// The consistency levels, if any are set, with the run's own N, R and W. The levels override R and W in that row
-    /// only.
+    /// The consistency levels, if any are set, and the run's own N, R and W. The levels override R and W only in the
+    /// row for the run's own N, R and W.
     levels: Option<(Levels, [u16; 3])>,
 }
 
@@ -162,7 +163,7 @@ impl WorkerRequests {
         match (answer.purpose, &self.curve_model, &self.rows_inputs) {
             (Purpose::Curve, Some(wars), _) if answer.request_number == self.curve_number => {
                 let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
-                // The worker answers one request several times, with more trials each time. Only its first answer moves
+                // The worker answers one request several times, with more trials each time. Only the first answer moves
                 // the old curve to `previous_curve`.
                 if predictions.curve_request_number != answer.request_number {
                     let curve = predictions.curve.take().and_then(Result::ok);

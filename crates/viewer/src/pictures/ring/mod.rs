@@ -131,7 +131,8 @@ impl Arrangement {
         ring
     }
 
-    /// Fills `spots`. Holders are drawn large, and on a crowded ring they move to a smaller circle inside it.
+    /// Fills `spots`. Holders are drawn large. If the ring is crowded, they are placed on a smaller circle inside the
+    /// ring.
     fn place_nodes(&mut self, Plan { grouped_nodes, holders, .. }: Plan<'_>, shifts: &[Point]) {
         let step = 1.0 / grouped_nodes.len().max(1) as f64;
         let is_crowded = grouped_nodes.len() > MAX_UNCROWDED_NODES;
@@ -173,8 +174,8 @@ impl Arrangement {
         // In a typed example, a person can have a hidden node of her own. `shown` replaces that node with the person.
         let from = from.shown();
         let to = to.shown();
-        // Returns the centre and radius of one end of the message. For a client, that is the seat on the other end's
-        // side.
+        // Returns the centre and radius of the circle at `end`. If `end` is a client, its circle is the seat on the
+        // same side of the partition as the node at `other`.
         let circle_of = |end, other| match (end, other) {
             (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
             (_, Endpoint::Node(node)) => {
@@ -197,13 +198,13 @@ impl Arrangement {
         // A path between two nodes bends outwards, around the seats. The two directions bend by different amounts, so
         // that a request and its reply do not overlap.
         let distance_from_centre = middle.distance(Point::default());
-        // The direction of the bend. For nodes on opposite sides, `middle` is the origin, so use a perpendicular
-        // instead.
+        // The direction of the bend is from the origin towards `middle`. For diametrically opposite nodes, `middle` is
+        // the origin itself, so bend at a right angle to the line between the nodes.
         let outwards =
             if distance_from_centre < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
         let direction_offset = if from < to { 0.0 } else { 44.0 };
         // The distance of the control point from the origin. The curve's midpoint lies halfway between `middle` and the
-        // control point, so the first term makes the curve pass 26 units outside a central seat.
+        // control point. The value before `.max` therefore puts that midpoint 26 units outside a central seat.
         let preferred_distance =
             (2.0 * (CLIENT_RADIUS + 26.0) - distance_from_centre).max(0.7 * distance_from_centre);
         let bent_path = |distance: f64| {
@@ -225,8 +226,8 @@ impl Arrangement {
         Some(bent_path(distance.unwrap_or(preferred_distance) + direction_offset))
     }
 
-    /// Returns the nodes on the smaller side of the line through two points. The list is empty if all nodes are on one
-    /// side.
+    /// Splits the nodes by the line through `from` and `to`, and returns the smaller group. The list is empty if all
+    /// nodes are on one side of the line.
     pub fn smaller_side(&self, from: Point, to: Point) -> Vec<NodeId> {
         // The sign of the cross product tells which side of the line a point is on.
         let is_left =
