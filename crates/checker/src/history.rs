@@ -15,8 +15,8 @@ use crate::{Call, Completion, Operation, OperationId};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct History<K, V> {
     operations: Vec<Operation<K, V>>,
-    /// For each event, the operation that it belongs to. An event is the invocation or the end of an operation. Its
-    /// position in the history is its index here, plus one.
+    /// For each event, the operation that it belongs to. An event is the invocation or the end of an operation. An
+    /// event's *position* in the history is its index in this vector, plus one.
     events: Vec<OperationId>,
     /// The names that [`Self::name_process`] has set, by process number.
     names: BTreeMap<u64, String>,
@@ -91,8 +91,11 @@ impl<K, V> History<K, V> {
         id
     }
 
-    /// Records that `write` and `read` form a read-modify-write. Does nothing unless `read` is a successful read, by
-    /// the same process and of the same key, that ended before `write` began.
+    /// Records that `write` and `read` form a read-modify-write. Does nothing unless all of the following hold:
+    ///
+    /// - `write` is a write, and `read` is a successful read;
+    /// - both have the same process and the same key;
+    /// - `read` ended before `write` began.
     pub fn modifies(&mut self, write: OperationId, read: OperationId)
     where
         K: PartialEq,
@@ -113,14 +116,15 @@ impl<K, V> History<K, V> {
         }
     }
 
-    /// Marks a read as partial: the store returned a tombstone as a sibling of the value, but the history shows only
+    /// Marks a read as partial: the store returned two siblings, a value and a tombstone, but the history shows only
     /// the value. See [`Operation::is_partial`].
     pub fn partial(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_partial = true;
     }
 
-    /// Marks an operation as unordered: the store may treat the version that it read or wrote as concurrent with, or
-    /// older than, a version that the same process had already seen. See [`Operation::is_unordered`].
+    /// Marks an operation as unordered. Normally, each version that a process reads or writes is at least as new as the
+    /// versions that the process saw before. For an unordered operation, the store may treat the version as older or as
+    /// concurrent. See [`Operation::is_unordered`].
     pub fn unordered(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_unordered = true;
     }
@@ -223,7 +227,7 @@ impl<K, V> History<K, V> {
 
 impl<K: Ord, V> History<K, V> {
     /// Groups the operations by key. Each key can be checked separately, because a history is linearizable if and only
-    /// if the history of every object is linearizable (Herlihy and Wing 1990, section 3.1).
+    /// if each key's own history is linearizable (Herlihy and Wing 1990, section 3.1).
     pub(crate) fn by_key(&self) -> BTreeMap<&K, Vec<OperationId>> {
         let mut keys: BTreeMap<&K, Vec<OperationId>> = BTreeMap::new();
         for (operation, number) in self.operations.iter().zip(0..) {

@@ -1,10 +1,10 @@
 //! Checks whether a history, the log of the clients' operations, is linearizable. Each key is a register with read,
 //! write and cas (compare-and-set). Writes and cas operations are both called updates.
 //!
-//! Every operation that took effect must have done so at one instant between its invocation and its return, such that
-//! each read returns the value last written (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent
-//! Objects", 1990). Failed operations are ignored. An update of unknown outcome took effect at any time after its
-//! invocation, or never. A read of unknown outcome is ignored.
+//! A history is linearizable if each operation can be given one instant between its invocation and its return, such
+//! that each read returns the value last written (Herlihy and Wing, "Linearizability: A Correctness Condition for
+//! Concurrent Objects", 1990). Failed operations are ignored. An update of unknown outcome may take effect at any time
+//! after its invocation, or never. A read of unknown outcome is ignored.
 //!
 //! Keys are checked one by one, which is valid because a history is linearizable if each of its keys is (section 3.1 of
 //! that paper). There are two algorithms:
@@ -13,8 +13,8 @@
 //!   time, but can decide only if all written values differ and there is no cas.
 //! - The *search* tries orders of the operations. It decides any history, unless it reaches its [`SearchLimits`] first.
 //!
-//! Before a search, the zone check runs on just the values that were written once, because it may find a violation
-//! there.
+//! If the zone check cannot decide a key, it still runs on the values that were written only once. The search is needed
+//! only if this finds no violation.
 
 mod initial;
 pub(crate) mod limits;
@@ -38,8 +38,8 @@ pub use witness::{Contradiction, RegisterWitness};
 /// The algorithm that decided the verdict on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Method {
-    /// The zone check. It decides if all written values differ and there is no cas, or if the values that were written
-    /// only once already contradict each other.
+    /// The zone check. It always reaches a verdict if all written values differ and there is no cas. Otherwise it can
+    /// only find a violation among the values that were written once.
     Zones,
     /// The general search for a valid order.
     Search,
@@ -128,8 +128,8 @@ pub fn check_by_search<K: Ord + Clone, V: Ord + Display>(
     RegisterReport { keys: reports.collect() }
 }
 
-/// Checks the operations `ids`, which all use `key`. If `preferred` is the zone check and it cannot decide, uses the
-/// search.
+/// Checks the operations `ids`, which all use `key`. If `preferred` is the zone check and the zone check cannot decide,
+/// falls back to the search.
 fn check_key<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     key: &K,
@@ -168,7 +168,7 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
 /// A verdict whose witness is not yet minimised and described.
 enum Decision {
     Linearizable,
-    /// These operations are already not linearizable, even without the rest of the history.
+    /// These operations alone are not linearizable, even without the rest of the history.
     Violated(Vec<RegisterOp>),
     Unknown(Exhausted),
 }
@@ -184,8 +184,8 @@ fn decide(ops: &[RegisterOp], method: Method, budget: &mut SearchBudget) -> Deci
     }
 }
 
-/// Removes operations from `suspects`, which is not linearizable, for as long as the remaining operations are still not
-/// linearizable. Also returns whether the result is minimal, which is `false` if a search reached its limit.
+/// Shrinks `suspects`, a set of operations that is not linearizable, to a smaller set that is still not linearizable.
+/// Also returns whether the result is known to be minimal. The flag is `false` if a search reached its limit.
 fn minimise(
     all_updates: &UpdateIndex,
     suspects: &[RegisterOp],
@@ -213,8 +213,8 @@ fn minimise(
 /// Finds the shortest prefix of `ops` that is not linearizable, by binary search. `ops` itself must not be
 /// linearizable.
 ///
-/// Each prefix is extended with every update that wrote a value which the prefix reads. A violation in such a prefix
-/// remains in every longer prefix, which is why a binary search works.
+/// Each prefix is extended with the source updates of its reads: the updates that wrote the values which were read. A
+/// violation in such an extended prefix remains in every longer prefix, which is why a binary search works.
 fn shortest_prefix(
     ops: &[RegisterOp],
     mut is_broken: impl FnMut(&[RegisterOp]) -> bool,

@@ -1,4 +1,8 @@
 //! `ringside sweep` and `ringside merge`.
+//!
+//! A *sweep* runs a scenario for every combination of the varied settings, each with several seeds. Each of these runs
+//! is a *cell*. A *shard* is a subset of the cells, so that several machines can share a sweep. Finished cells are
+//! saved in a *shard file*, from which an interrupted sweep continues.
 
 mod arguments;
 mod merge;
@@ -29,7 +33,7 @@ pub(crate) use merge::merge;
 use output::SweepSummary;
 use shard_file::{ShardFile, replace};
 
-/// Runs a sweep, or one part of it, and prints the results.
+/// Runs a sweep, or one shard of it, and prints the results.
 pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     if let (Some(shard), Some(Out::Table(path))) = (arguments.shard, &arguments.out) {
         bail!(
@@ -92,7 +96,8 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
         check_apart(&[("--out", Some(out)), ("--out", part)], &[Path::new(name)])?;
     }
     let scenario = source.scenario_json()?;
-    // A scenario that is impossible without the varied fields is refused with them below.
+    // Warn about events that are scheduled after the end of the run. The scenario may be invalid until `--vary` is
+    // applied, so ignore errors here. `PlannedSweep::new` below checks it with the varied values.
     if let Ok(base) = Scenario::from_value(scenario.clone()) {
         let end =
             Instant::ZERO + arguments.until.map_or(base.duration, |until| until.max(base.duration));
@@ -117,8 +122,8 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
     })
 }
 
-/// Writes and prints the results so far. `before` runs were finished before this command, and
-/// `is_finished` is whether all due runs are finished now.
+/// Writes and prints the results so far. `previously_finished` is the number of runs that had finished before this
+/// command started. `is_finished` says whether this command completed all the runs that it had to do.
 fn finish(
     arguments: &Sweep,
     sweep: &PlannedSweep,
@@ -145,7 +150,7 @@ fn finish(
     let table = sweep.table(cells, of);
     let is_whole = cells.count() == sweep.cell_count();
     if let (Some(out), Some(part)) = (&arguments.out, part) {
-        // If no run is finished, an older table stays.
+        // If no row is complete yet, keep any existing file instead of overwriting it with an empty table.
         if !table.rows.is_empty() {
             replace(out.path(), &output::csv(&table)?)?;
         }

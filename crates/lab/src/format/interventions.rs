@@ -1,7 +1,7 @@
 //! Describes interventions: changes to the cluster from outside, such as a crash, a partition or a new setting.
 //!
-//! `text!` is like `format!`, but translates its text. In `text!("..." in "link")`, the second string gives translators
-//! the context. `count!` picks the singular or the plural text, and replaces `#` with the number.
+//! `text!` is like `format!`, but translates its text. In `text!("..." in "link")`, the second string tells translators
+//! where the text is used. `count!` picks the singular or the plural text, and replaces `#` with the number.
 
 use ringside_language::{count, number, text};
 use ringside_random::Latency;
@@ -165,8 +165,8 @@ pub(crate) fn describe_links(links: &[(NodeId, NodeId)]) -> String {
     list(&names)
 }
 
-/// Describes the legs that have their own latency. The four legs are a write (`w`), its acknowledgement (`a`), a read
-/// (`r`) and its answer (`s`).
+/// Describes the latency of each leg that overrides the network's latency. A leg is one of four kinds of message: a
+/// write (`w`), its acknowledgement (`a`), a read (`r`) and its answer (`s`).
 fn describe_legs(legs: &Legs) -> String {
     let describe_leg = |leg: &Option<Latency>| leg.as_ref().map(describe_mean_latency);
     let parts = [

@@ -21,8 +21,8 @@ pub trait Reason {
 
 impl Reason for ParseNodeIdError {
     fn reason(&self) -> String {
-        // The translated message gives A, B and C as examples. If this cluster's nodes have other names, use the
-        // error's English message, which lists those names.
+        // The translated message gives A, B and C as examples of node names. If this cluster's nodes have other names,
+        // use the error's English message, which lists the actual names.
         if *self.first_names() != ["A", "B", "C"] {
             return self.to_string();
         }
@@ -167,7 +167,8 @@ impl Reason for LatencyError {
                 text!("{field} is {value}, but must be a number above zero")
             }
             Self::BoundsReversed => text!("min is above max").to_owned(),
-            // Unlike the other values of `field`, "the delay" is not the name of a field, so it is translated.
+            // `field` is normally the name of a scenario field, which stays in English. "the delay" is ordinary text,
+            // so it is translated.
             Self::TooLong { field: "the delay" } => {
                 text!("{field} is above 1,000 days", field = text!("the delay"))
             }
@@ -201,14 +202,15 @@ impl Reason for DelayError {
     }
 }
 
-// An error in the input of the WARS model, which predicts staleness from the delays of the four legs W, A, R and S.
+// An error in the input of the WARS model, which predicts staleness from the delays of four kinds of message: a write
+// (W), its acknowledgement (A), a read (R) and its answer (S). These are the model's *legs*.
 impl Reason for WarsError {
     fn reason(&self) -> String {
         match self {
             Self::Size { field, value, most } => {
                 text!("{field} is {value}, but must be from 1 to {most}")
             }
-            // A layout assigns the nodes that hold a key to regions. `layouts` is the name of the input field.
+            // A layout says in which region each replica of a key lies. `layouts` is the name of the input field.
             Self::Layout { nodes, n } => {
                 format!("layouts: {}", text!("a layout has {nodes} nodes, but n is {n}"))
             }
@@ -247,7 +249,8 @@ impl Reason for SloFault {
             Self::Window(window) => text!("{window} ms is not between a minute and 30 days"),
             Self::TooMany(count) => text!(
                 "{count} SLOs, but the maximum is {OBJECTIVES_MAX}",
-                // The placeholder's name is part of the key under which the translations are stored.
+                // The placeholder keeps this name because translations are looked up by the English text, including its
+                // placeholders.
                 OBJECTIVES_MAX = MAX_SLO_TARGETS
             ),
             Self::NoBudget => text!("must be above 0, or there is no error budget").to_owned(),

@@ -1,8 +1,8 @@
 //! Answers a [`Question`] by model checking: can a given anomaly, such as a stale read, happen?
 //!
 //! A [`Script`] is a few operations on one key, and an *outcome* is one combination of their results. An [`Inquiry`]
-//! goes through the outcomes of all interleavings, until it finds an outcome with the anomaly. A *step* of an
-//! interleaving begins an operation, delivers a message, or causes a fault.
+//! goes through the outcomes of all interleavings, until it finds an outcome with the anomaly. An interleaving consists
+//! of *steps*. In each step, an operation begins, a message is delivered, or a fault occurs.
 
 use std::sync::Arc;
 
@@ -66,8 +66,8 @@ pub struct ShortestRun {
     pub steps: Vec<(Instant, String)>,
     /// Whether any step is a fault, such as a crash or a lost message.
     pub has_faults: bool,
-    /// Whether this run is known to be the shortest from any starting state. This is `false` if the search reached a
-    /// limit before it could tell.
+    /// Whether it is certain that no run from any starting state shows the anomaly in fewer steps. This is `false` if
+    /// the search reached a limit before it could tell.
     pub is_shortest: bool,
 }
 
@@ -132,8 +132,8 @@ impl Inquiry {
         &self.scope
     }
 
-    /// Continues the search by up to `max_states` states, and checks a new outcome if it finds one. Returns the result
-    /// once it is known, and otherwise `None`.
+    /// Continues the search by up to `max_states` states. If this reaches a new outcome, checks the outcome for the
+    /// anomaly. Returns the result once it is known, and otherwise `None`.
     pub fn advance(&mut self, max_states: u32) -> Option<ModelCheckResult> {
         let progress = self.search.advance(max_states);
         let states = self.search.states();
@@ -170,7 +170,8 @@ impl Inquiry {
         }
     }
 
-    /// Turns a replay that shows the anomaly into a shareable run, whose scenario has the commands in its schedule.
+    /// Turns a replay that shows the anomaly into a shareable run. The replay's commands become scheduled events of the
+    /// run's scenario.
     fn build_shortest_run(
         &self,
         mut replay: Replay,
@@ -265,7 +266,8 @@ impl ModelCheckResult {
 }
 
 impl ShortestRun {
-    /// Returns the URL fragment that opens the run just after the anomaly, with its operation selected.
+    /// Returns the URL fragment that opens the run just after the anomaly, and selects the operation that shows the
+    /// anomaly.
     pub fn url_fragment(&self) -> String {
         url_fragment(&self.link, Some(&self.key), self.request)
     }

@@ -14,7 +14,8 @@ use super::{Anomalies, Observer};
 
 /// The maximum number of events in the shared log, which holds the events of all keys that have no log of their own.
 const MAX_SHARED_EVENTS: usize = 4_000;
-/// The maximum number of events of the shared log that are kept in a checkpoint (a saved state for rewinding the run).
+/// The maximum number of shared-log events that a checkpoint keeps. A checkpoint is a saved state for rewinding the
+/// run.
 const MAX_SHARED_EVENTS_AT_CHECKPOINT: usize = 500;
 /// The maximum number of keys that have their own log. A key gets its own log when the user sends a request for it.
 const MAX_USER_KEYS: usize = 8;
@@ -96,7 +97,8 @@ impl EventLog {
 
 /// The recent history of the versions of all keys.
 ///
-/// Each key that the user has sent requests for has its own log, so that a fast workload does not push its events out.
+/// Each key that the user has sent requests for has its own log, so that a fast workload cannot push that key's events
+/// out of the history.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VersionLogs {
     shared_log: EventLog,

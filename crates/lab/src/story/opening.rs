@@ -21,7 +21,8 @@ pub const VALUES: [&str; 3] = ["blue", "yellow", "green"];
 /// The virtual time from which the run is shown. By then, all replicas have the first value.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 
-/// A seed with which, in the first two rounds, the write reaches the replica that answers the read too late.
+/// A seed that makes the reads of the first two rounds stale: the replica answers the read before the write arrives
+/// there.
 const SEED: u64 = 737;
 /// The node that coordinates the writes: A.
 const WRITER: NodeId = NodeId(0);
@@ -71,13 +72,13 @@ fn put(round: usize) -> Command {
     Command::Put { key: KEY.to_owned(), value, through: Some(WRITER), ttl: None }
 }
 
-/// The instruction to the code that plays the opening.
+/// An instruction that tells the caller what to do next to play the opening.
 #[derive(Clone, Debug, PartialEq)]
 pub enum OpeningCue {
     /// Advance the run. The [`Stretch`] gives the speed, and the virtual time up to which that speed applies.
     /// Afterwards, pass the elapsed real time to [`Opening::add_elapsed`], and call [`Opening::cue`] again.
     Run(Stretch),
-    /// Execute this command, and ask again.
+    /// Execute this command, and call [`Opening::cue`] again.
     Execute(Command),
     /// Pause the run until the user continues it.
     Stop,
@@ -130,7 +131,8 @@ impl Opening {
             return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.last_start));
         }
         let last_request = lab.observers.user_operations.last();
-        // An operation has a deadline only while it is in progress. Play it slowly enough to watch its messages.
+        // An operation has a deadline only while it is in progress. Play such an operation slowly enough to watch its
+        // messages.
         if let Some(open_request) =
             last_request.filter(|request| lab.cluster().deadline(*request).is_some())
         {

@@ -234,7 +234,7 @@ impl TwinSetting {
     }
 
     /// Adapts a command so that it does not override the twin's setting. Returns `None` if the command acts on a single
-    /// message, because the same message number means a different message in the twin.
+    /// message. Such a command identifies the message by number, and the twin's messages are numbered differently.
     fn adapt_command(self, command: &Command) -> Option<Command> {
         Some(match (command, self) {
             (
@@ -271,7 +271,8 @@ impl TwinSetting {
         })
     }
 
-    /// Applies this setting to the store's settings. Has no effect if it is a setting of the cluster or the network.
+    /// Applies this setting to the store's settings. Has no effect if `self` is a setting of the cluster or the
+    /// network.
     const fn apply_to_store(self, settings: &mut Settings) {
         match self {
             Self::Sloppy(sloppy) => settings.quorum.sloppy = sloppy,

@@ -15,8 +15,8 @@ use crate::file::NotText;
 /// The maximum number of columns or series that a message lists.
 const MAX_LISTED_NAMES: usize = 12;
 
-/// The reason why a file cannot be read, or cannot be used for a prediction. The fields that hold a cell or a name have
-/// the file's original text.
+/// The reason why a file cannot be read, or cannot be used for a prediction. A field that holds a cell or a name keeps
+/// that text exactly as the file has it.
 #[derive(Debug, PartialEq, Error)]
 pub(super) enum LatencyProblem {
     // Any format.
@@ -107,7 +107,8 @@ pub(super) enum LatencyProblem {
     ))]
     PossibleHistogram { latency_column: String, other_column: String },
 
-    // Tables of one-way delays.
+    // Tables of one-way delays. A leg is one of four kinds of message: a write (`w`), its acknowledgement (`a`), a read
+    // (`r`) and its answer (`s`).
     #[error("{}", text!("it contains no delays: write one per line, in milliseconds"))]
     NoDelays,
     #[error("{}", text!("there are more than {DELAYS_MAX} delays", DELAYS_MAX = max))]
@@ -145,7 +146,7 @@ pub(super) enum LatencyProblem {
     #[error("{}", text!("leg {leg} has no delays in this table"))]
     LegWithoutDelays { leg: char },
 
-    // Percentiles, in any format. `name` is the name of their series.
+    // Percentiles, in any format. `name` is the name of the series that has the problem.
     #[error("{}", text!("{cell} is not a percentile, such as 99 or p99.9", cell = quoted(cell)))]
     NotAPercentile { cell: String },
     #[error("{}", text!(
@@ -236,8 +237,8 @@ pub(super) enum LatencyProblem {
     RoundTripTooLong { rtt: Duration, median_ms: f64 },
 }
 
-/// The reason why the buckets of a classic Prometheus histogram, which has one `le` sample per bucket, are
-/// inconsistent.
+/// An inconsistency in the buckets of a classic Prometheus histogram. Such a histogram has one sample per bucket, whose
+/// `le` label gives the bucket's upper bound.
 #[derive(Debug, PartialEq, Error)]
 pub(super) enum BucketError {
     #[error("{}", text!("the bucket le=\"+Inf\" is missing"))]

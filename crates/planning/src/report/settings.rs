@@ -1,5 +1,5 @@
 //! The report's sections "Settings" and "Events". They list each run's settings, and events such as crashes and
-//! partitions. If the report compares two runs, they also list how the two scenarios differ.
+//! partitions. If the report compares two runs, "Settings" also lists how the two scenarios differ.
 
 use ringside_sim::EntryKind;
 use ringside_store::Levels;

@@ -14,10 +14,11 @@ use ringside_lab::format::{configured_duration, duration, measured_duration, per
 use ringside_lab::plot::{Line, Plot, Point, PointSeries};
 use ringside_lab::staleness::{CurvePoint, OperationReport};
 
-/// The table groups reads by the time since the last write. These are the times at which its rows begin, in
+/// The table groups reads by the time since the last write. These are the times at which the table's rows begin, in
 /// milliseconds. The last row has no end.
 const ROW_STARTS_MS: [f64; 8] = [0.0, 1.0, 5.0, 10.0, 50.0, 100.0, 500.0, 1_000.0];
-/// The minimum number of reads for a point in the chart. With fewer, its confidence interval would fill the chart.
+/// The minimum number of reads for a point in the chart. A point with fewer reads would have a confidence interval that
+/// fills the chart.
 const MIN_READS_PER_POINT: u64 = 30;
 
 /// Returns the section about staleness.
@@ -78,7 +79,8 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
         }
     }
     rows.push(row("fresh at any time after it", runs, |run| freshness_cells(run, &run.curve)));
-    // `t_visibility_ms` holds the times after a write from which 99% and 99.9% of the reads are fresh, in that order.
+    // `t_visibility_ms` has two entries: how long after a write 99% of the reads are fresh, and how long until 99.9%
+    // are.
     for (index, name) in ["99%", "99.9%"].into_iter().enumerate() {
         rows.push(row(&format!("{name} are fresh after"), runs, |run| {
             let t_visibility = |forecast: &Forecast| {
@@ -189,7 +191,7 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
             _ => format!("{}, {label}", run.name),
         };
         if let Ok(Forecast { figures, .. }) = &run.forecast {
-            // `p_consistent` is the predicted curve: the chance of a fresh read at each time, in ascending order.
+            // `p_consistent` is the predicted curve: the chance of a fresh read at each time, earliest first.
             let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= end_ms);
             let line = shown.map(|point| (point.t_ms, Some(point.share.value)));
             min_share = figures
@@ -247,8 +249,11 @@ fn describe_curve(run: &ReportedRun<'_>) -> String {
     format!("{}: {}.", run.name, parts.join("; "))
 }
 
-/// Returns how far the time axis must reach for a run, in milliseconds. The axis covers 1.5 times the predicted time
-/// until 99.9% of the reads are fresh, and also 90% of the measured reads. The result is at most ten seconds.
+/// Returns how far the time axis must reach for a run, in milliseconds. This is the larger of two times, but at most
+/// ten seconds:
+///
+/// - 1.5 times the predicted time until 99.9% of the reads are fresh;
+/// - the time after a write within which 90% of the measured reads began.
 fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
     let t_visibility =
         run.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
@@ -263,8 +268,10 @@ fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
 }
 
 /// Returns the knee of the time axis in milliseconds. The axis is nearly linear below the knee, and logarithmic above
-/// it. The knee is a quarter of the time in which the predicted share of stale reads halves, in the run where that time
-/// is shortest.
+/// it.
+///
+/// Each run has a half-life: the time that its predicted share of stale reads takes to halve. The knee is a quarter of
+/// the shortest half-life.
 fn knee_ms(runs: &[ReportedRun<'_>]) -> f64 {
     let knee = |run: &ReportedRun<'_>| {
         let points = &run.forecast.as_ref().ok()?.figures.p_consistent;

@@ -1,5 +1,5 @@
 //! The acknowledged writes of one key, numbered from 1 in the order of their acknowledgement. The answer to a read is
-//! compared with them to find the writes that it missed.
+//! compared with these writes, to find the ones that the read missed.
 //!
 //! An answer (`S::Copy`) *has* a write if it contains the write or a version that replaces it. A write *vanishes* when
 //! its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in microseconds.
@@ -19,7 +19,8 @@ pub(super) const NEVER: u64 = u64::MAX;
 /// cloning cheap.
 const CHUNK_LEN: usize = 32;
 
-/// How far `find_known_at` searches back from the newest write, and back from the write number that it is given.
+/// The number of writes that `find_known_at` searches in each of two places: back from the newest write, and back from
+/// the caller's guess.
 const SEARCH_DISTANCE: u64 = 256;
 /// If an answer is more than this many writes behind, the result of comparing it is cached.
 const UNCACHED_DEPTH: u64 = 32;
@@ -61,7 +62,7 @@ pub(super) struct MissedWrites {
 /// The result of comparing an answer with the acknowledged writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Comparison {
-    /// The first time at which each version in the answer had reached some client. An operation that began later is
+    /// The earliest time by which every version in the answer had reached some client. An operation that began later is
     /// ordered after the answer.
     pub(super) known_at: u64,
     /// The writes that the answer missed, or `None` for a fresh answer.
@@ -77,7 +78,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     newest_committed_at: u64,
     /// The instant at which the very first write was acknowledged.
     first_acknowledged_at: u64,
-    /// The latest instant at which an acknowledged write was invoked.
+    /// The latest invocation time among the acknowledged writes.
     latest_began: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
     read_early: VersionTimes<S::Write>,
@@ -195,7 +196,8 @@ impl<S: StoreModel> WriteHistory<S> {
         Some(self.newest_number - distance as u64)
     }
 
-    /// Returns the instant at which a write was invoked, with or without an acknowledgement, or `None` if it is forgotten.
+    /// Returns the instant at which a write was invoked, or `None` if the write is forgotten. The write need not be
+    /// acknowledged.
     pub(super) fn invoked_at(&self, write: S::Write) -> Option<u64> {
         let acknowledged =
             || Some(self.writes.newest_first().find(|entry| entry.write == write)?.began);
@@ -240,9 +242,11 @@ impl<S: StoreModel> WriteHistory<S> {
             self.highest_included_write(answer, newest.number - 1)
         };
         let known_at = self.record_answer_known_at(answer, highest_included, at);
-        // A write is missed only if it began after `known_at`, because an earlier write may have taken effect before
-        // the answer's versions. `begun` returns a write's start time, except that 0 becomes 1 for an answer without a
-        // value, because a key's initial empty state precedes all writes.
+        // A write counts as missed only if it began after `known_at`. A write that began earlier may have taken effect
+        // before the versions in the answer, so the answer need not have it.
+        //
+        // `adjusted_start` changes a start time only for an answer without a value, and only from 0 to 1. This puts the
+        // key's initial empty state before a write that began at time 0.
         let missed = if highest_included == newest.number
             || known_at >= begun::<S>(answer, self.latest_began)
         {
@@ -261,9 +265,9 @@ impl<S: StoreModel> WriteHistory<S> {
         Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
 
-    /// Returns the first time at which each version in an answer had reached some client. The answer was received at
-    /// `at`, and versions that no client knew before are recorded in `read_early` with that time. `highest_included` is
-    /// the highest number of a write that the answer has, or 0.
+    /// Returns the earliest time by which every version in an answer had reached some client. `at` is the time at which
+    /// the answer was received. Versions that no client knew before are recorded in `read_early` with the time `at`.
+    /// `highest_included` is the highest number of a write that the answer has, or 0.
     fn record_answer_known_at(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
         let mut known_at = 0;
         for write in S::writes(answer) {
@@ -299,8 +303,8 @@ impl<S: StoreModel> WriteHistory<S> {
         candidates.find(|entry| entry.write == write).map(|entry| entry.known_at)
     }
 
-    /// Returns the highest number, up to `newest`, of a write that had vanished when a read began at `start`, or 0 if
-    /// none had. An empty answer counts as having all writes up to that number.
+    /// Finds the writes up to `newest` that had vanished when a read began at `start`. Returns the highest of their
+    /// numbers, or 0 if there are none. An empty answer counts as having all writes up to that number.
     pub(super) fn highest_vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
         if newest.acknowledged.vanishes <= start {
             return newest.number;
@@ -384,8 +388,10 @@ impl<S: StoreModel> WriteHistory<S> {
         }
     }
 
-    /// Describes the missed writes from number `first` to `newest`. If write `first` is forgotten and is not the key's
-    /// very first write, the acknowledgement time of `newest` is used, which understates the staleness.
+    /// Describes the missed writes from number `first` to `newest`.
+    ///
+    /// The staleness counts from the acknowledgement of write `first`. That time is lost once the write is forgotten,
+    /// except for write 1. The acknowledgement time of `newest` is then used instead, which understates the staleness.
     fn missed_from(&self, first: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
         let since = match self.get(first) {
             Some(write) => write.at,

@@ -1,6 +1,7 @@
 //! Predictions of staleness and latency for every combination of R and W at one N.
 //!
-//! A *trial* simulates one write and one read after it, with random message delays. Trials are numbered by *ordinals*.
+//! A *trial* simulates one write and one read after it, with random message delays. A trial's number is its *ordinal*.
+//! Its *threshold* is the time after the write's acknowledgement from which a read is fresh.
 
 use std::ops::Range;
 
@@ -15,15 +16,18 @@ type CoarseHistogram = DelayHistogram<COARSE>;
 /// The predictions of [`Prediction`](super::Prediction) for all R and W of one N at once, from the same trials.
 ///
 /// The random delays of a trial do not depend on R and W. So the grid draws the delays and sorts the replicas only once
-/// for all N * N pairs. Seven grids for N = 1 to 7, with 140 pairs, take about as long as ten single predictions.
+/// for all N * N pairs of R and W. The seven grids for N = 1 to 7 have 140 pairs in total, but take only about as long
+/// as ten single predictions.
 ///
-/// Some replicas can be down, and answer neither the write nor the read. The caller gives only their number. If it
-/// matters which replicas are down, each trial chooses them at random.
+/// Some replicas can be down, so that they answer neither the write nor the read. The caller says only how many are
+/// down. If it matters which replicas are down, each trial chooses them at random.
 ///
 /// A trial depends only on the seed and its ordinal, so trials can run in any batches and on any threads, and be
 /// merged. The shares of fresh reads exactly match single predictions with the same seed. The quantiles come from
-/// coarser histograms and match to within 0.8%. A grid takes 26 KB for each R, each W, and each pair in which reads can
-/// be stale: 0.9 MB at N = 7.
+/// coarser histograms and match to within 0.8%.
+///
+/// Each histogram takes 26 KB. A grid has one for each R, one for each W, and one for each pair in which reads can be
+/// stale. That makes 0.9 MB at N = 7.
 #[derive(Clone, Debug)]
 pub struct QuorumGrid {
     /// The settings and message delays of the WARS model. Its R and W are not used.
@@ -34,11 +38,11 @@ pub struct QuorumGrid {
     times_ms: Vec<f64>,
     trial_runner: Trials,
     completed_trials: TrialSet,
-    /// The read latencies for each R from 1 to `up`.
+    /// The read latencies for each R from 1 to `up_count`.
     reads: Vec<CoarseHistogram>,
-    /// The write latencies for each W from 1 to `up`.
+    /// The write latencies for each W from 1 to `up_count`.
     writes: Vec<CoarseHistogram>,
-    /// The pairs with R + W <= `up`, whose quorums need not overlap. With any other pair, reads are always fresh.
+    /// The pairs with R + W <= `up_count`, whose quorums need not overlap. With any other pair, reads are always fresh.
     pairs: Vec<QuorumPair>,
 }
 
@@ -54,8 +58,9 @@ struct QuorumPair {
 }
 
 impl QuorumPair {
-    /// Records the first `count` trials of two columns, which have one value for each trial. `gap_ms` is the time after
-    /// the write's start from which a read is fresh, and `write_ms` is the write's latency.
+    /// Records the results of `count` trials. `gap_ms` and `write_ms` hold one value for each trial, and only their
+    /// first `count` values are valid. `gap_ms` is the time after the write's start from which a read is fresh, and
+    /// `write_ms` is the write's latency.
     fn record(&mut self, gap_ms: &Column, write_ms: &Column, count: usize, times_ms: &[f64]) {
         let threshold_ms: Column =
             std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
@@ -169,21 +174,21 @@ impl QuorumGrid {
         Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], shares))
     }
 
-    /// Returns the probability that a read at a random moment is stale, if the key is written at random moments, on
-    /// average every `write_every_ms` milliseconds.
+    /// Returns the probability that a read is stale, if reads and writes happen at random moments. `write_every_ms` is
+    /// the mean time between two writes to the key.
     ///
-    /// A trial's threshold is the time after the write's acknowledgement from which a read is fresh. The time since the
-    /// last write is exponentially distributed, so a read starts before the threshold with probability
-    /// `1 - exp(-threshold / write_every_ms)`. The result is the mean of this over all trials. The model assumes that a
-    /// read can miss only the last write, which is a good approximation if writes to a key rarely overlap.
+    /// The time since the last write is exponentially distributed, so a read starts before a trial's threshold with
+    /// probability `1 - exp(-threshold / write_every_ms)`. The result is the mean of this probability over all trials.
+    /// The model assumes that a read can miss only the last write, which is a good approximation if writes to a key
+    /// rarely overlap.
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
         let trials = self.trial_count_if_reachable(r.max(w))?;
         let p_too_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
         Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(p_too_early) / trials))
     }
 
-    /// Returns t-visibility in milliseconds: how long after the acknowledgement it takes until `share` of the reads,
-    /// from 0 to 1, are fresh.
+    /// Returns t-visibility in milliseconds: the time after a write's acknowledgement from which a read is fresh with
+    /// probability `share` (from 0 to 1).
     pub fn t_visibility_ms(&self, r: u16, w: u16, share: f64) -> Option<f64> {
         let trials = self.trial_count_if_reachable(r.max(w))?;
         Some(self.pair(r, w).map_or(0.0, |pair| quantile_ms(&pair.thresholds, trials, share)))
@@ -201,7 +206,7 @@ impl QuorumGrid {
         Some(quantile_ms(self.writes.get(usize::from(w) - 1)?, trials, quantile))
     }
 
-    /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up`.
+    /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up_count`.
     fn trial_count_if_reachable(&self, quorum_size: u16) -> Option<f64> {
         let trials = self.trials();
         (trials > 0 && (1..=self.up).contains(&quorum_size)).then_some(f64::from(trials))

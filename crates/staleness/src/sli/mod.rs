@@ -1,19 +1,23 @@
 //! Service level indicators: the metrics of a run.
 //!
 //! The *oracle* observes a run and reports *findings*, such as a stale read or a write that has reached all replicas.
-//! It also provides *gauges*: current values, such as the number of hints. This module aggregates both into the totals
-//! of the run, a time series, two SLO monitors, and a *curve* of the share of fresh reads against the time since the
-//! last write.
+//! It also provides *gauges*: current values, such as the number of hints. This module aggregates findings and gauges
+//! into four results:
+//!
+//! - the totals of the run;
+//! - a time series;
+//! - the SLO's status, which one `SloWatch` per [`Timescale`] evaluates;
+//! - a *curve* of the share of fresh reads against the time since the last write.
 //!
 //! Virtual time is divided into whole seconds. The findings of the current second are counted in a `Tally`, which is
 //! passed on when the second is over:
 //!
 //! ```text
-//!   finding --+--> totals of the run, the curve        at once
+//!   finding --+--> totals and curve (updated immediately)
 //!             |
-//!             +--> the second --+--> series            windows of 1, 2, 4... seconds
-//!                   (Tally)     +--> SLO, full         with its own durations
-//!                               +--> SLO, compressed   with its durations divided
+//!             +--> Tally of the    --+--> time series (windows of 1, 2, 4... seconds)
+//!                  current second    +--> SLO with its durations as specified
+//!                                    +--> SLO with its durations divided by the compression factor
 //! ```
 //!
 //! Memory is bounded, whatever the length of the run. The results depend only on the findings and their times. They do
@@ -111,7 +115,8 @@ impl Meters {
         );
         self.totals.record(finding);
         self.tally.record(finding);
-        // Both monitors have the same targets, so the finding is counted once, and `target_counts` serves both.
+        // `full_watch` and `compressed_watch` have the same targets, so the finding is counted once, and
+        // `target_counts` serves both.
         self.full_watch.count(finding, &mut self.target_counts);
         if let Finding::Read(read) = finding
             && let Some(since_commit_us) = read.since_commit_us
@@ -134,8 +139,11 @@ impl Meters {
     /// Closes every second that has ended by `at_us`.
     ///
     /// `gauges` must be the values from before the event at `at_us`, because they are used for all the seconds that are
-    /// closed. `pending` counts the acknowledged writes that have not reached all their replicas, by the second of
-    /// their acknowledgement; `gauges.pending` is their total.
+    /// closed.
+    ///
+    /// `pending` counts the acknowledged writes that have not reached all their replicas. It maps each second of the
+    /// run to the number of such writes that were acknowledged in that second. `gauges.pending` is the sum of these
+    /// numbers.
     pub fn advance_to(&mut self, at_us: u64, gauges: Gauges, pending: &BTreeMap<u64, u32>) {
         if !self.is_due(at_us) {
             return;
@@ -184,7 +192,7 @@ impl Meters {
     }
 
     /// Returns the status of the run against its SLO. The status is updated each time the SLO's sliding window
-    /// advances, which it does in steps of about a sixtieth of its length.
+    /// advances. Each such step is about a sixtieth of the window.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
             Timescale::Full => self.full_watch.slo_status(&self.target_counts),
@@ -198,8 +206,8 @@ impl Meters {
         self.slo_status(timescale)
     }
 
-    /// Returns how often an alert has begun or ended on a timescale. Callers can compare this counter to detect
-    /// changes.
+    /// Returns the number of times that an alert has begun or ended on a timescale. Callers can compare this counter
+    /// with an earlier value to detect changes.
     pub const fn alert_changes(&self, timescale: Timescale) -> u64 {
         match timescale {
             Timescale::Full => self.full_watch.alert_changes(),

@@ -1,8 +1,10 @@
-//! Service level objectives (SLOs) for staleness as data, and a run's status against them.
+//! The data types that define a service level objective (SLO) for staleness, and that report how well a run meets the
+//! SLO.
 //!
 //! An SLO has several *targets*. Each target limits one *indicator*, such as the share of stale reads, over a sliding
-//! window. It also has two *alert rules*: one raises a warning, and one pages the operator. A rule is *broken* while
-//! its condition for an alert holds. The window slides in steps of about a sixtieth of its length, called *parts*.
+//! window. Each target also has two *alert rules*: one raises a warning, and one pages the operator. A rule is *broken*
+//! while its condition for an alert holds. The window is divided into about sixty *parts*, and slides by one part at a
+//! time.
 
 mod alerts;
 mod check;
@@ -104,14 +106,14 @@ pub struct AlertRule {
 pub enum Lasting {
     /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// The indicator is measured separately for each part of the window. The alert is raised once the parts above the
-    /// limit add up to `ms`. They need not be consecutive.
+    /// The indicator is measured separately for each part of the window. The alert is raised once the parts in which
+    /// the indicator exceeds the limit last for `ms` in total. These parts need not be consecutive.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// The indicator is measured separately for each part of the window. The alert is raised once consecutive parts
-    /// have been above the limit for longer than `ms`.
+    /// The indicator is measured separately for each part of the window. The alert is raised once the indicator has
+    /// exceeded the limit in consecutive parts for longer than `ms`.
     Running {
         /// The time in milliseconds.
         ms: f64,
@@ -144,7 +146,7 @@ pub enum RunbookEntry {
     Partitions,
     /// A replica that no longer accepts writes: take it out of rotation.
     StuckReplica,
-    /// Lost disks. A write that only W replicas hold is lost with W disks.
+    /// Lost disks. If only W replicas hold a write, losing their W disks loses the write.
     LostDisks,
     /// Clock skew, which can lose writes if conflicts are resolved by last write wins.
     Clocks,
@@ -185,8 +187,9 @@ pub type Board = SloStatus;
 pub struct TargetStatus {
     /// The target and its alert rules.
     pub objective: SloTarget,
-    /// The indicator over the whole window, or `None` if nothing was measured. For convergence, it is also `None` if
-    /// the only writes were acknowledged within the last second and have not reached all their replicas yet.
+    /// The indicator over the whole window, or `None` if nothing was measured. For convergence, the value is also
+    /// `None` while it is too early to tell: every write was acknowledged within the last second and is still on its
+    /// way to a replica.
     pub value: Option<f64>,
     /// The most severe of the broken rules.
     pub state: Severity,
@@ -221,8 +224,8 @@ pub struct Alert {
     pub until_ms: Option<f64>,
     /// The limit that was exceeded.
     pub limit: f64,
-    /// While the alert lasts, the latest value of the indicator that was above the limit. After the alert has ended,
-    /// the value at its end.
+    /// While the alert lasts, this is the indicator's latest value above the limit. After the alert has ended, this is
+    /// the indicator's value when the alert ended.
     pub value: f64,
     /// The worst value of the indicator during the alert.
     pub worst: f64,

@@ -63,7 +63,7 @@ pub enum Order {
 }
 
 /// The rule by which a version's vector clock is truncated (Dynamo, section 4.4). The clock has one entry for each
-/// actor, which is a node that has coordinated a write of the key.
+/// actor. An actor is a node that has coordinated a write of the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Truncation {
@@ -77,15 +77,16 @@ pub struct Truncation {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct QuorumRules {
-    /// Whether fallbacks replace the key's replicas that are believed to be down (Dynamo, section 4.6). If not, the
-    /// quorum is strict: only the key's own N replicas count.
+    /// Whether a fallback node takes the place of each replica that is believed to be down (Dynamo, section 4.6). If
+    /// not, the quorum is strict: only the key's own N replicas count.
     pub sloppy: bool,
     /// The replicas that a read asks at its start. With `speculation`, it may ask another replica later.
     pub ask: Ask,
     /// Whether only one replica sends its versions, while the other replicas send a digest.
     pub digests: bool,
-    /// The threshold for speculative reads, as a quantile of the coordinator's read latencies. With 0.99, a read that takes
-    /// longer than the 99th percentile asks one more replica. `None` turns this off. It applies only with [`Ask::Quorum`].
+    /// The threshold for speculative reads, as a quantile of the coordinator's read latencies. With 0.99, a read that
+    /// takes longer than the 99th percentile asks one more replica. `None` turns speculation off. Speculation applies
+    /// only with [`Ask::Quorum`].
     pub speculation: Option<f64>,
     /// Whether keys are linearizable registers (Attiya, Bar-Noy and Dolev, 1995): a read writes its
     /// result back to a quorum before it replies, and a writer reads a quorum first.
@@ -134,7 +135,7 @@ pub struct Hints {
     pub window: Duration,
     /// The largest number of hints that a node keeps for one replica.
     pub most_per_target: u32,
-    /// The time between two checks in which a node tests whether it can deliver its hints.
+    /// How often a node checks whether it can deliver its hints.
     pub period: Duration,
     /// The largest number of hints that a node delivers per second.
     pub keys_per_second: u32,

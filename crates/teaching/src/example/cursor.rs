@@ -13,7 +13,7 @@ pub(super) const RESERVED_WORDS: &str = "and at via through only from lost late 
 /// The maximum time that a line can specify, in microseconds: 30 days.
 const MAX_TIME_US: u64 = 30 * 86_400_000_000;
 
-/// A whole number, with the token that it was parsed from, so that an error can point at it.
+/// A whole number and its token. An error about the number points at this token.
 #[derive(Clone, Debug)]
 pub(super) struct Number {
     pub(super) value: u32,
@@ -24,7 +24,7 @@ pub(super) struct Number {
 pub(super) struct TokenCursor<'line> {
     pub(super) line: &'line Line,
     tokens: &'line [Token],
-    /// A valid line of the kind that is being parsed. Error messages show it to the user as an example.
+    /// A valid line of the kind that is being parsed. Error messages show this line to illustrate the syntax.
     pub(super) sample: &'static str,
 }
 
@@ -80,7 +80,7 @@ impl<'line> TokenCursor<'line> {
         self.line.error(token, reason, self.sample)
     }
 
-    /// Reads a name, a key or a value. `missing_reason` is the error message to use if there is none.
+    /// Reads a name, a key or a value. If the next token is none of these, fails with the message `missing_reason`.
     pub(super) fn take_text(&mut self, missing_reason: &str) -> Result<Token, ExampleError> {
         self.take_if(Token::is_text).cloned().ok_or_else(|| self.error(missing_reason))
     }
@@ -148,8 +148,8 @@ impl<'line> TokenCursor<'line> {
         }
     }
 
-    /// Reads a time with an optional sign, such as `-1min` or `10 seconds`. The time extends to the next comma or "and".
-    /// The result is a `Skew`, because that type holds a signed number of microseconds.
+    /// Reads a time with an optional sign, such as `-1min` or `10 seconds`. The time extends to the next comma or
+    /// "and". The result has the type `Skew`, which is used here simply as a signed number of microseconds.
     pub(super) fn take_time(&mut self) -> Result<Skew, ExampleError> {
         let length = self
             .tokens
@@ -193,7 +193,7 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Builds the error for an unexpected next token. `expected` holds the valid keywords, separated by spaces. If the
-    /// token looks like a misspelling of one of them, the error suggests that keyword.
+    /// token looks like a misspelled keyword, the error suggests the correct spelling.
     pub(super) fn unexpected_word_error(&self, expected: &str) -> ExampleError {
         if let Some(error) = self.unsupported_feature_error() {
             return error;

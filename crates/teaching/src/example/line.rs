@@ -17,7 +17,7 @@ const BULLETS: [char; 11] = [
     '\u{b7}', '\u{f0b7}',
 ];
 const DOUBLE_QUOTES: [char; 6] = ['"', '\u{201c}', '\u{201d}', '\u{201e}', '\u{ab}', '\u{bb}'];
-/// These characters also serve as apostrophes, so they open a quoted string only at the start of a word.
+/// Single quotes also serve as apostrophes, so they open a quoted string only at the start of a word.
 const SINGLE_QUOTES: [char; 4] = ['\'', '\u{2018}', '\u{2019}', '\u{201a}'];
 /// Each spelling of a punctuation token, with its kind.
 const PUNCTUATION: [(&str, TokenKind); 7] = [
@@ -216,7 +216,8 @@ impl Line {
             ));
         };
         let length = at + closer.len_utf8();
-        // Brackets are part of the value, but quotes are not. Only a bracket has exactly one possible closer.
+        // Brackets are part of the value, but quotes are not. `closers` has one element for a bracket, and several for
+        // a quote.
         let inner = if closers.len() == 1 { &rest[..length] } else { &rest[first.len_utf8()..at] };
         Ok((TokenKind::Quoted, inner, length))
     }
@@ -229,7 +230,7 @@ impl Line {
         }
     }
 
-    /// Builds an error at `token`. `sample` is a valid line, which the user sees as an example.
+    /// Builds an error at `token`. `sample` is a valid line, which the error message shows to illustrate the syntax.
     pub(super) fn error(
         &self,
         token: &Token,

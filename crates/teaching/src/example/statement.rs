@@ -1,8 +1,10 @@
 //! Parses the statements of a typed example. Each line has one statement.
 //!
-//! An example begins with setup statements, such as `nodes A B C`. The statements after the setup are its actions, such
-//! as `Ann reads x`. A `Token` is a word or a punctuation mark. `cursor.sample` is a valid line of the kind that is being
-//! parsed, which error messages show to the user.
+//! An example begins with setup statements, such as `nodes A B C`. The statements after the setup are the example's
+//! actions, such as `Ann reads x`.
+//!
+//! A `Token` is a word or a punctuation mark. While a statement is parsed, `cursor.sample` holds a valid line of the
+//! same kind. Error messages show this sample to the user.
 
 use ringside_lab::Duration;
 use ringside_lab::crdt::DataType;
@@ -61,7 +63,7 @@ pub(super) struct ParsedLine {
     pub(super) statement: Statement,
     /// Whether the line begins with "meanwhile", and so starts together with the previous line.
     pub(super) is_meanwhile: bool,
-    /// Whether the line ends with a question mark, which hides the line's answer until the class has guessed it.
+    /// Whether the line ends with a question mark, which hides the line's answer until the audience has guessed it.
     pub(super) is_question: bool,
 }
 
@@ -192,8 +194,8 @@ impl ParsedLine {
     }
 }
 
-/// If `error` suggests a corrected line, checks that this line parses. If it does not parse, the suggestion is replaced
-/// with a sample line.
+/// If `error` suggests a corrected line, checks that the corrected line parses. If it does not, the suggestion is
+/// replaced with a sample line.
 pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
     if let Suggestion::Correction(corrected) = &error.suggestion {
         error.suggestion = match Line::tokenize(error.line, corrected).and_then(parse) {
@@ -498,8 +500,8 @@ fn parse_starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, Examp
     cursor.sample = "x = v0";
     let key = cursor.take_key()?;
     let value = cursor.take_value()?;
-    // Words after the value usually mean that quotes are missing, as in `x = hello world`. But a line such as
-    // `x = 1, y = 2` has two statements, which the caller reports when it checks for the end of the line.
+    // Words after the value usually mean that quotes are missing, as in `x = hello world`. The exception is a line with
+    // two statements, such as `x = 1, y = 2`. `parse` reports that mistake when it checks for the end of the line.
     let has_another_key =
         cursor.line.tokens.iter().filter(|token| token.kind == TokenKind::Equals).count() > 1;
     if cursor.peek(0).is_some() && !has_another_key {

@@ -69,8 +69,9 @@ impl FindState {
         Self { conditions, chosen_index, only_key: false, phase: FindPhase::Idle }
     }
 
-    /// Returns the condition to search for, which is limited to the selected `key` if `only_key` is set. The flag says
-    /// whether such a limit is possible: a key must be selected, and the condition must be about operations.
+    /// Returns the condition to search for, and whether the condition can be limited to the selected `key`. That is
+    /// possible if `key` is not empty and the condition is about operations. The returned condition has this limit only
+    /// if `only_key` is set.
     pub fn condition(&self, key: &str) -> (Moment, bool) {
         let chosen = &self.conditions[self.chosen_index];
         match chosen.restricted_to_key(key) {
@@ -138,8 +139,8 @@ impl Find {
             FindAnswer::Searched(seeds) => self.state.phase = FindPhase::Searching(seeds),
             FindAnswer::Nothing => self.state.phase = FindPhase::NotFound,
             FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
-            // The worker has model-checked a small cluster with the same settings. `run` is the shortest run in that
-            // cluster that meets the condition, and `show_shortest` opens it.
+            // The worker has model-checked a small cluster with the same settings. `run` is that cluster's shortest run
+            // that meets the condition.
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
                 session.show_shortest(question, &run);
@@ -197,15 +198,15 @@ impl Feature for Find {
 fn open_found(session: &mut Session, found: &Found) {
     let scenario = match Lab::open_link(&found.link) {
         Ok((lab, _)) => lab.scenario().clone(),
-        // `refuse` shows the user a notice with this reason.
         Err(error) => return session.refuse(error.to_string()),
     };
     let has_commands = !session.lab().commands().is_empty();
-    // The user's commands have become events of the new scenario, so it then counts as the user's own scenario.
+    // If the user gave commands, they have become events of the new scenario, which therefore counts as the user's own.
     let origin = if has_commands { Origin::Own } else { session.run.origin };
     if session.open_scenario(scenario, origin) {
         let Found { seed, at, caption, .. } = found;
-        // The `Arrival` says what to show when the seek ends: the operation, or else a summary of what has changed.
+        // When the seek ends, show the operation that was found. If the event has no operation, show a summary of what
+        // has changed.
         session.seek(Goal::Moment(*at), found.request.map_or(Arrival::Summary, Arrival::Operation));
         session.notify(Notice::undoable(text!(
             "Seed {seed}, at {at}: {caption}",

@@ -18,7 +18,7 @@ use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 /// The data that the Messages view draws.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessagesFrame {
-    /// The operations with their messages. It is empty before the first request.
+    /// The operations with their messages. There are none before the first request.
     pub sequence: Rc<MessagesData>,
     /// The operation that the picture is about.
     pub selected: Option<RequestId>,
@@ -27,14 +27,15 @@ pub struct MessagesFrame {
     /// The previous and the next operation.
     pub neighbours: [Option<RequestId>; 2],
     /// The replicas of the selected key. Normally a node gets a lane in the diagram only if it sends or receives a
-    /// message. These replicas get lanes anyway in a typed example, or if the diagram would have no nodes.
+    /// message. There are two cases in which these replicas get lanes even without messages: in a typed example, and
+    /// when the diagram would otherwise have no nodes.
     pub replicas: Vec<NodeId>,
     /// In a typed example: the versions of the key that the nodes hold now, and the sides of any partition.
     pub example_state: Option<(KeyHoldings, Vec<Vec<NodeId>>)>,
 }
 
-/// The values that determine whether the cached `MessagesData` is still valid. That data already includes the
-/// operation's future messages, so the mere passing of time does not invalidate it.
+/// The values that determine whether the cached `MessagesData` is still valid. The current time is not among them,
+/// because `MessagesData` already includes the operation's future messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct CacheKey {
     request: RequestId,
@@ -72,7 +73,8 @@ impl Messages {
         sequence.clone()
     }
 
-    /// Shows the requests that the editor of a typed example has chosen. It sets no caption, because the editor does.
+    /// Shows the messages of a typed example's requests, namely those in `position.requests`. This method sets no
+    /// caption, because the example's editor sets one.
     fn show_example(
         &mut self,
         session: &mut Session,
@@ -125,7 +127,8 @@ impl Feature for Messages {
         if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
             session.assign_value_marks(snapshot, &carried_values(&sequence));
         }
-        // If the ring's caption describes an operation, keep it, because it explains more than this view's caption.
+        // Use this view's caption only if the ring's caption does not describe an operation. Such a description
+        // explains more.
         if snapshot.ring.answer.is_none() {
             snapshot.view_sentence = Some(caption(operation.as_ref()));
         }

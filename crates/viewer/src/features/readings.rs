@@ -11,7 +11,8 @@ use ringside_lab::{Instant, Lab};
 use crate::state::layout::SidePanel;
 use crate::{Change, Feature, Session, Snapshot, Timer, Viewer};
 
-/// The number of log lines in a snapshot while time runs. It is small, because every snapshot renders all lines again.
+/// The number of log lines in a snapshot while time runs. The number is small, because all lines are rendered again for
+/// every snapshot.
 const LOG_LINES_PLAYING: usize = 20;
 
 /// The number of log lines in a snapshot while the run is paused.
@@ -79,7 +80,7 @@ struct VerdictCheck {
 
 /// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line that has this number.
 pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
-    // Fetch twice as many lines, because those after `number` are dropped.
+    // Fetch twice as many lines as needed, because the lines after `number` are dropped.
     let mut lines = viewer.session().run.timeline.log(2 * LOG_LINES_PAUSED);
     lines.retain(|line| line.number <= number);
     lines.drain(..lines.len().saturating_sub(LOG_LINES_PAUSED));
@@ -87,14 +88,15 @@ pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
 }
 
 impl Readings {
-    /// Whether anything uses the readings. While time runs, only an open panel does. While the run is paused they are
-    /// always used: a screen reader reads the log, and the verdict can flag the shown answer as an anomaly.
+    /// Whether anything uses the readings. While time runs, only an open panel uses them. While the run is paused, the
+    /// readings are always needed: a screen reader reads the log, and the verdict can flag the shown answer as an
+    /// anomaly.
     fn are_needed(session: &Session) -> bool {
         !session.is_playing() || session.layout.panel.is_some()
     }
 
-    /// Returns the milliseconds until the key's next check, which is due if the result is zero or less. Returns `None`
-    /// if the latest verdict is still up to date.
+    /// Returns the milliseconds until the key's next check, or `None` if the latest verdict is still up to date. A
+    /// result of zero or less means that the check is due.
     fn verdict_due_ms(&self, lab: &Lab, key: &str, now_ms: f64) -> Option<f64> {
         let Some(checked) = self.last_check.as_ref().filter(|checked| checked.key == key) else {
             return Some(0.0);
@@ -120,7 +122,7 @@ impl Readings {
                 verdict: Some(verdict),
                 ..
             }) if *checked_length < length => KeyVerdict::UpTo(*at, verdict.clone()),
-            // There is no usable verdict. That includes a verdict from a later moment, after the user has rewound.
+            // There is no usable verdict. If the user has rewound, a verdict may exist, but it is from a later moment.
             _ => KeyVerdict::Checking(key.to_owned()),
         }
     }

@@ -33,14 +33,14 @@ pub(super) struct LastShown {
     value_marks: Rc<ValueMarks>,
     /// The timeline marks, counted by position for drawing on the time slider.
     ticks: Rc<Ticks>,
-    /// The inputs that `ticks` was computed from: the furthest moment, how many timeline marks there were, and the
-    /// journal entry number of the last mark.
+    /// The inputs that `ticks` was computed from: the furthest moment that the run has reached, the number of timeline
+    /// marks, and the journal entry number of the last mark.
     ticks_inputs: Option<(Instant, usize, Option<u64>)>,
 }
 
 impl LastShown {
-    /// Forgets the previous run. It records the last refusal in the new run `lab`, so that only later refusals of
-    /// scheduled commands are reported to the user.
+    /// Forgets the previous run. `lab` is the new run, which may already have refused some scheduled commands. Its last
+    /// refusal is recorded as shown, so that only later refusals are reported to the user.
     pub(super) fn forget_run(&mut self, lab: &Lab) {
         self.operation = None;
         self.refusal = lab.refusals().last().cloned();
@@ -54,8 +54,8 @@ impl Session {
         self.last_shown.operation
     }
 
-    /// Assigns value marks to `values`, which are the values of the selected key that the open view shows. Their shapes
-    /// will differ from each other and from the shapes of the values on the ring.
+    /// Assigns value marks to `values`, which are the selected key's values in the open view. Each value gets a shape
+    /// that no other value has, in that view or on the ring.
     pub(crate) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         let Some(key) = &snapshot.frame.key else { return };
         if !self.last_shown.value_marks.has_all(&key.key, values) {
@@ -66,8 +66,11 @@ impl Session {
         }
     }
 
-    /// Reacts to the events since the last snapshot. It ticks off tasks in the checklist of things to try, reports a
-    /// scheduled command that was refused, and updates whether messages are too fast to draw.
+    /// Reacts to the events since the last snapshot:
+    ///
+    /// - ticks off tasks in the checklist of things to try;
+    /// - reports a scheduled command that was refused;
+    /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
         let done_before = self.checklist.count();
@@ -208,14 +211,15 @@ impl Session {
                 .filter(|operation| !operation.operation.is_update())
                 .and_then(|operation| operation.value.as_ref())
         {
-            // Propose another value, because writing the same value again would show no change.
+            // The newly shown operation wrote `value`. Let the request form propose another value, because writing the
+            // same value again would show no change.
             self.form.value.on_written(value);
         }
         self.last_shown.operation = request;
     }
 
-    /// Returns the data for drawing the timeline. The timeline is a row of columns, each of which stands for one or
-    /// more consecutive operations or changes of the cluster.
+    /// Returns the data for drawing the timeline. The timeline is a row of columns. Each column stands for one or more
+    /// consecutive events, where an event is an operation or a change to the cluster.
     fn timeline_position(&mut self) -> TimelinePosition {
         let timeline = &self.run.timeline;
         let furthest = timeline.furthest();

@@ -18,7 +18,7 @@ const DEFAULT_READ_OUT_MS: f64 = 5.0;
 pub struct Layout {
     /// The open view.
     pub view: ViewKind,
-    /// The view that the user has chosen. A story or a link can open a different view.
+    /// The view that the user last chose. It differs from `view` if a story or a link has opened another view.
     pub(crate) chosen_view: ViewKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
@@ -30,15 +30,17 @@ pub struct Layout {
     pub disclosures: Disclosures,
     /// The groups of messages that are hidden, such as gossip or read repair.
     pub hidden_families: FamilySet,
-    /// Whether SLOs are evaluated over their full time windows, or over shortened windows that suit a class.
+    /// Whether SLOs are evaluated over their full time windows, or over windows that are short enough to watch in a
+    /// lecture.
     pub timescale: Timescale,
-    /// The time after a write for which the staleness curve shows its exact value, in milliseconds.
+    /// The selected time on the staleness curve, in milliseconds after a write. The app shows the curve's exact value
+    /// at this time.
     pub read_out_ms: f64,
     /// The chart that the Staleness view shows.
     pub staleness_chart: StalenessChart,
     /// Whether the Compare view shows the advisor.
     pub is_advisor_open: bool,
-    /// Whether Stage, the mode for projectors, is on.
+    /// Whether Stage mode is on, which shows large text for a projector.
     pub is_stage_on: bool,
     /// The colour theme.
     pub theme: Theme,

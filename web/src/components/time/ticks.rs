@@ -30,7 +30,8 @@ const HALF_SHAPE: f64 = 2.5;
 /// size of a unit.
 const HEIGHT: f64 = ROW_HEIGHT * 5.0;
 
-/// The minimum distance between two shapes of the same kind, in SVG units. A mark that is closer is not drawn.
+/// The minimum distance between two shapes of the same kind, in SVG units. A mark that is closer than this to the
+/// previous shape is not drawn.
 const MIN_SHAPE_DISTANCE: f64 = 6.0;
 
 /// The marks above the scrubber. A mark's kind determines its row and shape, and marks after the current time are paler.
@@ -174,7 +175,6 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
         MarkKind::BackwardRead => count!(number, "# backward read", "# backward reads"),
         MarkKind::MissedOwnWrite => count!(number, "# missed own write", "# missed own writes"),
         MarkKind::Conflict => count!(number, "# conflict", "# conflicts"),
-        // Despite their names, `LostWrite` marks a lost write, and `Overwritten` marks a lost update.
         MarkKind::LostWrite => count!(number, "# lost write", "# lost writes"),
         MarkKind::Overwritten => count!(number, "# lost update", "# lost updates"),
         MarkKind::Failure => count!(number, "# failed operation", "# failed operations"),
@@ -185,8 +185,8 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
     }
 }
 
-/// Returns the width of an element in SVG units, and renders again when the width changes. The units are scaled so that
-/// the element's height is [`HEIGHT`].
+/// Returns the width of an element in SVG units, and makes the component render again when the width changes. The units
+/// are scaled so that the element's height is [`HEIGHT`].
 #[hook]
 fn use_width(element: &NodeRef) -> u32 {
     let width = use_state_eq(|| 0_u32);

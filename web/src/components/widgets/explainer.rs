@@ -81,8 +81,8 @@ enum FocusMove {
 #[derive(Default)]
 struct ExplainerState {
     snapshot: RefCell<Option<Rc<Snapshot>>>,
-    /// The visible tooltip, if any. Its `about` is the element of the term, and dropping it removes it from the
-    /// document.
+    /// The visible tooltip, if any. Its `anchor` is the element of the term. Dropping the `Tip` removes the tooltip
+    /// from the document.
     tip: RefCell<Option<Tip>>,
     /// The timer that shows or hides an explanation.
     timer: RefCell<Option<Timeout>>,
@@ -128,7 +128,8 @@ impl ExplainerState {
         Some([explanation.name.to_owned(), explanation.meaning.clone(), notes.join(" ")])
     }
 
-    /// Shows the explanation of a term. `focused` is the element whose keyboard focus caused this, if any.
+    /// Shows the explanation of a term. If the keyboard focus triggered the explanation, `focused` is the focused
+    /// element.
     fn show(&self, term_element: Element, focused: Option<Element>) {
         self.hide();
         if let Some(texts) = self.tip_texts(&term_element) {
@@ -195,7 +196,7 @@ impl ExplainerState {
         self.timer.replace(Some(timer));
     }
 
-    /// Hides the explanation when the user clicks or taps outside it, because it may cover what the user is aiming at.
+    /// Hides the explanation when the user clicks or taps elsewhere, because the tooltip may cover the user's target.
     fn on_pointer_down(self: &Rc<Self>, event: &Event) {
         let Some(mouse) = event.dyn_ref::<MouseEvent>() else { return };
         self.pointer_position.set((mouse.client_x(), mouse.client_y()));

@@ -1,6 +1,6 @@
 //! The staleness curve: the chance that a read is fresh, as a function of the time from a write's acknowledgement to
-//! the start of the read. The data holds shares of fresh reads, but the plot shows the opposite, the share of stale
-//! reads.
+//! the start of the read. The data holds the share of fresh reads, but the plot shows its complement, the share of
+//! stale reads.
 
 use ringside_lab::axis::{Axis, round_step};
 use ringside_lab::pbs::Share;
@@ -31,7 +31,7 @@ impl Freshness<'_> {
     }
 
     /// Returns the predicted chance of a fresh read `ms` after a write, interpolated linearly between the forecast's
-    /// points. Returns `None` if there is no forecast, or if `ms` is after its last point.
+    /// points. Returns `None` if there is no forecast, or if `ms` is after the forecast's last point.
     pub(crate) fn predicted_at(&self, ms: f64) -> Option<f64> {
         let fresh = &self.predicted?.fresh;
         let next_index = fresh.partition_point(|(at, _)| *at < ms);
@@ -101,11 +101,12 @@ impl Freshness<'_> {
         previous: Option<(&str, &Forecast)>,
         slowest_ms: f64,
     ) -> Plot {
-        // Round up to 1, 2 or 5 times a power of ten. `READ_OUT_MS` lists the times that the user can select, and the
-        // axis never goes beyond the last of them.
+        // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time in `READ_OUT_MS`, which
+        // lists the times that the user can select.
         let axis_end_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
-            // The factor keeps a point at the very end of the axis despite rounding errors.
+            // The tolerance of 0.1% prevents a rounding error from dropping a point that lies at the very end of the
+            // axis.
             forecast
                 .fresh
                 .iter()

@@ -69,7 +69,7 @@ pub enum Fate {
     Lost(Instant, Loss),
 }
 
-/// One comparison in which a node compared the hashes that it received from its peer with its own hashes.
+/// One step of an exchange, in which a node compared its peer's hashes with its own.
 #[derive(Clone, Debug)]
 pub(crate) struct HashComparison {
     pub(crate) at: Instant,
@@ -101,7 +101,7 @@ pub(crate) struct KeyDifference {
     /// The node that found the difference.
     pub(crate) by: NodeId,
     pub(crate) key: Key,
-    /// The versions that the node `by` held, followed by the versions that its peer held.
+    /// Two sets of versions: first those of the node that found the difference, then those of its peer.
     pub(crate) held: [Siblings; 2],
     /// The transfers of this key's versions. Each has the receiving node, the time, and whether that node's versions
     /// changed.

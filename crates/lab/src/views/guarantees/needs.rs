@@ -100,8 +100,8 @@ pub fn unmet_dependencies(
     candidates.into_iter().flatten().collect()
 }
 
-/// Checks that a sloppy quorum has gossip, and hints that fallback nodes keep and that count towards W. Reports only
-/// the first problem.
+/// Checks that a sloppy quorum has what it needs: gossip is on, hints are on, hints count towards W, and fallback nodes
+/// keep the hints. Reports only the first problem.
 fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
     let gossip_off_reason = text!(
         "It has no effect while gossip is off: no node is suspected, so no fallback takes its \

@@ -60,8 +60,8 @@ pub struct HashRingNode {
     pub share: f64,
     /// The node's repair backlog: the number of keys for which the node lacks an acknowledged write.
     pub backlog: u32,
-    /// The number of keys that have been in the backlog for longer than the request timeout. Their writes are not
-    /// merely still in transit.
+    /// The number of keys that have been in the backlog for longer than the request timeout. After so long, the missing
+    /// write is unlikely to be still in transit.
     pub overdue: u32,
 }
 
@@ -86,8 +86,8 @@ impl Lab {
     pub fn overdue_keys(&self) -> Vec<u32> {
         let mut overdue = vec![0; self.cluster().nodes().count()];
         for status in self.checker.metrics.key_statuses() {
-            // `debtors` lists the replicas that lack an acknowledged write, each with the time since which it lacks the
-            // write.
+            // `debtors` lists the replicas that lack an acknowledged write. `since_us` is when the replica began to
+            // lack it.
             for (node, since_us) in status.debtors() {
                 overdue[node.index()] += u32::from(self.is_overdue(since_us));
             }

@@ -1,8 +1,8 @@
 //! Data for the Merkle view: anti-entropy exchanges, and the current Merkle trees of two nodes.
 //!
-//! In an *exchange*, two nodes compare one Merkle tree for each range of the ring that both replicate, and then send
-//! each other the versions of the keys that differ. The two nodes are the exchange's *ends*. A *bucket* is the set of
-//! keys under one leaf of a tree. A `*Frame` type is a snapshot that the view draws.
+//! In an *exchange*, two nodes compare their Merkle trees, and then send each other the versions of the keys that
+//! differ. There is one tree for each range of the ring that both nodes replicate. The two nodes are the exchange's
+//! *ends*. A *bucket* is the set of keys under one leaf of a tree. A `*Frame` type is a snapshot that the view draws.
 
 mod present;
 mod trees;
@@ -121,11 +121,9 @@ pub struct DifferingFrame {
 pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
     pub moved: u64,
-    /// The bytes needed to list every key in the ranges with a digest of its versions. This is the larger of the two
-    /// nodes' figures.
+    /// The bytes needed to list every key in the ranges with a digest of its versions, for the node that needs more.
     pub digest_list: u64,
-    /// The bytes needed to send every key in the ranges with its versions. This is the larger of the two nodes'
-    /// figures.
+    /// The bytes needed to send every key in the ranges with its versions, for the node that needs more.
     pub full: u64,
     /// The number of keys in the ranges, on the node that has more.
     pub keys: u64,
@@ -150,8 +148,8 @@ impl Lab {
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
         let begun = &record.start;
-        // The sizes are not recorded when an exchange begins if that would cost too much. In that case, measure them
-        // now.
+        // The bucket sizes are normally recorded when an exchange begins. If that was skipped because it was too
+        // expensive, measure them now.
         let (bucket_sizes, measured_at) = match &begun.bucket_sizes {
             Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
             None => (self.bucket_sizes(begun.ends, &begun.ranges, begun.depth), self.now()),
@@ -220,7 +218,7 @@ fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
 /// Selects the requested range, or else the first range that differs, or else the range with the most keys.
 fn select_range(ranges: &[RangeSummary], requested: Option<usize>) -> Option<usize> {
     let first_differing = || ranges.iter().position(|range| range.differs == Some(true));
-    // Of the ranges with equally many keys, take the first.
+    // If several ranges have the most keys, take the first.
     let fullest =
         || (0..ranges.len()).max_by_key(|&index| (ranges[index].keys, ranges.len() - index));
     requested.filter(|index| *index < ranges.len()).or_else(first_differing).or_else(fullest)
@@ -260,8 +258,8 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
         let position = differing_key.key.position();
         let range = begun.ranges.iter().position(|range| range.contains(position))?;
         let mut held = [0, 1].map(|end| version_frames(&differing_key.held[end]));
-        // The record starts with the versions of the node that found the difference (`by`), but the frame starts with
-        // those of the initiator.
+        // `differing_key.held` starts with the versions of the node that found the difference (`by`). The frame must
+        // start with the initiator's versions.
         if differing_key.by != begun.ends[0] {
             held.swap(0, 1);
         }
@@ -305,8 +303,10 @@ fn exchange_messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     messages.collect()
 }
 
-/// Returns [`ExchangeMessage::match_counts`] for a message that arrived at `arrived_at`. The record does not link
-/// results to messages, so this counts the results that the message's receiver produced at that instant.
+/// Returns [`ExchangeMessage::match_counts`] for a message that arrived at `arrived_at`.
+///
+/// The record does not say which message caused a comparison or a delivery. So this function counts the comparisons or
+/// deliveries that happened at the message's receiver at `arrived_at`.
 fn match_counts(record: &ExchangeRecord, message: &SentMessage, arrived_at: Instant) -> [u32; 2] {
     match message.kind {
         MessageKind::TreeHashes => {

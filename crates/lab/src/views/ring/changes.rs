@@ -103,7 +103,8 @@ impl Lab {
         })
     }
 
-    /// Returns the caption for cut links. If they split the cluster, it says how many replicas each side has.
+    /// Returns the caption for cut links. If the cuts split the cluster, the caption says how many replicas each side
+    /// has.
     fn partition_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
         let sides = self.sides();
         let [first, second, ..] = sides.as_slice() else {
@@ -156,8 +157,8 @@ impl Lab {
     /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
     /// repair on or off. Returns `None` for any other settings change.
     fn settings_caption(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
-        // The journal entry holds only the new settings. Compare them with the settings of the previous change, or else
-        // with the scenario's initial settings.
+        // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
+        // there was no previous change, compare them with the scenario's initial settings.
         let mut earlier =
             self.interventions().rev().skip_while(|other| other.number >= entry.number);
         let previous = earlier.find_map(|other| match &other.kind {
@@ -206,7 +207,8 @@ impl Lab {
 
 /// Returns a warning if too few replicas are up for a strict quorum.
 fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
-    // Fallback nodes, or the new owners of a moving range, can answer too, so counting the replicas is not enough.
+    // Nodes other than the replicas can answer in two cases: fallback nodes if the quorum is sloppy, and the new owners
+    // while a range is moving. Counting the replicas is then not enough.
     if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
         return None;
     }

@@ -21,7 +21,8 @@ use crate::views::frame::{OperationFrame, OutcomeFrame, ReplicaRequest, Vote};
 /// An operation, with the context needed to write its caption.
 pub(super) struct RequestContext<'run> {
     pub(super) operation: &'run OperationFrame,
-    /// What the earlier operations on the key explain about this operation, such as the writes that a read missed.
+    /// Facts from the earlier operations on the key that help to explain this operation, such as the writes that a read
+    /// missed.
     pub(super) earlier_operations: &'run EarlierOperations,
     /// The nodes that hold the key: its replicas, and the fallbacks that keep a hint.
     pub(super) holders: &'run [HolderFrame],
@@ -37,9 +38,8 @@ impl RequestContext<'_> {
     pub(super) fn missed_write(&self) -> Option<&Arc<Version>> {
         let returned = &self.operation.outcome.as_ref()?.versions;
         let missed = &self.earlier_operations.missed;
-        // Only the versions of a counter or a set have a state.
         if missed.state().is_some() {
-            // That state merges many updates, so there is no single missed write to name.
+            // The key is a counter or a set. Its state merges many updates, so there is no single missed write to name.
             None
         } else if self.is_stale() {
             missed.iter().last()
@@ -53,7 +53,8 @@ impl RequestContext<'_> {
         }
     }
 
-    /// Returns the caption. If the operation caused a `repair`, the second line describes that repair.
+    /// Returns the caption. If the operation caused a `repair`, the caption's second line (`detail`) describes that
+    /// repair.
     pub(super) fn caption(&self, lab: &Lab, repair: Option<&Repair>) -> Caption {
         let mut caption = match &self.operation.outcome {
             None => self.in_progress_caption(lab),
@@ -63,8 +64,8 @@ impl RequestContext<'_> {
             }
             Some(_) => self.write_caption(),
         };
-        // If a fallback's vote counted, the second line already says so. That is more useful than a description of the
-        // fallback's hint, so keep it.
+        // If a fallback's vote counted, `detail` already says so, and is kept. The repair would only describe that
+        // fallback's hint, which is less useful.
         if let Some(repair) = repair
             && self.voters(|request_kind| request_kind == ReplicaRequest::Hint).is_empty()
         {
@@ -167,7 +168,7 @@ impl RequestContext<'_> {
                 text!("No replica has it any more."),
             );
         }
-        // Only the versions of a counter or a set have a state.
+        // The written version, if the key is a counter or a set. Only versions of these types have a `state`.
         let crdt_version =
             self.earlier_operations.written.as_ref().filter(|version| version.state.is_some());
         let headline = match Person::of(operation.client).map(Person::name) {
@@ -279,7 +280,7 @@ impl RequestContext<'_> {
             };
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
-        // The read returned a value whose write had failed.
+        // If `failed` holds a value (`is_live`), the read returned a value whose write had failed.
         if self.earlier_operations.failed.is_live() {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
@@ -321,8 +322,8 @@ impl RequestContext<'_> {
         Caption { headline, detail }
     }
 
-    /// Returns the caption for a stale read. `value` lists the `value_count` values that the read returned, and
-    /// `missed_value` is the value of the write that it missed, if that is known.
+    /// Returns the caption for a stale read. `value` is a text that lists the returned values, and `value_count` is
+    /// their number. `missed_value` is the value of the write that the read missed, if that is known.
     fn stale_read_caption(
         &self,
         lab: &Lab,

@@ -1,8 +1,8 @@
-//! Builds a key's lineage, the graph of which version descends from which, from the recorded events and the current
-//! contents of the disks.
+//! Builds a key's lineage from the recorded events and the current contents of the disks. The lineage is a graph that
+//! shows which version descends from which.
 //!
-//! A version is identified by its *dot*, the unique ID of its write. An *actor* is a node that assigns dots, and has
-//! one entry in a vector clock. A version's *generation* is the length of its longest chain of ancestors.
+//! A version is identified by its *dot*, the unique ID of its write. An *actor* is a node that assigns dots. A vector
+//! clock has one entry for each actor. A version's *generation* is the length of its longest chain of ancestors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -88,8 +88,8 @@ impl VersionCatalog {
             VersionEvent::Held(_, siblings) | VersionEvent::Found(siblings) => {
                 self.record_siblings(siblings, false);
             }
-            // A node received the write but kept its own versions. Only the dot is known, so just add it to the
-            // catalog.
+            // A node received the write but kept its own versions. The event has only the write's dot, so just add that
+            // dot to the catalog.
             VersionEvent::Unchanged(_, dot) => _ = self.facts_mut(*dot),
             VersionEvent::Acknowledged(version) => {
                 let facts = self.facts_mut(version.dot);
@@ -157,7 +157,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     if merged.len() > 1 {
         catalog.sibling_sets.insert(merged.iter().map(|version| version.dot).collect());
     }
-    // Work out which writes last write wins drops, or would drop.
+    // Work out which writes the last-write-wins rule drops, or would drop.
     let last_write_wins = LatestWins::new(&catalog, &events, order);
     let (mut dots, omitted_count) = select_versions(&catalog);
     let (graph, generations) = sort_by_generation(&catalog, &mut dots);
@@ -216,7 +216,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
 /// of versions that are left out.
 fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
     let mut dots: Vec<(&Dot, &VersionFacts)> = catalog.facts.iter().collect();
-    // Stored versions sort first, and within each group the newest sort first.
+    // Put the stored versions before the others. Within each of these two groups, put the newest version first.
     sort_by_key(&mut dots, |(_, facts)| (!facts.is_stored, usize::MAX - facts.ordinal));
     let omitted_count = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
     dots.truncate(MAX_LISTED_VERSIONS);

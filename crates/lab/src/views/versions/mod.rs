@@ -1,4 +1,5 @@
-//! The versions of a key: their ancestry, the nodes that hold them, and the writes that last write wins would drop.
+//! The versions of a key: their ancestry, the nodes that hold them, and the writes that the last-write-wins rule would
+//! drop.
 //!
 //! A version is identified by its *dot*, such as `A2`: an *actor* (the node that numbered the write) and a counter. A
 //! *context* is a set of dots, namely the writes that a client has seen.
@@ -45,7 +46,8 @@ pub struct Lineage {
     pub edges: Vec<(usize, usize)>,
     /// The nodes of the key's preference list, followed by the other nodes that store the key or a hint for it.
     pub holders: Vec<Holder>,
-    /// The versions that remain when the store merges all replicas and hints: one version, or several siblings.
+    /// The versions that would remain if the store merged the data of all replicas and hints: one version, or several
+    /// siblings.
     pub current: Vec<usize>,
     /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
     /// if the store's merge rule keeps only one.
@@ -54,7 +56,7 @@ pub struct Lineage {
     pub seen: String,
     /// The current versions that the user has not seen. The user's next write would not replace them.
     pub unseen: Vec<usize>,
-    /// The conflicts between the key's writes, and the writes that last write wins drops or would drop.
+    /// The conflicts between the key's writes, and the writes that the last-write-wins rule drops or would drop.
     pub last_write_wins: LatestWins,
     graph: Graph,
 }
@@ -176,15 +178,15 @@ impl std::fmt::Display for ClockCell {
 }
 
 impl Lab {
-    /// Returns the lineage of a key. `client` decides which versions count as seen by the user.
+    /// Returns the lineage of a key. [`Lineage::seen`] and [`Lineage::unseen`] are based on what `client` has seen.
     pub fn lineage(&self, key: &str, client: ClientId) -> Lineage {
         collect::lineage(self, &self.key(key), client)
     }
 
     /// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.
     ///
-    /// The user has one client at each node. A write also counts as seen if [`Command::Inform`](crate::Command::Inform)
-    /// could pass it on from another of those clients.
+    /// The user has one client at each node, and [`Command::Inform`](crate::Command::Inform) tells one of these clients
+    /// what the others have seen. A write also counts as seen if that command would tell `client` about it.
     pub fn unseen(&self, key: &str, client: ClientId, dots: &[Dot]) -> Vec<Dot> {
         let seen = self.run.cluster.informed_context(&self.key(key), client);
         dots.iter().copied().filter(|dot| !seen.contains(*dot)).collect()
@@ -195,7 +197,7 @@ impl Lab {
 fn cells(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockCell> {
     let cell = |actor: &ringside_store::version::Actor| ClockCell {
         upto: context.vector().get(*actor),
-        // `beyond` holds the dots above the vector's counters, which follow a gap.
+        // A context's vector covers each actor's writes up to the first gap. `beyond` holds the dots after that gap.
         beyond: (context.beyond().iter().filter(|dot| dot.actor == *actor))
             .map(|dot| dot.counter)
             .collect(),

@@ -23,9 +23,9 @@ use super::selection::Selection;
 use super::series::{self, Series, SeriesKind};
 use super::{Format, Latencies, LatencyFileError, Options, Unit};
 
-/// A year in seconds. An interval's timestamp counts either from 1970 or from the log's start. If it seems to be more
-/// than a year before the log's start, it is taken to count from the start. `HdrHistogram`'s Java reader uses the same
-/// rule.
+/// A year in seconds. An interval's timestamp counts either from 1970 or from the log's start. The timestamp is first
+/// read as counting from 1970. If that puts the interval more than a year before the log's start, the timestamp is
+/// taken to count from the log's start instead. `HdrHistogram`'s Java reader uses the same rule.
 const YEAR_S: f64 = 365.0 * 86_400.0;
 /// The start of the comment line in which the YCSB benchmark names the operation of a log. YCSB records microseconds.
 const YCSB_COMMENT: &str = "[Logging for: ";
@@ -113,7 +113,7 @@ pub(super) fn read(
 ) -> Result<Latencies, LatencyFileError> {
     let tags = text.lines().filter_map(Interval::parse).map(|interval| interval.tag);
     let operations = text.lines().filter_map(strip_comment_mark).filter_map(ycsb_operation);
-    // `selection` has the tags and YCSB operations that match the tag which the user asked for.
+    // Find the tags and YCSB operations that match the user's `tag` option.
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
     let mut log = Log::new(options, selection);
     for (line_number, line) in (1..).zip(text.lines()) {
@@ -141,8 +141,8 @@ struct Log<'text> {
     end_s: f64,
     /// The program that wrote the log, as one of [`YCSB_COMMENT`], [`STRESS_COMMENT`] and [`JHICCUP_COMMENT`].
     program: Option<&'static str>,
-    /// The operation that the latest YCSB comment named. It serves as the tag of intervals that have no tag. It changes
-    /// if the file is several logs joined together.
+    /// The operation that the latest YCSB comment named. It serves as the tag of intervals that have no tag. A file
+    /// that consists of several logs joined together can name several operations.
     operation: Option<&'text str>,
     by_tag: Vec<TagHistograms<'text>>,
     /// The index of each tag in `by_tag`.
@@ -254,8 +254,8 @@ impl<'text> Log<'text> {
             return Err(problem.into());
         };
         // A log does not state its unit, so the unit comes from the user or from the program that wrote the log. The
-        // unscaled times help with that: `resolve_unit_or` rejects a default unit that would make them implausibly
-        // short, and an error about a missing unit shows their median.
+        // raw numbers in `unscaled` serve two purposes. `resolve_unit_or` uses them to reject a default unit that gives
+        // implausibly short latencies. The error about a missing unit shows their median.
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let unscaled = Distribution::new(raw_buckets.collect(), true);
         let unit = match self.program {

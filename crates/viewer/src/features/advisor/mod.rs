@@ -75,8 +75,8 @@ impl Advisor {
         self.pending_file_job = Some((number, Rc::new(job)));
     }
 
-    /// Applies an edit to the form. If the edit changes how the file is read, or an input of the advice, the worker is
-    /// asked to redo that work.
+    /// Applies an edit to the form. If the edit changes how the file is read, the worker is asked to read the file
+    /// again. If the edit changes an input of the advice, the worker is asked for new advice.
     fn edit(&mut self, session: &mut Session, edit: Edit) {
         if matches!(edit, Edit::Use(..) | Edit::UseFile | Edit::Read(..)) {
             // These edits discard the advice, so it has to be requested again.
@@ -98,11 +98,11 @@ impl Advisor {
     fn use_latencies(&mut self, session: &mut Session, source: LatencySource) {
         let edit = match source {
             LatencySource::File => Edit::UseFile,
-            // The legs are the delay distributions of the four kinds of message: W, A, R and S (hence `wars` below).
+            // The legs are the delay distributions of four kinds of message: a write (W), its acknowledgement (A), a
+            // read (R) and its answer (S). The field `wars` below is named after these letters.
             LatencySource::Preset(preset) => Edit::Use(source, preset.legs()),
             LatencySource::Network => match session.lab().model_parameters() {
                 Ok(model) => Edit::Use(source, model.wars.legs().clone()),
-                // `refuse` shows the user a notice with this reason.
                 Err(error) => return session.refuse(error.to_string()),
             },
         };
@@ -135,7 +135,7 @@ impl Advisor {
     }
 
     /// Returns the selected row, and a scenario with that row's N, R and W and the chosen latencies. If the scenario
-    /// cannot be built, it shows the reason in a notice and returns `None`.
+    /// cannot be built, this method shows the reason in a notice and returns `None`.
     fn selected_row_and_scenario(
         &mut self,
         session: &mut Session,
@@ -199,8 +199,9 @@ impl Feature for Advisor {
         match message {
             AdvisorMessage::Use(source) => self.use_latencies(session, source),
             AdvisorMessage::ReadFile(name, bytes) => {
-                // Keep the form's round-trip time and the replicas that reads ask, which describe the user's system. Clear
-                // the location and the consistency level, which describe only the previous file's measurements.
+                // Keep the settings that describe the user's system: the round-trip time, and which replicas a read
+                // asks. Clear the settings that describe only the previous file: where its latencies were measured, and
+                // at which consistency level.
                 let previous_setup = self.state(session).setup().unwrap_or_default();
                 let setup = Setup { measured_at: None, level: None, ..previous_setup };
                 self.send_file_job(session, FileJob { name, bytes, setup, ..FileJob::default() });

@@ -59,8 +59,9 @@ pub(super) struct History {
     remark: Option<&'static str>,
     /// The verdicts, in the order of [`MODELS`].
     verdicts: [OrderingVerdict; 2],
-    /// The slide that is shown. Slide 0 asks the class whether the history is sequentially consistent, and slide 1 gives
-    /// the answer. Slides 2 and 3 do the same for causal consistency. Outside a presentation, an answer is shown at first.
+    /// The slide that is shown. Slide 0 asks the audience whether the history is sequentially consistent, and slide 1
+    /// gives the answer. Slides 2 and 3 do the same for causal consistency. A history opens at slide 1, and a
+    /// presentation begins at slide 0.
     slide: usize,
 }
 
@@ -116,8 +117,9 @@ impl History {
     }
 
     /// Chooses which explanation to draw. An explanation is an order of operations that accounts for the values read.
-    /// Causal consistency has one for each process, so this picks the process that is typed on `line`. If that process
-    /// has no explanation of its own, it picks the first.
+    ///
+    /// Causal consistency has one explanation for each process. This returns the explanation for the process that is
+    /// typed on `line`, or the first explanation if that process has none.
     fn explanation_for_line<'verdict>(
         &self,
         explanations: &'verdict [Explanation],

@@ -248,7 +248,7 @@ impl Lessons {
         lesson: &Lesson,
         index: usize,
     ) -> Option<usize> {
-        // Finish any seek first. The story step that it leads to may have a question, which must not be skipped.
+        // Finish any seek first. The seek may end at a story step with a question, which must not be skipped.
         session.complete_seek();
         self.update(session);
         let quiz = self.quiz.as_mut()?;
@@ -296,7 +296,7 @@ impl Lessons {
         if session.is_challenge_over() {
             self.begin_grading(session, should_copy_link);
         } else {
-            // A measurement runs at full speed to the end of the challenge. `update` then begins the grading.
+            // Measuring plays the run at full speed to the end of the challenge. `update` then begins the grading.
             session.start_measurement();
             self.grade_at_end = Some(should_copy_link);
         }
@@ -388,8 +388,8 @@ impl Feature for Lessons {
                 if session.challenge.is_none() {
                     session.challenge = lesson.challenge.clone().map(Rc::new);
                 }
-                // Once time stops, grade the run if it has reached the end of the challenge. If it stopped earlier, the
-                // user has paused, which cancels the grading.
+                // Once time stops, grade the run if it has reached the end of the challenge. If time stopped before the
+                // end, the user has paused, which cancels the grading.
                 if let Some(should_copy_link) = self.grade_at_end.take_if(|_| !session.is_playing())
                     && session.is_challenge_over()
                 {

@@ -1,8 +1,8 @@
 //! Scenes: the pictures of the views, as positioned shapes and texts.
 //!
 //! A scene is laid out for the size of the area that displays it. Lengths are in *scene units*, which are chosen so
-//! that the smallest font is 15 units high. Text therefore stays readable on any screen, and a small area has fewer
-//! units and gets a simpler picture. The origin is at the top left.
+//! that the smallest font is 15 units high. Text therefore stays readable on any screen. A small area measures fewer
+//! units, and so gets a simpler picture. The origin is at the top left.
 //!
 //! Texts and circles reserve the area that they cover. The `try_*` methods add an optional item only if its area is
 //! free.
@@ -56,7 +56,7 @@ pub struct ShapeGroup {
 }
 
 /// A small version of the Ring view's ring, placed within a scene. The app animates the messages in flight on top of
-/// it.
+/// this ring.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InnerRing {
     /// The positions of the nodes, in the ring's own units.
@@ -133,7 +133,8 @@ impl Scene {
         self.current_group().shapes.push(Shape::Path(paint, path));
     }
 
-    /// Adds an SVG path that has its own coordinates. `origin` is its origin in the scene, and `unit` is its scale.
+    /// Adds an SVG path that has its own coordinate system. `origin` is where the path's point (0, 0) lies in the
+    /// scene, and `unit` is the length of one path unit, in scene units.
     pub(crate) fn scaled_path(&mut self, paint: Paint, path: String, origin: Point, unit: f64) {
         self.current_group().shapes.push(Shape::ScaledPath(paint, path, origin, unit));
     }
@@ -162,7 +163,8 @@ impl Scene {
         self.reserve(Rect::square(centre, 1.8 * radius));
     }
 
-    /// Adds the coloured shape that stands for a stored value. `marks` assigns those shapes, and `None` is a tombstone.
+    /// Adds the coloured shape that stands for a stored value. `marks` assigns a shape to each value. A `value` of
+    /// `None` is a tombstone.
     pub(crate) fn value(
         &mut self,
         marks: &ValueMarks,

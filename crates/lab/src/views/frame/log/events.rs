@@ -1,4 +1,4 @@
-//! Describes the events that nodes report as lines of the event log.
+//! Turns the events that nodes report into lines of the event log.
 //!
 //! Each description comes with a [`Tone`], which selects the line's icon and colour. The macros `text!` and `count!`
 //! translate and format a text. `count!` also chooses between singular and plural, and replaces `#` with the number.
@@ -18,7 +18,7 @@ pub(crate) fn describe(node: NodeId, event: &Event) -> Option<(Tone, String)> {
 }
 
 /// Describes the main steps of an operation: coordinating it, storing a write, counting answers, and read repair.
-/// Returns `None` for other events, as do the functions below.
+/// Returns `None` for any other event.
 fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Coordinating { operation, key, asked, needed, dot, level, .. } => {
@@ -121,8 +121,8 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::SpeculationWon { replica, .. } => {
             (Tone::Success, text!("{node}: the extra request to {replica} completed the read"))
         }
-        // If keys are linearizable registers, a write first reads a quorum to choose a higher rank (sequence number),
-        // and a read writes its result back to a quorum.
+        // The next three events occur only if keys are linearizable registers. A write first reads a quorum to choose a
+        // higher rank (sequence number). A read writes its result back to a quorum.
         Event::Ranked { rank, .. } => {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
@@ -148,7 +148,7 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes a coordinator's request that a node keep a hint, and whether that node kept or refused the hint.
+/// Describes the events of a new hint: a coordinator asks a node to keep the hint, and that node keeps or refuses it.
 fn describe_hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Hinting { key, target, holder, why, .. } => {
@@ -204,7 +204,7 @@ fn describe_background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             let silent = silent.as_ms();
             text!("{node} suspects {peer}: no heartbeat for {silent:.0} ms")
         }
-        // A node refutes a suspicion by raising its incarnation number, as in the SWIM protocol.
+        // The peer has refuted the suspicion by raising its incarnation number, as in the SWIM protocol.
         Event::Recovered { peer, refuted: true } => {
             text!("{node} trusts {peer} again: it has begun a new incarnation")
         }
